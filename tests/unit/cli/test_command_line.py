@@ -1,4 +1,4 @@
-"""The commands as a user meets them: streams, exit statuses, messages."""
+"""End-to-end tests of `meshc check`, `run` and `build`: output, exit statuses and messages."""
 
 from __future__ import annotations
 
@@ -30,10 +30,10 @@ def meshc(
     return forking.meshc([*arguments], cwd or Path.cwd(), {**environment, **(env or {})})
 
 
-# ------------------------------------------------------------------------------- usage
+# Usage
 
 
-def test_version() -> None:
+def test_version_is_printed() -> None:
     done = meshc("--version")
     assert (done.stdout, done.stderr, done.returncode) == ("meshc 0.1.0\n", "", 0)
 
@@ -70,7 +70,7 @@ def test_every_command_has_help(command: str) -> None:
         (["build", "x", "--emit", "java"], "'java'"),
     ],
 )
-def test_usage_errors(arguments: list[str], mention: str) -> None:
+def test_invalid_arguments_are_a_usage_error(arguments: list[str], mention: str) -> None:
     done = meshc(*arguments)
     assert done.returncode == 2
     assert done.stdout == ""
@@ -79,7 +79,7 @@ def test_usage_errors(arguments: list[str], mention: str) -> None:
     assert "usage: " in done.stderr
 
 
-# ----------------------------------------------------------------- one clear line for each
+# Invalid paths and projects
 
 
 @pytest.mark.parametrize("command", ["run", "check", "build"])
@@ -96,7 +96,9 @@ def test_usage_errors(arguments: list[str], mention: str) -> None:
         ("config", "Failed to parse config/mesh.toml: missing section [package]"),
     ],
 )
-def test_one_line(command: str, path: str, message: str, tmp_path: Path) -> None:
+def test_invalid_target_is_reported_in_one_line(
+    command: str, path: str, message: str, tmp_path: Path
+) -> None:
     for directory in ("empty", "config"):
         (tmp_path / directory).mkdir()
     (tmp_path / "notes.txt").write_text("")
@@ -111,15 +113,15 @@ def test_one_line(command: str, path: str, message: str, tmp_path: Path) -> None
     assert done.returncode == 1
 
 
-# ------------------------------------------------------------------------------- check
+# meshc check
 
 
-def test_check_is_silent_on_success(project: Path) -> None:
+def test_check_prints_nothing_on_success(project: Path) -> None:
     done = meshc("check", str(project))
     assert (done.stdout, done.stderr, done.returncode) == ("", "", 0)
 
 
-def test_check_of_a_package_without_a_program(tmp_path: Path) -> None:
+def test_check_accepts_a_package_without_an_entry_file(tmp_path: Path) -> None:
     (tmp_path / "mesh.toml").write_text('[package]\nname = "prices"\nversion = "1"\n')
     (tmp_path / "prices.mpl").write_text("pub fn price() = 3\n")
     done = meshc("check", ".", cwd=tmp_path)
@@ -139,7 +141,7 @@ def test_check_reports_all_errors_and_a_summary(tmp_path: Path) -> None:
     assert done.stderr.endswith("error: Compilation failed due to errors above.\n")
 
 
-def test_json_is_one_object_a_line(tmp_path: Path) -> None:
+def test_json_output_has_one_object_per_line(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() do\n  println(a)\n  println(b)\nend\n")
     done = meshc("check", "--json", ".", cwd=tmp_path, env={"FORCE_COLOR": "1"})
     reports = [json.loads(line) for line in done.stderr.splitlines()]
@@ -151,7 +153,7 @@ def test_json_is_one_object_a_line(tmp_path: Path) -> None:
     assert [json.loads(line)["code"] for line in done.stderr.splitlines()] == ["C0001"]
 
 
-def test_colours(tmp_path: Path) -> None:
+def test_piped_output_is_coloured_only_when_forced(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() do\n  println(a)\nend\n")
     assert "\x1b" not in meshc("check", ".", cwd=tmp_path).stderr
     forced = {"FORCE_COLOR": "1"}
@@ -173,11 +175,13 @@ def test_colours(tmp_path: Path) -> None:
         ({"TERM": "dumb"}, True, False),
     ],
 )
-def test_when_to_use_colours(environment: dict[str, str], terminal: bool, expected: bool) -> None:
+def test_colour_depends_on_the_environment_and_the_terminal(
+    environment: dict[str, str], terminal: bool, expected: bool
+) -> None:
     assert wants_colour(environment, terminal) is expected
 
 
-# --------------------------------------------------------------------------------- run
+# meshc run
 
 
 def test_run_passes_arguments_and_shows_warnings_every_time(tmp_path: Path) -> None:
@@ -196,7 +200,7 @@ def test_run_passes_arguments_and_shows_warnings_every_time(tmp_path: Path) -> N
     assert len(list((tmp_path / "cache" / "mesh-py").iterdir())) == 1
 
 
-def test_warnings_of_a_project_every_time(tmp_path: Path) -> None:
+def test_cached_run_repeats_the_warnings_of_a_project(tmp_path: Path) -> None:
     manifest = '[package]\nname = "app"\nversion = "1.0.0"\ncolour = "red"\n'
     (tmp_path / "mesh.toml").write_text(manifest)
     program = "fn main() do\n  case 1 do\n    _ -> ()\n    2 -> ()\n  end\nend\n"
@@ -206,17 +210,17 @@ def test_warnings_of_a_project_every_time(tmp_path: Path) -> None:
     assert "[W0001] Warning" in text and "[W0008] Warning" in text
     assert text == again
     for _ in range(2):
-        told = meshc("run", "--json", str(tmp_path), env=env).stderr.splitlines()
-        assert {json.loads(line)["code"] for line in told} == {"W0001", "W0008"}
+        lines = meshc("run", "--json", str(tmp_path), env=env).stderr.splitlines()
+        assert {json.loads(line)["code"] for line in lines} == {"W0001", "W0008"}
 
 
-def test_run_without_a_writable_cache(project: Path) -> None:
+def test_run_works_without_a_writable_cache(project: Path) -> None:
     for _ in range(2):
         done = meshc("run", str(project), env={"XDG_CACHE_HOME": "/proc/nothing"})
         assert (done.stdout, done.stderr, done.returncode) == ("hello\n", "", 0)
 
 
-def test_run_with_a_closed_pipe_is_quiet(tmp_path: Path) -> None:
+def test_run_reports_no_error_for_a_broken_pipe(tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(
         'fn main() do\n  for n in 0..100000 do\n    println("line ${n}")\n  end\nend\n'
     )
@@ -238,7 +242,7 @@ def test_run_with_a_closed_pipe_is_quiet(tmp_path: Path) -> None:
     ("body", "status"),
     [('  println("up")\n  spin(0)\n', 130), ('  println("up")\n  spawn(busy)\n', 130)],
 )
-def test_interrupt_ends_a_program_cleanly(body: str, status: int, tmp_path: Path) -> None:
+def test_interrupt_stops_a_program_cleanly(body: str, status: int, tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(
         "fn spin(n) = spin(n + 1)\nactor busy() do\n  spin(0)\nend\n" + f"fn main() do\n{body}end\n"
     )
@@ -255,7 +259,7 @@ def test_interrupt_ends_a_program_cleanly(body: str, status: int, tmp_path: Path
     assert running.returncode == status
 
 
-def test_interrupt_during_a_compilation(project: Path) -> None:
+def test_interrupt_during_compilation_exits_with_status_130(project: Path) -> None:
     script = (
         "import sys\n"
         "from meshc.cli import main\n"
@@ -270,7 +274,7 @@ def test_interrupt_during_a_compilation(project: Path) -> None:
     assert (done.stdout, done.stderr, done.returncode) == ("", "", 130)
 
 
-def test_a_defect_of_the_compiler_is_one_line(project: Path) -> None:
+def test_internal_compiler_error_is_reported_in_one_line(project: Path) -> None:
     script = (
         "import sys\n"
         "from meshc.cli import main\n"
@@ -289,10 +293,10 @@ def test_a_defect_of_the_compiler_is_one_line(project: Path) -> None:
     )
 
 
-# ------------------------------------------------------------------------------- build
+# meshc build
 
 
-def test_build_makes_a_runnable_file_and_modules(project: Path) -> None:
+def test_build_writes_an_executable_and_compiled_modules(project: Path) -> None:
     done = meshc("build", str(project))
     output = project / project.name
     assert (done.stdout, done.stderr) == ("", f"  Compiled: {output}\n")
@@ -300,11 +304,11 @@ def test_build_makes_a_runnable_file_and_modules(project: Path) -> None:
     ran = subprocess.run([str(output)], capture_output=True, text=True, check=False)
     assert (ran.stdout, ran.stderr, ran.returncode) == ("hello\n", "", 0)
     assert (project / "target" / project.name / "mesh" / "main.pyc").exists()
-    # What was built is no source of the next build.
+    # The next build must not treat the build output as source.
     assert meshc("build", str(project)).returncode == 0
 
 
-def test_build_of_the_current_directory(project: Path) -> None:
+def test_build_of_the_current_directory_is_named_output(project: Path) -> None:
     done = meshc("build", ".", cwd=project)
     assert done.stderr == "  Compiled: ./output\n"
     for name in ("output", project.name):
@@ -312,7 +316,7 @@ def test_build_of_the_current_directory(project: Path) -> None:
         assert ran.stdout == "hello\n"
 
 
-def test_build_of_a_file_and_with_an_output(project: Path) -> None:
+def test_build_names_its_output_after_the_file_or_the_option(project: Path) -> None:
     assert meshc("build", "main.mpl", cwd=project).stderr == "  Compiled: main\n"
     assert meshc("build", ".", "-o", "there", "--json", cwd=project).stderr == ""
     for name in ("main", "there"):
@@ -320,14 +324,14 @@ def test_build_of_a_file_and_with_an_output(project: Path) -> None:
         assert ran.stdout == "hello\n"
 
 
-def test_build_with_the_flags_of_other_compilers(project: Path) -> None:
+def test_build_warns_about_ignored_native_compiler_flags(project: Path) -> None:
     done = meshc("build", str(project), "--target", "x86_64", "--emit-llvm", "--opt-level", "3")
     assert done.returncode == 0
     assert "warning: --target is ignored" in done.stderr
     assert "warning: --emit-llvm is ignored" in done.stderr
 
 
-def test_build_where_a_directory_is_in_the_way(project: Path) -> None:
+def test_build_fails_if_the_output_path_is_a_directory(project: Path) -> None:
     (project / project.name).mkdir()
     done = meshc("build", str(project))
     assert done.returncode == 1
@@ -352,7 +356,7 @@ def test_emit_python_prints_the_modules(project: Path) -> None:
 
 
 @pytest.mark.slow
-def test_emit_python_for_a_reader_who_has_seen_enough(project: Path) -> None:
+def test_emit_python_reports_no_error_for_a_broken_pipe(project: Path) -> None:
     functions = "".join(f"fn f{n}() = {n}\n" for n in range(5000))
     (project / "main.mpl").write_text(functions + HELLO)
     line = f"'{sys.executable}' -m meshc build '{project}' --emit python | head -1"
@@ -361,7 +365,7 @@ def test_emit_python_for_a_reader_who_has_seen_enough(project: Path) -> None:
     assert done.stderr == ""
 
 
-def test_a_built_program_needs_the_runtime_only(project: Path, tmp_path: Path) -> None:
+def test_built_program_runs_without_the_compiler(project: Path, tmp_path: Path) -> None:
     import shutil
 
     import trio
@@ -376,7 +380,7 @@ def test_a_built_program_needs_the_runtime_only(project: Path, tmp_path: Path) -
     assert meshc("build", str(project), "-o", str(tmp_path / "built")).returncode == 0
     library = tmp_path / "library"
     shutil.copytree(Path(meshrt.__path__[0]), library / "meshrt")
-    # Only what the runtime depends on is reachable, by links; meshc is not.
+    # Link the installed packages, which include the runtime's dependencies, but not meshc.
     site = Path(trio.__path__[0]).parent
     for entry in site.iterdir():
         if not entry.name.startswith(("mesh", "__editable", "pip", "setuptools", "distutils")):

@@ -30,7 +30,7 @@ MAIN = 'fn main() = println("1")\n'
 PRECIOUS = "pub fn   secret() = 1\n"
 NOBODY = 65534
 
-needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files away")
+needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can change a file's owner")
 
 
 @pytest.fixture
@@ -42,7 +42,7 @@ def app(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     monkeypatch.setenv("DATABASE_URL", "sqlite::memory:")
     yield project
-    # Some commands disable the collector.
+    # Some commands disable the garbage collector.
     gc.enable()
     assert [(path.name, path.read_text()) for path in outside.iterdir()] == [("file.mpl", PRECIOUS)]
 
@@ -146,7 +146,7 @@ def test_a_name_cannot_leave_the_root(path: str, app: Path) -> None:
         readable(".", path)
 
 
-def test_a_link_cannot_hide_behind_a_path_that_is_too_long_to_resolve(app: Path) -> None:
+def test_a_link_whose_target_is_too_long_to_resolve_is_rejected(app: Path) -> None:
     """See CVE-2025-4517."""
     short = Path()
     for _ in range(20):
@@ -281,7 +281,7 @@ def test_a_displaced_main_module_does_not_put_the_parent_directory_on_the_module
     assert str(app.parent) not in sys.path
 
 
-def test_a_lone_script_imports_from_its_directory_only_if_it_names_a_module_there(
+def test_a_standalone_script_extends_sys_path_only_if_it_names_a_sibling_module(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(sys, "path", [*sys.path])

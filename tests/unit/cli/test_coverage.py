@@ -1,4 +1,4 @@
-"""`meshc test --coverage`: which lines and branches no test has reached."""
+"""Line and branch coverage with `meshc test --coverage`."""
 
 from __future__ import annotations
 
@@ -80,7 +80,7 @@ def shop(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_the_reports(shop: Path) -> None:
+def test_coverage_is_reported_as_a_table_html_and_lcov(shop: Path) -> None:
     result = meshc_test(shop, "--coverage", "--html", "pages", "--lcov", "lcov.info")
     assert (result.returncode, result.stderr) == (0, "")
     assert result.stdout.endswith(TABLE)
@@ -92,7 +92,7 @@ def test_the_reports(shop: Path) -> None:
     assert "BRDA:24,0,jump to line 25,1\nBRDA:24,0,jump to line 26,0\n" in lcov
 
 
-def test_path_with_a_link_and_a_bracket(shop: Path) -> None:
+def test_project_path_may_contain_a_symlink_and_a_bracket(shop: Path) -> None:
     (shop / "a[b").mkdir()
     for file in list(shop.glob("*.mpl")):
         file.rename(shop / "a[b" / file.name)
@@ -101,7 +101,7 @@ def test_path_with_a_link_and_a_bracket(shop: Path) -> None:
     assert re.search(r"a\[b/shop\.mpl +14 +4 ", result.stdout), result
 
 
-def test_functions_of_one_line(shop: Path) -> None:
+def test_uncalled_one_line_function_is_reported_as_missed(shop: Path) -> None:
     (shop / "shop.mpl").write_text("pub fn used(n) = n + 1\npub fn unused(n) = n + 1\n")
     (shop / "sizes.test.mpl").write_text(
         'from Shop import used\ntest("one") do\n  assert_eq(used(1), 2)\nend\n'
@@ -110,8 +110,8 @@ def test_functions_of_one_line(shop: Path) -> None:
     assert re.search(r"^shop.mpl +2 +1 +0 +0 +50% +2$", out, re.MULTILINE), out
 
 
-def test_files_together(shop: Path) -> None:
-    """What several files reach, run at the same time, counts together."""
+def test_coverage_of_parallel_test_files_is_combined(shop: Path) -> None:
+    """An arm counts as covered if any of the test files reaches it."""
     (shop / "cake.test.mpl").write_text(
         'from Shop import clerk\ntest("cake") do\n'
         '  send(spawn(clerk, self()), ("cake", 2))\n  assert_receive "cake", 60000\nend\n'
@@ -122,7 +122,7 @@ def test_files_together(shop: Path) -> None:
     assert "11->13" in out
 
 
-def test_failures_and_files_that_cannot_be_written(shop: Path) -> None:
+def test_compile_errors_and_unwritable_reports_fail_without_a_traceback(shop: Path) -> None:
     (shop / "wrong.test.mpl").write_text("nonsense(\n")
     result = meshc_test(shop, "--coverage", "--lcov", "shop.mpl/lcov.info")
     assert result.returncode == 1
@@ -133,7 +133,7 @@ def test_failures_and_files_that_cannot_be_written(shop: Path) -> None:
     assert result.stdout.endswith("No modules to measure.\n")
 
 
-def test_an_interrupt_ends_it_quietly(shop: Path) -> None:
+def test_interrupt_exits_without_output(shop: Path) -> None:
     (shop / "sizes.test.mpl").write_text(
         'test("long") do\n  println("begun")\n  Timer.sleep(60000)\nend\n'
     )
@@ -150,11 +150,11 @@ def test_an_interrupt_ends_it_quietly(shop: Path) -> None:
     while running.stdout.readline() != "begun\n":
         assert running.poll() is None
     os.killpg(running.pid, signal.SIGINT)
-    said, _ = running.communicate(timeout=60)
-    assert (said, running.returncode) == ("", 130)
+    output, _ = running.communicate(timeout=60)
+    assert (output, running.returncode) == ("", 130)
 
 
-def test_without_the_package(
+def test_missing_coverage_package_is_reported_with_an_install_hint(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(command, "find_spec", lambda _name: None)

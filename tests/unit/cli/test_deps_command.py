@@ -25,7 +25,7 @@ TEST = 'from Shapes.Area import area\n\ntest("area") do\n  assert_eq(area(2, 3),
 
 
 def package(directory: Path, name: str, *dependencies: str, version: str = "1.0.0") -> Path:
-    """A package with one module, `Shapes.Area`, unless there is one."""
+    """Write a package manifest, and add the module `Shapes.Area` unless it already exists."""
     manifest = PACKAGE.format(name, version) + "".join(f"{line}\n" for line in dependencies)
     files = {"mesh.toml": manifest}
     if not (directory / "shapes").exists():
@@ -56,7 +56,7 @@ def commit(directory: Path, text: str) -> str:
     return git(directory, "rev-parse", "HEAD")
 
 
-def said(directory: Path, *arguments: str, status: int = 0) -> str:
+def run_meshc(directory: Path, *arguments: str, status: int = 0) -> str:
     done = meshc(*arguments, cwd=directory)
     assert done.returncode == status, done.stderr
     return done.stdout + done.stderr
@@ -67,53 +67,53 @@ def locked(directory: Path) -> list[dict[str, str]]:
     return found
 
 
-def test_a_package_in_a_directory(tmp_path: Path) -> None:
+def test_path_dependency_is_used_in_place(tmp_path: Path) -> None:
     package(tmp_path / "shapes", "shapes", 'base = { path = "../base" }')
     write_files(
         tmp_path / "base",
         {"mesh.toml": PACKAGE.format("base", "1"), "unit.mpl": "pub fn one() = 1\n"},
     )
     app = project(tmp_path / "app", 'shapes = { path = "../shapes" }')
-    # A directory needs no fetching, so it is there at once.
-    assert said(app, "run", ".") == "6\n"
-    assert said(app, "check", ".") == ""
-    assert "1 passed" in said(app, "test")
-    assert said(app, "build", ".", "-o", "shop") == "  Compiled: shop\n"
+    # A path dependency works without `meshc deps`.
+    assert run_meshc(app, "run", ".") == "6\n"
+    assert run_meshc(app, "check", ".") == ""
+    assert "1 passed" in run_meshc(app, "test")
+    assert run_meshc(app, "build", ".", "-o", "shop") == "  Compiled: shop\n"
     assert subprocess.check_output([app / "shop"], text=True) == "6\n"
-    # The package has changed, not the project.
+    # A change to the dependency alone must invalidate the cache.
     (tmp_path / "shapes" / "shapes" / "area.mpl").write_text(AREA.replace("*", "+"))
-    assert said(app, "run", "main.mpl") == said(app, "run", ".") == "5\n"
-    assert said(app, "deps") == "Resolved 2 dependencies\n"
+    assert run_meshc(app, "run", "main.mpl") == run_meshc(app, "run", ".") == "5\n"
+    assert run_meshc(app, "deps") == "Resolved 2 dependencies\n"
     assert [(each["name"], each["source"], each["revision"]) for each in locked(app)] == [
         ("base", str(tmp_path / "base"), "local"),
         ("shapes", str(tmp_path / "shapes"), "local"),
     ]
-    assert said(app, "deps") == "Dependencies up to date\n"
+    assert run_meshc(app, "deps") == "Dependencies up to date\n"
 
 
-def test_a_package_in_a_repository(tmp_path: Path) -> None:
+def test_git_dependency_is_fetched_locked_and_updated(tmp_path: Path) -> None:
     origin = package(tmp_path / "shapes", "shapes")
     git(origin, "init")
     first = commit(origin, AREA)
     git(origin, "tag", "v1")
     app = project(tmp_path / "app", 'shapes = { git = "../shapes" }')
-    assert "the package `shapes` is not installed" in said(app, "run", ".", status=1)
-    assert said(app, "deps") == "  Fetching shapes from ../shapes\nResolved 1 dependencies\n"
-    assert said(app, "run", ".") == "6\n"
+    assert "the package `shapes` is not installed" in run_meshc(app, "run", ".", status=1)
+    assert run_meshc(app, "deps") == "  Fetching shapes from ../shapes\nResolved 1 dependencies\n"
+    assert run_meshc(app, "run", ".") == "6\n"
     second = commit(origin, AREA.replace("*", "+"))
-    # What is locked stays, also where the project is new.
-    assert said(app, "deps") == "Dependencies up to date\n"
+    # The locked revision is used even in a fresh checkout of the project.
+    assert run_meshc(app, "deps") == "Dependencies up to date\n"
     shutil.rmtree(app / ".mesh")
-    said(app, "deps")
-    assert said(app, "run", ".") == "6\n"
+    run_meshc(app, "deps")
+    assert run_meshc(app, "run", ".") == "6\n"
     assert locked(app)[0]["revision"] == first
-    assert "Resolved" in said(app, "deps", "--update")
-    assert (said(app, "run", "."), locked(app)[0]["revision"]) == ("5\n", second)
-    # Another commit is asked for: nothing old is taken for it.
+    assert "Resolved" in run_meshc(app, "deps", "--update")
+    assert (run_meshc(app, "run", "."), locked(app)[0]["revision"]) == ("5\n", second)
+    # When the manifest requires a different commit, the installed commit must not be used.
     project(app, 'shapes = { git = "../shapes", tag = "v1" }')
-    assert "not installed at the required revision" in said(app, "check", ".", status=1)
-    said(app, "deps")
-    assert said(app, "run", ".") == "6\n"
+    assert "not installed at the required revision" in run_meshc(app, "check", ".", status=1)
+    run_meshc(app, "deps")
+    assert run_meshc(app, "run", ".") == "6\n"
     assert locked(app)[0] == {
         "name": "shapes",
         "version": "",
@@ -122,14 +122,14 @@ def test_a_package_in_a_repository(tmp_path: Path) -> None:
         "tag": "v1",
     }
     project(app, 'shapes = { git = "../shapes", branch = "gone" }')
-    assert "the repository of `shapes` has no branch `gone`" in said(app, "deps", status=1)
+    assert "the repository of `shapes` has no branch `gone`" in run_meshc(app, "deps", status=1)
     project(app, 'shapes = { git = "../nowhere" }')
-    assert "the package `shapes` cannot be fetched" in said(app, "deps", status=1)
+    assert "the package `shapes` cannot be fetched" in run_meshc(app, "deps", status=1)
 
 
 @pytest.fixture
 def registry(tmp_path: Path) -> Iterator[tuple[Path, str]]:
-    """A directory of packages, and its URL."""
+    """Serve an empty registry over HTTP, and yield its directory and URL."""
     directory = tmp_path / "registry"
     directory.mkdir()
 
@@ -145,7 +145,9 @@ def registry(tmp_path: Path) -> Iterator[tuple[Path, str]]:
         thread.join()
 
 
-def test_published_packages(tmp_path: Path, registry: tuple[Path, str]) -> None:
+def test_published_package_is_fetched_and_verified(
+    tmp_path: Path, registry: tuple[Path, str]
+) -> None:
     directory, url = registry
     for version, text in (("1.0.0", AREA), ("1.1.0", AREA.replace("*", "+"))):
         source = package(tmp_path / "shapes", "ann/shapes", version=version)
@@ -153,31 +155,36 @@ def test_published_packages(tmp_path: Path, registry: tuple[Path, str]) -> None:
             source, {"shapes/area.mpl": text, "x.test.mpl": "", ".key.mpl": "", "a.txt": ""}
         )
         archive = f"{directory}/ann/shapes/{version}.tar.gz"
-        assert said(source, "publish", "--registry", str(directory)) == f"  Published: {archive}\n"
-    assert "cannot be replaced" in said(source, "publish", "--registry", str(directory), status=1)
+        assert (
+            run_meshc(source, "publish", "--registry", str(directory))
+            == f"  Published: {archive}\n"
+        )
+    assert "cannot be replaced" in run_meshc(
+        source, "publish", "--registry", str(directory), status=1
+    )
     listing = subprocess.check_output(["tar", "tzf", archive], text=True).split()
     assert listing == ["main.mpl", "mesh.toml", "shapes/area.mpl"]
     subprocess.run(["sha256sum", "--check", "SHA256SUMS"], cwd=directory / "ann/shapes", check=True)
 
     app = project(tmp_path / "app", '"ann/shapes" = "1.0.0"')
-    assert "the package `ann/shapes` 1.0.0 is not installed" in said(app, "run", ".", status=1)
-    assert "no registry is configured for `ann/shapes`" in said(app, "deps", status=1)
+    assert "the package `ann/shapes` 1.0.0 is not installed" in run_meshc(app, "run", ".", status=1)
+    assert "no registry is configured for `ann/shapes`" in run_meshc(app, "deps", status=1)
     fetched = "  Fetching ann/shapes {}\nResolved 1 dependencies\n"
-    assert said(app, "deps", "--registry", url) == fetched.format("1.0.0")
-    assert said(app, "run", ".") == "6\n"
+    assert run_meshc(app, "deps", "--registry", url) == fetched.format("1.0.0")
+    assert run_meshc(app, "run", ".") == "6\n"
     project(app, '"ann/shapes" = "1.1.0"')
-    assert said(app, "deps", "--registry", str(directory)) == fetched.format("1.1.0")
-    assert said(app, "run", ".") == "5\n"
+    assert run_meshc(app, "deps", "--registry", str(directory)) == fetched.format("1.1.0")
+    assert run_meshc(app, "run", ".") == "5\n"
     sha256 = hashlib.sha256(Path(archive).read_bytes()).hexdigest()
     assert (locked(app)[0]["source"], locked(app)[0]["sha256"]) == (archive, sha256)
-    # The lock says where it was, and what it was.
+    # The lock file records the archive's location and checksum.
     shutil.rmtree(app / ".mesh")
-    assert said(app, "deps") == fetched.format("1.1.0")
+    assert run_meshc(app, "deps") == fetched.format("1.1.0")
     shutil.rmtree(app / ".mesh")
     Path(archive).write_bytes(b"else")
-    assert "does not match the published checksum" in said(app, "deps", status=1)
+    assert "does not match the published checksum" in run_meshc(app, "deps", status=1)
     project(app, '"ann/shapes" = "2.0.0"')
-    assert "the available versions are 1.0.0, 1.1.0" in said(
+    assert "the available versions are 1.0.0, 1.1.0" in run_meshc(
         app, "deps", "--registry", url, status=1
     )
 
@@ -203,7 +210,9 @@ def test_published_packages(tmp_path: Path, registry: tuple[Path, str]) -> None:
         ("", b"", "cannot be unpacked"),
     ],
 )
-def test_archives_that_reach_further(name: str, kind: bytes, message: str, tmp_path: Path) -> None:
+def test_unsafe_or_corrupt_archive_is_rejected(
+    name: str, kind: bytes, message: str, tmp_path: Path
+) -> None:
     folder = tmp_path / "registry" / "shapes"
     folder.mkdir(parents=True)
     archive = folder / "1.0.0.tar.gz"
@@ -217,22 +226,22 @@ def test_archives_that_reach_further(name: str, kind: bytes, message: str, tmp_p
     sha256 = hashlib.sha256(archive.read_bytes()).hexdigest()
     (folder / "SHA256SUMS").write_text(f"{sha256}  1.0.0.tar.gz\n")
     app = project(tmp_path / "app", 'shapes = "1.0.0"')
-    assert message in said(app, "deps", "--registry", "../registry", status=1)
+    assert message in run_meshc(app, "deps", "--registry", "../registry", status=1)
     assert not [path for path in tmp_path.rglob("*") if path.name == "evil.mpl"]
     assert not (app / ".mesh" / "packages" / "shapes@1.0.0").exists()
 
 
-def test_packages_whose_files_have_been_changed(tmp_path: Path) -> None:
-    """They become again what the lock says, without a network."""
+def test_locally_modified_packages_are_restored(tmp_path: Path) -> None:
+    """The locked contents are restored without network access."""
     origin = package(tmp_path / "shapes", "shapes")
     git(origin, "init")
     commit(origin, AREA)
     published = package(tmp_path / "published", "ann/forms")
     (published / "shapes" / "area.mpl").rename(published / "shapes" / "volume.mpl")
     registry = tmp_path / "registry"
-    said(published, "publish", "--registry", str(registry))
+    run_meshc(published, "publish", "--registry", str(registry))
     app = project(tmp_path / "app", 'shapes = { git = "../shapes" }', '"ann/forms" = "1.0.0"')
-    said(app, "deps", "--registry", str(registry))
+    run_meshc(app, "deps", "--registry", str(registry))
     shutil.rmtree(registry)
     shutil.rmtree(origin)
     inside = app / ".mesh"
@@ -240,69 +249,75 @@ def test_packages_whose_files_have_been_changed(tmp_path: Path) -> None:
     volume = inside / "packages" / "ann" / "forms@1.0.0" / "shapes" / "volume.mpl"
     for changed, name in ((area, "shapes"), (volume, "ann/forms")):
         restored = f"  Restoring {name}, which was modified locally\nResolved 2 dependencies\n"
-        assert said(app, "deps") == "Dependencies up to date\n"
+        assert run_meshc(app, "deps") == "Dependencies up to date\n"
         changed.write_text("pub fn area(w :: Int, h :: Int) = 0\n")
-        assert said(app, "deps") == restored
+        assert run_meshc(app, "deps") == restored
         assert changed.read_text() == AREA
         added = changed.with_name("added.mpl")
         added.write_text("")
-        assert said(app, "deps") == restored
+        assert run_meshc(app, "deps") == restored
         assert not added.exists()
         changed.unlink()
-        assert said(app, "deps") == restored
+        assert run_meshc(app, "deps") == restored
         assert changed.exists()
 
 
-def test_packages_that_nothing_needs_any_more(tmp_path: Path) -> None:
-    """Their modules can no longer be imported, or would be in the way of others."""
+def test_unused_packages_are_removed(tmp_path: Path) -> None:
+    """Their modules must not remain importable or conflict with other modules."""
     source = package(tmp_path / "shapes", "shapes")
     git(source, "init")
     commit(source, AREA)
     registry = str(tmp_path / "registry")
-    said(source, "publish", "--registry", registry)
+    run_meshc(source, "publish", "--registry", registry)
     app = project(tmp_path / "app", 'shapes = "1.0.0"')
-    said(app, "deps", "--registry", registry)
+    run_meshc(app, "deps", "--registry", registry)
     project(app, 'shapes = { git = "../shapes" }')
-    said(app, "deps")
-    assert said(app, "run", ".") == "6\n"
+    run_meshc(app, "deps")
+    assert run_meshc(app, "run", ".") == "6\n"
     project(app)
-    assert said(app, "deps") == ("  Removed shapes, which is no longer needed\nNo dependencies\n")
-    assert "E0031" in said(app, "run", ".", status=1)
+    assert run_meshc(app, "deps") == (
+        "  Removed shapes, which is no longer needed\nNo dependencies\n"
+    )
+    assert "E0031" in run_meshc(app, "run", ".", status=1)
     assert not [path for path in (app / ".mesh").rglob("*") if path.is_file()]
-    assert said(app, "deps") == "No dependencies\n"
+    assert run_meshc(app, "deps") == "No dependencies\n"
 
 
-def test_python_packages_that_a_package_needs(tmp_path: Path) -> None:
+def test_missing_python_requirement_of_a_dependency_is_a_warning(tmp_path: Path) -> None:
     money = package(tmp_path / "shapes", "shapes")
     app = project(tmp_path / "app", 'shapes = { path = "../shapes" }')
-    assert said(app, "deps") == "Resolved 1 dependencies\n"
-    assert said(app, "check", ".") == ""
+    assert run_meshc(app, "deps") == "Resolved 1 dependencies\n"
+    assert run_meshc(app, "check", ".") == ""
     with open(money / "mesh.toml", "a") as manifest:
         manifest.write('[python]\nrequires = ["nosuch-package"]\n')
-    # The program is in the cache when it is run again.
+    # The second `run` uses the cache, and must still print the warning.
     for command in "check", "run", "run", "check":
-        told = said(app, command, ".")
-        assert "[W0007] Warning: the Python package `nosuch-package` is not installed" in told
-        assert "shapes/mesh.toml:7:14" in told
+        output = run_meshc(app, command, ".")
+        assert "[W0007] Warning: the Python package `nosuch-package` is not installed" in output
+        assert "shapes/mesh.toml:7:14" in output
 
 
-def test_packages_that_do_not_go_together(tmp_path: Path) -> None:
+def test_cyclic_conflicting_and_missing_dependencies_are_errors(tmp_path: Path) -> None:
     package(tmp_path / "shapes", "shapes", 'other = { path = "../other" }')
     package(tmp_path / "other", "other", 'shapes = { path = "../shapes" }')
     app = project(tmp_path / "app", 'shapes = { path = "../shapes" }')
-    assert "Dependency cycle detected: shapes -> other -> shapes" in said(app, "deps", status=1)
+    assert "Dependency cycle detected: shapes -> other -> shapes" in run_meshc(
+        app, "deps", status=1
+    )
     package(tmp_path / "other", "other", 'base = { path = "../base" }')
     for name in ("base", "base2"):
         write_files(tmp_path / name, {"mesh.toml": PACKAGE.format(name, "1")})
     project(app, 'shapes = { path = "../shapes" }', 'base = { path = "../base2" }')
-    assert "Dependency conflict: two packages are called `base`" in said(app, "run", ".", status=1)
+    assert "Dependency conflict: two packages are called `base`" in run_meshc(
+        app, "run", ".", status=1
+    )
     project(app, 'shapes = { path = "../gone" }')
-    assert "the package `shapes` is not in '../gone'" in said(app, "run", ".", status=1)
+    assert "the package `shapes` is not in '../gone'" in run_meshc(app, "run", ".", status=1)
 
 
-def test_a_package_with_a_path_cannot_be_published(tmp_path: Path) -> None:
+def test_package_with_a_path_dependency_cannot_be_published(tmp_path: Path) -> None:
     source = package(tmp_path / "shapes", "shapes", 'other = { path = "../other" }')
     package(tmp_path / "other", "other")
-    said_ = said(source, "publish", "--registry", str(tmp_path / "r"), status=1)
-    assert "a published package cannot have the path dependency `other`" in said_
+    output = run_meshc(source, "publish", "--registry", str(tmp_path / "r"), status=1)
+    assert "a published package cannot have the path dependency `other`" in output
     assert not (tmp_path / "r").exists()

@@ -1,4 +1,4 @@
-"""`meshc doc`."""
+"""Standard library documentation with `meshc doc`."""
 
 from __future__ import annotations
 
@@ -19,7 +19,9 @@ def page(capsys: pytest.CaptureFixture[str], *arguments: str) -> str:
     return printed.out
 
 
-def test_a_function(capsys: pytest.CaptureFixture[str]) -> None:
+def test_function_page_has_signature_description_and_example(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     assert page(capsys, "String.split") == (
         "String.split(text :: String, separator :: String) -> List<String>\n"
         "\n"
@@ -30,7 +32,7 @@ def test_a_function(capsys: pytest.CaptureFixture[str]) -> None:
     )
 
 
-def test_a_function_of_two_arities_a_value_and_one_that_waits(
+def test_pages_show_overloads_constants_and_blocking_functions(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     text = page(capsys, "List.sort")
@@ -41,7 +43,7 @@ def test_a_function_of_two_arities_a_value_and_one_that_waits(
     assert page(capsys, "Node.spawn").startswith("Node.spawn :: (String, F) -> Pid\n")
 
 
-def test_modules(capsys: pytest.CaptureFixture[str]) -> None:
+def test_default_page_lists_every_module(capsys: pytest.CaptureFixture[str]) -> None:
     listing = page(capsys)
     assert listing == page(capsys, "modules")
     owners = {
@@ -54,7 +56,7 @@ def test_modules(capsys: pytest.CaptureFixture[str]) -> None:
     assert "  String      Unicode strings\n" in listing
 
 
-def test_a_type_has_traits(capsys: pytest.CaptureFixture[str]) -> None:
+def test_type_page_lists_the_implemented_traits(capsys: pytest.CaptureFixture[str]) -> None:
     assert "This type implements Debug, Display, Eq, Hash, Ord.\n" in page(capsys, "Bytes")
     assert "This type implements" not in page(capsys, "Math")
 
@@ -74,7 +76,7 @@ def test_internal_functions_are_hidden(capsys: pytest.CaptureFixture[str]) -> No
 
 
 @pytest.mark.parametrize("module", ["String", "List", "prelude", "traits", "Iter"])
-def test_a_module(module: str, capsys: pytest.CaptureFixture[str]) -> None:
+def test_module_page_lists_every_function(module: str, capsys: pytest.CaptureFixture[str]) -> None:
     text = page(capsys, module)
     assert text.startswith(f"{module}: ")
     for name, entry in LIBRARY.items():
@@ -82,7 +84,7 @@ def test_a_module(module: str, capsys: pytest.CaptureFixture[str]) -> None:
             assert entry.heading in text
 
 
-def test_a_part_of_a_name(capsys: pytest.CaptureFixture[str]) -> None:
+def test_partial_name_lists_the_matching_functions(capsys: pytest.CaptureFixture[str]) -> None:
     headings = [line for line in page(capsys, "sort").splitlines() if line[2] != " "]
     assert [line.partition("(")[0] for line in headings] == [
         "  List.sort",
@@ -105,7 +107,9 @@ def test_a_part_of_a_name(capsys: pytest.CaptureFixture[str]) -> None:
         ("Nothing.at_all", "`meshc doc` lists the modules"),
     ],
 )
-def test_what_does_not_exist(wrong: str, near: str, capsys: pytest.CaptureFixture[str]) -> None:
+def test_unknown_name_is_an_error_with_a_suggestion(
+    wrong: str, near: str, capsys: pytest.CaptureFixture[str]
+) -> None:
     assert main(["doc", wrong]) == 1
     printed = capsys.readouterr()
     assert printed.out == ""

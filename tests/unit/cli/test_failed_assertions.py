@@ -1,4 +1,4 @@
-"""What `meshc test` shows of assertions that failed."""
+"""Reports of failed assertions in `meshc test`."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from pathlib import Path
 from tests.unit.cli.test_test_command import output_of
 
 
-def test_a_comparison_shows_what_differs_down_to_the_field(tmp_path: Path) -> None:
+def test_assert_eq_shows_a_diff_of_nested_fields(tmp_path: Path) -> None:
     text = """
 struct Address do
   city :: String

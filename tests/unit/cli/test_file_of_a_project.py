@@ -1,4 +1,4 @@
-"""`meshc check`, `run` and `build` of one file see the project that it lies in."""
+"""`meshc check`, `run` and `build` of a single file resolve imports in the enclosing project."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ FILES = {
     "tools/script.mpl": "import Ledger\nimport List\n"
     'fn main() do\n  println("script ${Ledger.total([1, 2])}")\nend\n',
     "alone.mpl": 'fn main() do\n  println("alone")\nend\n',
-    # What the file does not import is no part of its program.
+    # Modules that the file does not import are not compiled.
     "unfinished.mpl": "fn nonsense(\n",
 }
 
@@ -47,16 +47,16 @@ def meshc(directory: Path, *arguments: str) -> tuple[int, str, str]:
     return done.returncode, done.stdout, done.stderr
 
 
-def test_run(project: Path) -> None:
+def test_run_imports_project_modules(project: Path) -> None:
     assert meshc(project, "run", "tools/script.mpl") == (0, "script #3\n", "")
     assert meshc(project / "types", "run", "../tools/script.mpl") == (0, "script #3\n", "")
     assert meshc(project, "run", "alone.mpl") == (0, "alone\n", "")
-    # The code cache notices a change of what is imported.
+    # A change to an imported module invalidates the code cache.
     (project / "types/user_id.mpl").write_text('pub fn show(n :: Int) = "no. ${n}"\n')
     assert meshc(project, "run", "tools/script.mpl") == (0, "script no. 3\n", "")
 
 
-def test_check_of_a_module(project: Path) -> None:
+def test_check_reports_errors_in_imported_modules(project: Path) -> None:
     assert meshc(project, "check", "ledger.mpl") == (0, "", "")
     assert meshc(project, "check", "types/user_id.mpl") == (0, "", "")
     (project / "types/user_id.mpl").write_text("pub fn show(n :: Int) = n + nowhere\n")
@@ -65,7 +65,7 @@ def test_check_of_a_module(project: Path) -> None:
     assert "undefined variable: nowhere" in errors and "types/user_id.mpl:1:29" in errors
 
 
-def test_build(project: Path) -> None:
+def test_build_includes_imported_modules(project: Path) -> None:
     status, _, errors = meshc(project, "build", "tools/script.mpl", "-o", "made")
     assert (status, errors) == (0, "  Compiled: made\n")
     done = subprocess.run([project / "made"], capture_output=True, text=True, check=True)

@@ -1,4 +1,4 @@
-"""`meshc init`: projects that run, and what it refuses."""
+"""`meshc init` creates working projects and rejects invalid arguments."""
 
 from __future__ import annotations
 
@@ -11,32 +11,32 @@ from tests.cluster.mesh_programs import Program, killing_programs, reserved_port
 from tests.unit.cli.test_command_line import meshc
 
 
-def session(directory: Path, *commands: str) -> str:
-    """What commands print, each to succeed."""
-    said = ""
+def run_commands(directory: Path, *commands: str) -> str:
+    """Run `meshc` commands, assert that each succeeds, and return their combined output."""
+    output = ""
     for command in commands:
         done = meshc(*command.split(), cwd=directory)
         assert (done.returncode, done.stderr) == (0, ""), command
-        said += done.stdout
-    return said
+        output += done.stdout
+    return output
 
 
 def test_a_new_project_runs_and_has_a_test(tmp_path: Path) -> None:
-    assert session(tmp_path, "init app") == "Created project 'app'\n"
+    assert run_commands(tmp_path, "init app") == "Created project 'app'\n"
     app = tmp_path / "app"
-    assert "1 passed" in session(app, "test")
-    assert session(app, "check .", "run .") == "Hello, world!\n"
-    assert session(app, "fmt --check .") == ""
+    assert "1 passed" in run_commands(app, "test")
+    assert run_commands(app, "check .", "run .") == "Hello, world!\n"
+    assert run_commands(app, "fmt --check .") == ""
     manifest = tomllib.loads((app / "mesh.toml").read_text())
     assert manifest == {"package": {"name": "app", "version": "0.1.0"}, "dependencies": {}}
 
 
-def test_a_clustered_project(tmp_path: Path) -> None:
-    assert session(tmp_path, "init --clustered app") == "Created clustered project 'app'\n"
+def test_clustered_project_runs_standalone_and_as_a_node(tmp_path: Path) -> None:
+    assert run_commands(tmp_path, "init --clustered app") == "Created clustered project 'app'\n"
     app = tmp_path / "app"
     files = {path.name for path in app.iterdir()}
     assert files == {"mesh.toml", "main.mpl", "work.mpl", "tests", "README.md", ".gitignore"}
-    assert session(app, "fmt --check .") == ""
+    assert run_commands(app, "fmt --check .") == ""
     assert "1 passed" in meshc("test", cwd=app).stdout
     done = meshc("run", ".", cwd=app)
     assert (done.returncode, done.stdout) == (0, "")
@@ -56,13 +56,13 @@ def test_a_clustered_project(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("database", ["sqlite", "postgres"])
-def test_services(database: str, tmp_path: Path) -> None:
-    """tests/web/test_todo_service.py lets them run."""
-    made = session(tmp_path, f"init app --template todo-api --db {database}")
-    assert made == "Created todo-api project 'app'\n"
+def test_todo_api_project_passes_its_checks_and_tests(database: str, tmp_path: Path) -> None:
+    """tests/web/test_todo_service.py runs the generated services."""
+    output = run_commands(tmp_path, f"init app --template todo-api --db {database}")
+    assert output == "Created todo-api project 'app'\n"
     app = tmp_path / "app"
-    assert session(app, "fmt --check .", "check .") == ""
-    assert session(app, "test").endswith(" (3 tests)\n")
+    assert run_commands(app, "fmt --check .", "check .") == ""
+    assert run_commands(app, "test").endswith(" (3 tests)\n")
     assert "PROJECT_NAME" not in "".join(
         path.read_text() for path in app.rglob("*") if path.is_file()
     )
@@ -72,8 +72,8 @@ TEMPLATES = ["", "--clustered", "--template todo-api", "--template todo-api --db
 
 
 @pytest.mark.parametrize("template", TEMPLATES)
-def test_nothing_in_a_new_project_is_left_over(template: str, tmp_path: Path) -> None:
-    session(tmp_path, f"init app {template}")
+def test_new_project_has_no_warnings_or_hints(template: str, tmp_path: Path) -> None:
+    run_commands(tmp_path, f"init app {template}")
     app = tmp_path / "app"
     tests = [str(path.relative_to(app)) for path in app.rglob("*.test.mpl")]
     assert tests
@@ -83,14 +83,14 @@ def test_nothing_in_a_new_project_is_left_over(template: str, tmp_path: Path) ->
 
 
 @pytest.mark.parametrize("name", ["a/b/app", "app/", 'say "hi" \\ ü'])
-def test_names(name: str, tmp_path: Path) -> None:
+def test_package_is_named_after_the_last_path_component(name: str, tmp_path: Path) -> None:
     assert meshc("init", name, cwd=tmp_path).stdout == f"Created project '{name}'\n"
     manifest = tomllib.loads((tmp_path / name / "mesh.toml").read_text())
     assert manifest["package"]["name"] == Path(name).name
-    assert session(tmp_path / name, "run .") == "Hello, world!\n"
+    assert run_commands(tmp_path / name, "run .") == "Hello, world!\n"
 
 
-def test_a_name_that_no_package_can_have(tmp_path: Path) -> None:
+def test_invalid_package_name_is_reported(tmp_path: Path) -> None:
     assert "other projects cannot depend on a package named 'my shop'" in (
         meshc("init", "my shop", cwd=tmp_path).stderr
     )
@@ -116,7 +116,9 @@ def test_a_name_that_no_package_can_have(tmp_path: Path) -> None:
         ),
     ],
 )
-def test_what_is_refused(arguments: list[str], message: str, tmp_path: Path) -> None:
+def test_invalid_name_or_option_is_rejected_and_creates_nothing(
+    arguments: list[str], message: str, tmp_path: Path
+) -> None:
     (tmp_path / "there").mkdir()
     (tmp_path / "file").write_text("")
     done = meshc("init", *arguments, cwd=tmp_path)
@@ -125,7 +127,7 @@ def test_what_is_refused(arguments: list[str], message: str, tmp_path: Path) -> 
     assert sorted(path.name for path in tmp_path.rglob("*")) == ["file", "there"]
 
 
-def test_another_database_is_a_mistake_in_the_command_line(tmp_path: Path) -> None:
+def test_unknown_database_is_a_usage_error(tmp_path: Path) -> None:
     done = meshc("init", "app", "--template", "todo-api", "--db", "mysql", cwd=tmp_path)
     assert done.returncode == 2
     assert (

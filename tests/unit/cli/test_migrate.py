@@ -1,4 +1,4 @@
-"""`meshc migrate`: migrations in SQLite, and what PostgreSQL does in another way."""
+"""`meshc migrate` with SQLite, and the cases in which PostgreSQL behaves differently."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ class Project:
         (self.directory / "migrations" / f"{name}.mpl").write_text(text)
 
     def migrate(self, *arguments: str) -> tuple[int, str, list[str]]:
-        """Exit status, standard output, and the lines of standard error."""
+        """Run `meshc migrate` and return its exit status, stdout and the lines of its stderr."""
         environment = {**os.environ, "XDG_CACHE_HOME": str(self.directory / "cache")}
         environment["DATABASE_URL"] = self.url
         done = forking.meshc(["migrate", *arguments], self.directory, environment)
@@ -80,7 +80,7 @@ def project(tmp_path: Path) -> Project:
     return Project(tmp_path, f"sqlite:{tmp_path / 'shop.db'}")
 
 
-def test_up_down_and_status(project: Project) -> None:
+def test_migrations_are_applied_listed_and_rolled_back(project: Project) -> None:
     assert project.migrate("up")[2] == [
         "No migrations/ directory: create the first migration with `meshc migrate generate NAME`"
     ]
@@ -120,7 +120,7 @@ def test_up_down_and_status(project: Project) -> None:
     )
 
 
-ANEW = """
+RECREATE_TABLE = """
 pub fn up(pool :: PoolHandle) -> Int!String do
   let teams = ["id:INTEGER:PRIMARY KEY"]
   Migration.create_table(pool, "teams", teams)?
@@ -139,13 +139,13 @@ pub fn down(pool :: PoolHandle) -> Int!String = Ok(0)
 """
 
 
-def test_a_table_that_is_made_anew_keeps_what_refers_to_it(project: Project) -> None:
-    """As there is no other way in SQLite to change a column."""
-    project.add("1_anew", ANEW)
+def test_recreating_a_table_preserves_the_rows_that_reference_it(project: Project) -> None:
+    """Recreating the table is the only way to alter a column in SQLite."""
+    project.add("1_anew", RECREATE_TABLE)
     assert project.migrate("up")[:2] == (0, "[%{team_id => 7}]\n")
 
 
-def test_a_path_is_no_url(project: Project) -> None:
+def test_bare_path_is_rejected_as_a_database_url(project: Project) -> None:
     project.add("1_add_users", USERS)
     project.url = "shop.db"
     assert project.migrate("up")[2] == [
@@ -166,7 +166,7 @@ REASONS = [
 
 
 @pytest.mark.parametrize(("code", "reason", "before"), REASONS)
-def test_a_failure_leaves_nothing(
+def test_failed_migration_is_rolled_back(
     project: Project, code: str, reason: str, before: list[str]
 ) -> None:
     project.add("1_fails", FAILING.replace("REASON", code))
@@ -182,7 +182,7 @@ def test_a_failure_leaves_nothing(
 
 UP, DOWN = (f"pub fn {name}(pool :: PoolHandle) -> Int!String" for name in ("up", "down"))
 
-LACKING = [
+INCOMPLETE = [
     (f"{UP} = Ok(0)", f"`{DOWN}`"),
     (f"{UP} = Ok(0)\nfn down(pool :: PoolHandle) = 4", f"`{DOWN}`"),
     (f"fn up(a, b) = Ok(0)\n{DOWN} = Ok(0)", f"`{UP}`"),
@@ -190,8 +190,8 @@ LACKING = [
 ]
 
 
-@pytest.mark.parametrize(("text", "lacking"), LACKING)
-def test_a_migration_without_its_functions(project: Project, text: str, lacking: str) -> None:
+@pytest.mark.parametrize(("text", "lacking"), INCOMPLETE)
+def test_migration_must_define_up_and_down(project: Project, text: str, lacking: str) -> None:
     project.add("1_half", text)
     status, _, lines = project.migrate("up")
     assert status == 1
@@ -199,7 +199,7 @@ def test_a_migration_without_its_functions(project: Project, text: str, lacking:
 
 
 @pytest.mark.parametrize("text", [f"{UP} = Ok(nothing)", f"{UP} do\n  Ok(0)"])
-def test_a_migration_that_does_not_compile(project: Project, text: str) -> None:
+def test_compile_error_in_a_migration_is_reported(project: Project, text: str) -> None:
     project.add("1_half", text)
     status, _, lines = project.migrate("up")
     assert status == 1
@@ -207,7 +207,9 @@ def test_a_migration_that_does_not_compile(project: Project, text: str) -> None:
     assert not any("first" in line or "main" in line for line in lines)
 
 
-def test_in_postgresql(tmp_path: Path, postgres: str) -> None:
+def test_postgres_supports_nested_transactions_and_concurrent_indexes(
+    tmp_path: Path, postgres: str
+) -> None:
     project = Project(tmp_path, postgres)
     project.add("1_add_towns", TOWNS)
     concurrently = 'Migration.execute(pool, "CREATE INDEX CONCURRENTLY towns_id ON towns (id)")'
@@ -226,10 +228,10 @@ def test_in_postgresql(tmp_path: Path, postgres: str) -> None:
 @pytest.mark.parametrize(
     "database", ["sqlite", pytest.param("postgres", marks=pytest.mark.external)]
 )
-def test_several_programs_that_migrate_at_once(
+def test_concurrent_runs_apply_each_migration_once(
     tmp_path: Path, database: str, request: pytest.FixtureRequest
 ) -> None:
-    """One does, and the others find that it is done."""
+    """One run applies a migration, and the others skip it without failing."""
     if database == "sqlite":
         project = Project(tmp_path, f"sqlite:{tmp_path / 'shop.db'}")
     else:
@@ -248,7 +250,7 @@ def test_several_programs_that_migrate_at_once(
     assert project.migrate("down")[0] == project.migrate("down")[0] == 0
 
 
-def test_the_compiler_is_loaded_for_what_is_new_only(project: Project) -> None:
+def test_compiler_is_loaded_only_for_pending_migrations(project: Project) -> None:
     project.add("1_users", USERS)
     script = (
         "import sys; from meshc.cli import main; main(['migrate', sys.argv[1]]); "
@@ -266,7 +268,9 @@ def test_the_compiler_is_loaded_for_what_is_new_only(project: Project) -> None:
         assert done.stdout.endswith(f"{loaded}\n"), done.stderr
 
 
-def test_generate(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
+def test_generate_creates_a_valid_timestamped_migration(
+    tmp_path: Path, capfd: pytest.CaptureFixture[str]
+) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = ()\n")
     assert main(["migrate", str(tmp_path), "generate", "add_users"]) == 0
     created = capfd.readouterr().err
@@ -276,14 +280,14 @@ def test_generate(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
     assert main(["check", str(file)]) == 0
 
 
-def test_migrations_of_one_second_keep_their_order(tmp_path: Path) -> None:
+def test_migrations_generated_in_the_same_second_stay_ordered(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = ()\n")
     for name in "cba":
         assert main(["migrate", str(tmp_path), "generate", name]) == 0
     assert [file.stem[-1] for file in sorted((tmp_path / "migrations").iterdir())] == [*"cba"]
 
 
-WRONG = [
+INVALID_COMMANDS = [
     (["generate"], "error: meshc migrate: the migration needs a name"),
     (
         ["generate", "AddUsers"],
@@ -296,15 +300,15 @@ WRONG = [
     ),
     (["up", "now"], "error: unexpected 'now'"),
     ([".", "up", "now"], "error: unexpected 'now'"),
-    # Without an action it is `up`, which asks for the database.
+    # The default action is `up`, which needs the database.
     ([], "error: meshc migrate: DATABASE_URL environment variable is required"),
     (["."], "error: meshc migrate: DATABASE_URL environment variable is required"),
     ([".", "sideways"], "error: unexpected 'sideways'"),
 ]
 
 
-@pytest.mark.parametrize(("arguments", "message"), WRONG)
-def test_mistakes(
+@pytest.mark.parametrize(("arguments", "message"), INVALID_COMMANDS)
+def test_invalid_arguments_and_missing_database_url_are_errors(
     arguments: list[str],
     message: str,
     tmp_path: Path,

@@ -59,7 +59,7 @@ def test_error_message_escapes_and_redacts_an_argument(
     assert "secret" not in output
 
 
-def test_json_answer_of_a_node_is_redacted() -> None:
+def test_json_reply_of_a_node_is_redacted() -> None:
     answer = {"records": ({"error": f'{URL}?token=a" {HOSTILE}', "attempt": 1},)}
     text = json_text(answer)
     assert_harmless(text)

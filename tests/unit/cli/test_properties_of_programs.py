@@ -1,4 +1,4 @@
-"""`Test.property`: many values, and the simplest with which something fails."""
+"""Property-based testing with `Test.property`: random values and shrinking."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ end
 """
 
 
-def test_properties(tmp_path: Path) -> None:
+def test_failing_property_reports_a_shrunk_counterexample(tmp_path: Path) -> None:
     out = output_of(tmp_path, TEXT)
     assert (
         "  ✗ totals\n"
@@ -65,7 +65,7 @@ def test_properties(tmp_path: Path) -> None:
     assert "4 failed, 1 passed" in out
 
 
-def test_a_seed_gives_other_values(tmp_path: Path) -> None:
+def test_generated_values_depend_only_on_the_seed(tmp_path: Path) -> None:
     text = 'test("x") do\n  Test.property(fn -> println("${Test.any_int(0..1000)}") end)\nend\n'
     once = output_of(tmp_path, text)
     assert once == output_of(tmp_path, text)

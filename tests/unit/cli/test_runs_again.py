@@ -1,5 +1,4 @@
-"""`meshc test --failed`, `--watch` and `--slowest`: which tests are run again, and in which order;
-`meshc check --watch`."""
+"""Rerunning: `meshc test --failed`, `--watch` and `--slowest`, and `meshc check --watch`."""
 
 from __future__ import annotations
 
@@ -51,21 +50,21 @@ def names(out: str) -> list[str]:
     return re.findall(r"[✓✗] (\w+)", out)
 
 
-def test_failed(project: Path, cache: dict[str, str]) -> None:
+def test_failed_option_reruns_only_the_failed_tests(project: Path, cache: dict[str, str]) -> None:
     assert names(meshc_test(project, env=cache).stdout) == ["alone", "first", "price"]
-    # What was not run now is as it was.
+    # A test that is filtered out retains its previous result.
     assert names(meshc_test(project, "-k", "first", env=cache).stdout) == ["first"]
     assert names(meshc_test(project, "--failed", env=cache).stdout) == ["price"]
     (project / "taxes.mpl").write_text("pub fn tax() = nonsense\n")
     assert meshc_test(project, "--failed", env=cache).returncode == 1
     (project / "taxes.mpl").write_text("pub fn tax() = 2\n")
-    # The whole file had failed.
+    # The compile error marked the whole file as failed.
     assert names(meshc_test(project, "--failed", env=cache).stdout) == ["price", "first"]
     result = meshc_test(project, "--failed", env=cache)
     assert (result.returncode, result.stdout) == (0, "No tests failed in the last run.\n")
 
 
-def test_slowest(project: Path, cache: dict[str, str]) -> None:
+def test_slowest_option_lists_tests_by_duration(project: Path, cache: dict[str, str]) -> None:
     out = meshc_test(project, "--slowest", env=cache).stdout
     rows = re.findall(r"^ +(\d+\.\d\d)s  (.+)$", out.partition("\nSlowest:\n")[2], re.MULTILINE)
     seconds = {name: float(text) for text, name in rows}
@@ -73,25 +72,25 @@ def test_slowest(project: Path, cache: dict[str, str]) -> None:
     assert list(seconds.values()) == sorted(seconds.values(), reverse=True)
 
 
-def test_watch(project: Path, cache: dict[str, str]) -> None:
+def test_watch_reruns_only_the_affected_tests(project: Path, cache: dict[str, str]) -> None:
     with watching(project, "test", cache) as running:
-        assert names(_until_it_waits(running)) == ["alone", "first", "price"]
+        assert names(_read_until_idle(running)) == ["alone", "first", "price"]
         (project / "taxes.mpl").write_text("pub fn tax() = 1 + 1\n")
-        out = _until_it_waits(running)
+        out = _read_until_idle(running)
         assert "Changed: taxes.mpl\n" in out
         assert names(out) == ["price", "first"]
         assert "2 passed" in out
         (project / "b.test.mpl").write_text(B.replace("30", "3"))
-        assert names(_until_it_waits(running)) == ["alone"]
+        assert names(_read_until_idle(running)) == ["alone"]
         (project / "main.mpl").write_text("fn main() = nothing\n")
-        assert "No tests are affected.\n" in _until_it_waits(running)
+        assert "No tests are affected.\n" in _read_until_idle(running)
         (project / "prices.mpl").write_text("pub fn price() = nonsense\n")
-        _until_it_waits(running)
+        _read_until_idle(running)
         (project / "prices.mpl").write_text("pub fn price() = 1 + 2\n")
-        assert "first" in names(_until_it_waits(running))
+        assert "first" in names(_read_until_idle(running))
 
 
-def test_watch_sees_changes_of_packages(project: Path, cache: dict[str, str]) -> None:
+def test_watch_detects_changes_in_path_dependencies(project: Path, cache: dict[str, str]) -> None:
     package = '[package]\nname = "{}"\nversion = "1"\n'
     depends = '[dependencies]\nmoney = { path = "../money" }\n'
     app, money = project / "app", project / "money"
@@ -99,37 +98,37 @@ def test_watch_sees_changes_of_packages(project: Path, cache: dict[str, str]) ->
     test = 'from Euros import euro\n\ntest("euro") do\n  assert_eq(euro(), 1)\nend\n'
     files = {"mesh.toml": package.format("app") + depends, "a.test.mpl": test, "b.test.mpl": B}
     with watching(write_files(app, files), "test", cache) as running:
-        assert names(_until_it_waits(running)) == ["euro", "alone"]
+        assert names(_read_until_idle(running)) == ["euro", "alone"]
         (money / "euros.mpl").write_text("pub fn euro() = 2\n")
-        out = _until_it_waits(running)
+        out = _read_until_idle(running)
         assert "Changed: ../money/euros.mpl\n" in out
         assert names(out) == ["euro"]
 
 
-def test_check_watch(project: Path, cache: dict[str, str]) -> None:
+def test_check_watch_rechecks_after_each_change(project: Path, cache: dict[str, str]) -> None:
     with watching(project, "check", cache, ".") as running:
         assert (
-            _until_it_waits(running) == "\nNo errors. Waiting for changes; press Ctrl-C to stop.\n"
+            _read_until_idle(running) == "\nNo errors. Waiting for changes; press Ctrl-C to stop.\n"
         )
         (project / "taxes.mpl").write_text("pub fn tax() = nonsense\n")
-        out = _until_it_waits(running)
+        out = _read_until_idle(running)
         assert out.startswith("\nChanged: taxes.mpl\n[E0004] Error: undefined variable: nonsense")
         assert out.endswith("\nWaiting for changes; press Ctrl-C to stop.\n")
         (project / "mesh.toml").write_text("nonsense")
-        assert "[CFG0002]" in _until_it_waits(running)
+        assert "[CFG0002]" in _read_until_idle(running)
         (project / "mesh.toml").unlink()
-        assert "[E0004]" in _until_it_waits(running)
+        assert "[E0004]" in _read_until_idle(running)
         (project / "taxes.mpl").write_text("pub fn tax() = 2\n")
-        assert "No errors." in _until_it_waits(running)
+        assert "No errors." in _read_until_idle(running)
 
 
-def test_check_watch_of_one_file(tmp_path: Path, cache: dict[str, str]) -> None:
+def test_check_watch_accepts_a_single_file(tmp_path: Path, cache: dict[str, str]) -> None:
     file = tmp_path / "alone.mpl"
     file.write_text("fn main() = nonsense\n")
     with watching(tmp_path, "check", cache, "alone.mpl") as running:
-        assert "[E0004]" in _until_it_waits(running)
+        assert "[E0004]" in _read_until_idle(running)
         file.write_text("fn main() = ()\n")
-        assert "No errors." in _until_it_waits(running)
+        assert "No errors." in _read_until_idle(running)
     done = meshc("check", "--watch", "nowhere.mpl", cwd=tmp_path)
     assert (done.returncode, done.stderr) == (1, "error: 'nowhere.mpl' does not exist\n")
     assert meshc("check", "--watch", "--json", "alone.mpl", cwd=tmp_path).returncode == 2
@@ -139,7 +138,7 @@ def test_check_watch_of_one_file(tmp_path: Path, cache: dict[str, str]) -> None:
 def watching(
     directory: Path, command: str, cache: dict[str, str], *arguments: str
 ) -> Iterator[subprocess.Popen[str]]:
-    """A command that waits for changes; an interrupt ends it."""
+    """Run a command with `--watch`. Afterwards, interrupt it and check that it exits cleanly."""
     running = forking.Popen(
         [sys.executable, "-m", "meshc", command, "--watch", *arguments],
         cwd=directory,
@@ -159,7 +158,7 @@ def watching(
         running.communicate()
 
 
-def _until_it_waits(running: subprocess.Popen[str]) -> str:
+def _read_until_idle(running: subprocess.Popen[str]) -> str:
     assert running.stdout is not None
     read: Callable[[], str] = running.stdout.readline
     out = ""

@@ -1,7 +1,7 @@
-"""The scripts that make and keep the private environment, with a stand-in for Python.
+"""The scripts that create and update the virtual environment, tested with a fake Python.
 
-The stand-in answers `-m venv` by making a directory with itself in it and `-m pip` by doing
-nothing; it notes what it was asked. So a test takes milliseconds and no network.
+For `-m venv`, the fake creates a directory with a copy of itself. For `-m pip`, it installs
+nothing. It logs both calls. A test therefore takes milliseconds and needs no network.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ import pytest
 
 SCRIPTS = Path(__file__).parents[3] / "scripts"
 
-STAND_IN = """#!/bin/sh
+FAKE_PYTHON = """#!/bin/sh
 log="{log}"
 case "$1 $2" in
     "-c import"*) exit 0 ;;
@@ -41,7 +41,7 @@ def project(tmp_path: Path) -> Path:
     (root / "pyproject.toml").write_text("one")
     (root / "scripts" / "constraints.txt").write_text("trio==1")
     python = tmp_path / "python3"
-    python.write_text(STAND_IN.format(log=tmp_path / "log", root=root))
+    python.write_text(FAKE_PYTHON.format(log=tmp_path / "log", root=root))
     python.chmod(0o755)
     return root
 
@@ -62,30 +62,30 @@ def run(project: Path, *arguments: str, script: str = "meshc") -> tuple[str, str
     return output, errors, running.returncode
 
 
-def asked(project: Path) -> list[str]:
+def take_calls(project: Path) -> list[str]:
     log = project.parent / "log"
     words = [line.split()[0] for line in log.read_text().splitlines()] if log.exists() else []
     log.unlink(missing_ok=True)
     return words
 
 
-def test_the_first_run_makes_the_environment_and_the_second_does_not(project: Path) -> None:
+def test_only_the_first_run_creates_the_environment(project: Path) -> None:
     output, errors, status = run(project, "run", "x y")
     assert (output, status) == ("ran run x y\n", 0)
     assert errors.count("\n") == 1
     assert errors.startswith("meshc: first run, ")
-    assert asked(project) == ["venv", "pip"]
+    assert take_calls(project) == ["venv", "pip"]
     assert run(project, "again") == ("ran again\n", "", 0)
-    assert asked(project) == []
+    assert take_calls(project) == []
 
 
 @pytest.mark.parametrize("file", ["pyproject.toml", "scripts/constraints.txt"])
 def test_changed_dependencies_update_the_environment_in_place(project: Path, file: str) -> None:
     run(project)
-    asked(project)
+    take_calls(project)
     (project / file).write_text("two")
     assert "pyproject.toml or constraints.txt has changed" in run(project)[1]
-    assert asked(project) == ["pip"]
+    assert take_calls(project) == ["pip"]
     assert run(project)[1] == ""
 
 
@@ -128,26 +128,26 @@ def test_an_update_invalidates_the_groups_that_it_leaves_out(project: Path) -> N
     assert not (project / ".venv" / ".mesh-test").exists()
 
 
-def test_a_half_made_environment_is_made_anew(project: Path) -> None:
+def test_an_incomplete_environment_is_recreated(project: Path) -> None:
     run(project)
-    asked(project)
+    take_calls(project)
     (project / ".venv" / ".mesh-package").unlink()
     (project / ".venv" / "rubbish").write_text("")
     run(project)
-    assert asked(project) == ["venv", "pip"]
+    assert take_calls(project) == ["venv", "pip"]
     assert not (project / ".venv" / "rubbish").exists()
 
 
 def test_a_moved_project_gets_a_new_environment(project: Path) -> None:
     run(project)
-    asked(project)
+    take_calls(project)
     moved = project.parent / "moved"
     project.rename(moved)
     assert run(moved, "here")[0] == "ran here\n"
-    assert asked(moved) == ["venv", "pip"]
+    assert take_calls(moved) == ["venv", "pip"]
 
 
-def test_a_failure_shows_why_and_leaves_nothing(project: Path) -> None:
+def test_a_failed_installation_is_reported_and_cleaned_up(project: Path) -> None:
     (project / "fail").write_text("")
     output, errors, status = run(project)
     assert (output, status) == ("", 1)
@@ -157,34 +157,34 @@ def test_a_failure_shows_why_and_leaves_nothing(project: Path) -> None:
     assert run(project, "now")[0] == "ran now\n"
 
 
-def test_a_benchmark_goes_without_what_cannot_be_installed(project: Path) -> None:
+def test_a_benchmark_runs_even_if_its_optional_packages_fail_to_install(project: Path) -> None:
     run(project)
-    asked(project)
+    take_calls(project)
     (project / "fail").write_text("")
     output, errors, status = run(project, "local", "--quick", script="bench")
     assert (output, status) == ("ran --quick\n", 0)
     assert "it cannot be installed; the reason is in .venv.log" in errors
     assert (project / ".venv.log").read_text() == "no network\n"
-    # It is tried again, until it is there.
+    # Each run retries the installation until it succeeds.
     (project / "fail").unlink()
     assert "meshc: adding what is needed for bench" in run(project, "local", script="bench")[1]
     assert run(project, "local", script="bench") == ("ran \n", "", 0)
-    assert asked(project) == ["pip", "pip"]
-    # Other benchmarks compare with nothing that must be installed.
+    assert take_calls(project) == ["pip", "pip"]
+    # The other benchmarks need no additional packages.
     (project / ".venv" / ".mesh-bench").unlink()
     assert run(project, "check", script="bench")[1] == ""
 
 
-def test_long_runs_have_what_tests_have(project: Path) -> None:
+def test_stress_script_installs_the_test_group(project: Path) -> None:
     assert run(project, "fire", script="stress")[0] == "ran fire\n"
     assert (project / ".venv" / ".mesh-test").exists()
 
 
-def test_concurrent_first_runs_make_one_environment(project: Path) -> None:
+def test_concurrent_first_runs_create_one_environment(project: Path) -> None:
     runs = [start(project, str(n)) for n in range(4)]
     for n, running in enumerate(runs):
         assert running.communicate(timeout=60)[0] == f"ran {n}\n"
-    assert asked(project) == ["venv", "pip"]
+    assert take_calls(project) == ["venv", "pip"]
     assert not (project / ".venv.lock").exists()
 
 
@@ -208,7 +208,7 @@ def test_setup_does_not_start_python_in_the_current_directory(
     assert set((project.parent / "directories").read_text().splitlines()) == {str(project)}
 
 
-def test_without_a_suitable_python(project: Path) -> None:
+def test_missing_or_outdated_python_is_an_error(project: Path) -> None:
     python = project.parent / "python3"
     python.write_text("#!/bin/sh\nexit 1\n")
     done = subprocess.run(
@@ -223,7 +223,7 @@ def test_without_a_suitable_python(project: Path) -> None:
 
 
 def _tools(project: Path) -> Path:
-    """A directory with the tools that the scripts use, and no Python."""
+    """Return a directory that contains the tools that the scripts use, but no Python."""
     tools = project.parent / "tools"
     tools.mkdir()
     for name in ("cat", "cmp", "cp", "mkdir", "rm", "sleep", "tail", "readlink"):

@@ -1,4 +1,4 @@
-"""`assert_snapshot`: texts that are kept beside the test file."""
+"""Snapshot testing with `assert_snapshot`, which stores snapshots next to the test file."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ test("other") do
   assert_snapshot(Some(1))
 end
 """
-KEPT = """= items
+SNAPSHOT = """= items
 | [
 |   Item {
 |     name: "A name that is long enough for a line of its own, 1"
@@ -48,17 +48,17 @@ KEPT = """= items
 """
 
 
-def test_snapshots(tmp_path: Path) -> None:
-    kept = tmp_path / "x.test.snap"
+def test_update_saves_snapshots_and_a_mismatch_shows_a_diff(tmp_path: Path) -> None:
+    saved = tmp_path / "x.test.snap"
     out = output_of(tmp_path, TEXT)
     assert (
         "x.test.mpl:18: assert_snapshot: no snapshot yet; run `meshc test --update` to save:\n"
         in out
     )
     assert out.endswith("status 1\n")
-    assert not kept.exists()
+    assert not saved.exists()
     assert output_of(tmp_path, TEXT, "--update").endswith("status 0\n")
-    assert kept.read_text() == KEPT
+    assert saved.read_text() == SNAPSHOT
     assert output_of(tmp_path, TEXT).endswith("status 0\n")
     out = output_of(tmp_path, TEXT.replace('"hot"', '"cold"').replace("Some(1)", "Some(2)"))
     assert (
@@ -70,20 +70,20 @@ def test_snapshots(tmp_path: Path) -> None:
         "      +     tags: [sweet, cold]\n"
     ) in out
     assert "      - Some(1)\n      + Some(2)\n" in out
-    assert kept.read_text() == KEPT
+    assert saved.read_text() == SNAPSHOT
 
 
-def test_a_run_of_some_tests_keeps_the_others(tmp_path: Path) -> None:
+def test_filtered_update_preserves_the_other_snapshots(tmp_path: Path) -> None:
     output_of(tmp_path, TEXT, "--update")
     output_of(tmp_path, TEXT.replace("Some(1)", "Some(2)"), "--update", "-k", "other")
-    assert (tmp_path / "x.test.snap").read_text() == KEPT.replace("Some(1)", "Some(2)")
+    assert (tmp_path / "x.test.snap").read_text() == SNAPSHOT.replace("Some(1)", "Some(2)")
 
 
-def test_what_no_test_asks_for_goes(tmp_path: Path) -> None:
+def test_update_removes_unused_snapshots(tmp_path: Path) -> None:
     output_of(tmp_path, TEXT, "--update")
     without = TEXT[: TEXT.index('test("other")')]
     output_of(tmp_path, without, "--update")
-    assert (tmp_path / "x.test.snap").read_text() == KEPT[: KEPT.index("\n= other")]
+    assert (tmp_path / "x.test.snap").read_text() == SNAPSHOT[: SNAPSHOT.index("\n= other")]
 
 
 NAMES = """
@@ -109,10 +109,10 @@ end
 """
 
 
-def test_each_snapshot_has_a_name_of_its_own(tmp_path: Path) -> None:
+def test_snapshot_names_are_unique_and_independent_of_test_order(tmp_path: Path) -> None:
     output_of(tmp_path, NAMES, "--update")
-    kept = (tmp_path / "x.test.snap").read_text()
-    assert kept.replace("\n| ", ": ").strip().split("\n\n") == [
+    saved = (tmp_path / "x.test.snap").read_text()
+    assert saved.replace("\n| ", ": ").strip().split("\n\n") == [
         *("= case: a1", "= case (2): a2", "= case (2.1): b1", "= case (2.1) (1): last"),
         *("= case (2.2): b2", "= x: first", "= x (2): second", "= x (2) (1): other test"),
     ]
@@ -121,19 +121,19 @@ def test_each_snapshot_has_a_name_of_its_own(tmp_path: Path) -> None:
     assert output_of(tmp_path, NAMES.replace("b1", "a1"), "-k", "x").endswith("status 0\n")
 
 
-def test_the_last_snapshot_of_a_file_goes_with_its_test(tmp_path: Path) -> None:
-    kept = tmp_path / "x.test.snap"
+def test_update_removes_a_snapshot_file_that_becomes_empty(tmp_path: Path) -> None:
+    saved = tmp_path / "x.test.snap"
     for without in ('test("plain") do\nend\n', "fn main() = ()\n"):
         output_of(tmp_path, TEXT, "--update")
-        # What runs no test, or not all of them, removes nothing.
+        # Only a complete run with `--update` removes snapshots.
         output_of(tmp_path, without, "--update", "--list")
         output_of(tmp_path, without)
-        assert kept.exists()
+        assert saved.exists()
         assert output_of(tmp_path, without, "--update").endswith("status 0\n")
-        assert not kept.exists()
+        assert not saved.exists()
 
 
-def test_snapshots_of_a_test_file_that_is_gone(tmp_path: Path) -> None:
+def test_update_removes_the_snapshots_of_a_deleted_test_file(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = ()\n")
     (tmp_path / "deep").mkdir()
     gone = tmp_path / "deep" / "gone.test.snap"
@@ -147,13 +147,13 @@ def test_snapshots_of_a_test_file_that_is_gone(tmp_path: Path) -> None:
     assert meshc_test(tmp_path, "--update").stderr == removed
     assert not gone.exists()
     assert other.exists()
-    # Also where it was the last test file.
+    # This also works when no test file remains.
     (tmp_path / "x.test.mpl").unlink()
     meshc_test(tmp_path, "--update")
     assert [path.name for path in tmp_path.rglob("*.snap")] == ["other.snap"]
 
 
-def test_a_file_that_cannot_be_read(tmp_path: Path) -> None:
+def test_unreadable_snapshot_file_fails_the_tests(tmp_path: Path) -> None:
     (tmp_path / "x.test.snap").mkdir()
     out = output_of(tmp_path, TEXT)
     assert "x.test.snap" in out

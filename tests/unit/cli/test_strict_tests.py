@@ -1,4 +1,4 @@
-"""`meshc test --strict`: what tests leave behind."""
+"""Detection of leaked processes and unread messages with `meshc test --strict`."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ end
 """
 
 
-def test_strict(tmp_path: Path) -> None:
+def test_strict_fails_tests_that_leak_messages_or_processes(tmp_path: Path) -> None:
     assert output_of(tmp_path, TEXT).endswith("status 0\n")
     out = output_of(tmp_path, TEXT, "--strict")
     assert out.startswith(
@@ -43,7 +43,9 @@ def test_strict(tmp_path: Path) -> None:
     ), out
 
 
-def test_strict_tells_all_that_is_left(tmp_path: Path) -> None:
+def test_strict_reports_leaks_after_a_failed_assertion_but_not_after_a_panic(
+    tmp_path: Path,
+) -> None:
     tests = """
 test("both") do
   send(self(), "mail")

@@ -1,4 +1,4 @@
-"""A `for` around tests makes a test of each case."""
+"""Table-driven tests: a `for` around `test` defines one test for each item."""
 
 from __future__ import annotations
 
@@ -35,9 +35,9 @@ fn more_of(n :: Int) -> Int = n * 10
 """
 
 
-def test_cases(tmp_path: Path) -> None:
+def test_each_case_runs_as_a_separate_test(tmp_path: Path) -> None:
     out = output_of(tmp_path, TEXT)
-    told = "once for each test\n"
+    printed = "once for each test\n"
     assert out == (
         "x.test.mpl\n"
         "  ✓ size of 1\n"
@@ -45,12 +45,12 @@ def test_cases(tmp_path: Path) -> None:
         "    x.test.mpl:6: assert_eq failed\n"
         "      left:  many\n"
         "      right: few\n"
-        f"{told}  ✓ group > 1 and 0\n"
-        f"{told}  ✓ group > 1 and 10\n"
-        f"{told}  ✗ group > 2 and 0\n"
+        f"{printed}  ✓ group > 1 and 0\n"
+        f"{printed}  ✓ group > 1 and 10\n"
+        f"{printed}  ✗ group > 2 and 0\n"
         "    x.test.mpl:20: assert_receive (_, _, 2) timed out after 20ms\n"
         "      in the mailbox: (2, 0, 3)\n"
-        f"{told}  ✗ group > 2 and 20\n"
+        f"{printed}  ✗ group > 2 and 20\n"
         "    x.test.mpl:20: assert_receive (_, _, 2) timed out after 20ms\n"
         "      in the mailbox: (2, 20, 3)\n"
         "\n3 failed, 3 passed in 0.00s\n"
@@ -58,5 +58,5 @@ def test_cases(tmp_path: Path) -> None:
     )
 
 
-def test_a_case_is_chosen_by_its_name(tmp_path: Path) -> None:
+def test_case_can_be_selected_by_name(tmp_path: Path) -> None:
     assert "1 passed in 0.00s (1 test)" in output_of(tmp_path, TEXT, "-k", "size of 1")

@@ -1,4 +1,4 @@
-"""Colours: on a terminal, unless somebody says otherwise."""
+"""Diagnostics on a terminal, which are coloured unless the user disables colour."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ HINT = "`meshc explain E0004` for more information."
 
 
 def on_terminal(path: Path, *options: str, **environment: str) -> str:
-    """What `meshc check` writes to a terminal."""
+    """Run `meshc check` with a pseudo-terminal as standard error, and return that output."""
     ours, theirs = pty.openpty()
     kept = {k: v for k, v in os.environ.items() if k not in ("NO_COLOR", "FORCE_COLOR")}
     try:
@@ -35,7 +35,7 @@ def on_terminal(path: Path, *options: str, **environment: str) -> str:
         while True:
             try:
                 part = os.read(ours, 65536)
-            except OSError:  # how Linux says that nobody writes any more
+            except OSError:  # Linux raises EIO when the other side is closed.
                 break
             if not part:
                 break
@@ -54,7 +54,7 @@ def program(tmp_path: Path) -> Path:
     return path
 
 
-def test_colours_on_a_terminal(program: Path) -> None:
+def test_diagnostics_are_coloured_on_a_terminal(program: Path) -> None:
     text = on_terminal(program)
     assert "\x1b[31m[E0004] Error:\x1b[0m undefined variable: totl" in text
     assert text.endswith(f"{HINT}\nerror: Compilation failed due to errors above.\n")
@@ -68,18 +68,20 @@ def test_colours_on_a_terminal(program: Path) -> None:
         ((), {"MESH_COLOR": "never", "FORCE_COLOR": "1"}),
     ],
 )
-def test_no_colours(program: Path, options: tuple[str, ...], environment: dict[str, str]) -> None:
+def test_option_or_environment_variable_disables_colour(
+    program: Path, options: tuple[str, ...], environment: dict[str, str]
+) -> None:
     text = on_terminal(program, *options, **environment)
     assert "\x1b" not in text
     assert "[E0004] Error: undefined variable: totl" in text and HINT in text
 
 
-def test_json_is_nothing_but_objects(program: Path) -> None:
+def test_json_output_on_a_terminal_contains_only_objects(program: Path) -> None:
     text = on_terminal(program, "--json")
     assert [line[0] + line[-1] for line in text.splitlines()] == ["{}", "{}"]
 
 
-def test_no_hint_elsewhere(program: Path) -> None:
+def test_piped_output_has_no_explain_hint_or_colour(program: Path) -> None:
     done = subprocess.run(
         [sys.executable, "-m", "meshc", "check", str(program)],
         capture_output=True,

@@ -1,4 +1,4 @@
-"""`meshc test`: what it runs, prints and returns."""
+"""`meshc test`: test selection, execution, output and exit statuses."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ end
 
 @pytest.fixture
 def project(tmp_path: Path) -> Path:
-    # An entry file that could not even be compiled is no part of the tests' program.
+    # The entry file is invalid on purpose: `meshc test` must not compile it.
     (tmp_path / "main.mpl").write_text("fn main() do nonsense end\n")
     (tmp_path / "ledger.mpl").write_text(
         "pub fn total(xs) = List.reduce(xs, 0, fn sum, x -> sum + x end)\n"
@@ -50,7 +50,10 @@ def meshc_test(
 
 
 def output_of(directory: Path, text: str, *arguments: str) -> str:
-    """What a run of one file prints, times taken out, with its exit status as the last line."""
+    """Run `text` as a test file and return its stdout, a `status N` line and its stderr.
+
+    Durations in stdout are replaced with "0.00s".
+    """
     (directory / "x.test.mpl").write_text(text)
     result = meshc_test(directory, *arguments)
     assert "Traceback" not in result.stderr, result.stderr
@@ -61,7 +64,7 @@ def _without_times(text: str) -> str:
     return re.sub(r"\d+\.\d\ds", "0.00s", text)
 
 
-def test_a_passing_file(project: Path) -> None:
+def test_passing_file_lists_its_tests_and_exits_with_status_0(project: Path) -> None:
     assert output_of(project, BOOKKEEPING) == (
         "x.test.mpl\n"
         "  ✓ ledger > adds up\n"
@@ -74,7 +77,7 @@ def test_a_passing_file(project: Path) -> None:
     )
 
 
-def test_failures_tell_place_and_values_and_do_not_end_the_test(project: Path) -> None:
+def test_failed_assertions_report_location_and_values_and_the_test_continues(project: Path) -> None:
     text = """
 test("sums") do
   assert(1 +   1 == 3)
@@ -106,15 +109,15 @@ end
     )
 
 
-def test_each_file_tells_its_own_time(project: Path) -> None:
-    """The second file takes no time of its own, whatever the first has taken."""
+def test_each_file_reports_its_own_duration(project: Path) -> None:
+    """The duration of the second file must not include that of the first."""
     slow = 'test("slow") do\n  Timer.sleep(1500)\nend\n'
     (project / "a.test.mpl").write_text(slow)
     (project / "b.test.mpl").write_text('test("quick") do\nend\n')
     times = re.findall(r"passed in (\d+\.\d\d)s", meshc_test(project).stdout)
-    first, second, all_of_them = map(float, times)
+    first, second, total = map(float, times)
     assert first >= 1.5
-    assert first + second <= all_of_them + 0.02
+    assert first + second <= total + 0.02
 
 
 def test_failures_show_the_payload_of_variants(project: Path) -> None:
@@ -146,7 +149,7 @@ end
     assert "1 passed in 0.00s (1 test)\nstatus 0\n" in output_of(project, text)
 
 
-def test_an_error_that_a_test_ends_with_is_a_failure(project: Path) -> None:
+def test_returning_err_fails_the_test(project: Path) -> None:
     text = """
 fn number(text :: String) -> Int!String = Err("no number: ${text}")
 test("sums") do
@@ -161,7 +164,7 @@ end
     assert "1 failed, 1 passed in 0.00s\n" in output
 
 
-def test_a_none_that_ends_a_test_early_is_a_failure(project: Path) -> None:
+def test_returning_none_early_fails_the_test(project: Path) -> None:
     text = """
 test("early") do
   let n = "x".to_int()?
@@ -235,7 +238,7 @@ end
     assert out.endswith("status 1\n")
 
 
-TEARDOWN_OF_NAMES = """
+TEARDOWN_WITH_VARIABLES = """
 describe("names") do
   setup do
     let outer = "setup"
@@ -276,23 +279,23 @@ end
 """
 
 
-def test_a_teardown_knows_what_the_test_has_bound(project: Path) -> None:
-    out = output_of(project, TEARDOWN_OF_NAMES, "-k", "all bound")
+def test_teardown_sees_the_variables_that_the_test_has_bound(project: Path) -> None:
+    out = output_of(project, TEARDOWN_WITH_VARIABLES, "-k", "all bound")
     assert "body 3\nboth: 1, 2\nfirst: 1\nalways: setup\n  ✓" in out
-    out = output_of(project, TEARDOWN_OF_NAMES, "-k", "at the end")
+    out = output_of(project, TEARDOWN_WITH_VARIABLES, "-k", "at the end")
     assert out.startswith(
         "x.test.mpl\nboth: 1, 2\nfirst: 1\nalways: setup\n  ✗ names > fails at the end\n"
         "    x.test.mpl:20: panic: late\n"
     )
-    out = output_of(project, TEARDOWN_OF_NAMES, "-k", "between")
+    out = output_of(project, TEARDOWN_WITH_VARIABLES, "-k", "between")
     assert out.startswith("x.test.mpl\nfirst: 1\nalways: setup\n  ✗ names > fails between\n")
-    out = output_of(project, TEARDOWN_OF_NAMES, "-k", "at once")
+    out = output_of(project, TEARDOWN_WITH_VARIABLES, "-k", "at once")
     assert out.startswith("x.test.mpl\nalways: setup\n  ✗ names > fails at once\n")
-    out = output_of(project, TEARDOWN_OF_NAMES, "-k", "hides")
+    out = output_of(project, TEARDOWN_WITH_VARIABLES, "-k", "hides")
     assert out.startswith("x.test.mpl\nboth: 1, 2\nfirst: 1\nalways: body\n  ✓")
 
 
-def test_a_teardown_that_fails_runs_once(project: Path) -> None:
+def test_failing_teardown_runs_once(project: Path) -> None:
     text = """
 describe("once") do
   teardown do
@@ -310,7 +313,7 @@ end
     )
 
 
-def test_a_name_that_only_some_tests_bind(project: Path) -> None:
+def test_teardown_cannot_use_a_variable_that_only_some_tests_bind(project: Path) -> None:
     text = """
 describe("some") do
   teardown do
@@ -379,8 +382,8 @@ end
     assert "not reached" not in out
 
 
-def test_a_test_body_receives_what_it_has_sent_itself(project: Path) -> None:
-    """05 §18."""
+def test_a_test_receives_messages_that_it_sent_to_itself(project: Path) -> None:
+    """`assert_receive` works with both the default and an explicit timeout."""
     text = """
 test("default") do
   send(self(), 42)
@@ -394,7 +397,7 @@ end
     assert "2 passed" in output_of(project, text)
 
 
-def test_assert_receive_takes_the_first_that_matches_and_leaves_the_others(project: Path) -> None:
+def test_assert_receive_removes_only_the_first_matching_message(project: Path) -> None:
     text = """
 fn limit() do
   println("asked once")
@@ -425,7 +428,7 @@ end
     )
 
 
-def test_what_a_test_leaves_is_killed(project: Path) -> None:
+def test_leftover_processes_are_killed_after_each_test(project: Path) -> None:
     text = """
 actor idler() do
   receive do
@@ -443,7 +446,7 @@ end
     assert "2 passed" in output_of(project, text)
 
 
-def test_mock_actors(project: Path) -> None:
+def test_mock_actor_runs_until_stopped_and_its_panic_fails_the_test(project: Path) -> None:
     text = """
 test("echo") do
   let me = self()
@@ -474,7 +477,7 @@ end
     assert "x.test.mpl:17: panic: mock got 1\n" in out
 
 
-def test_names_of_groups_labels_and_other_layouts(project: Path) -> None:
+def test_nested_groups_interpolated_labels_and_optional_parentheses_work(project: Path) -> None:
     text = """
 describe "a ${1 + 1}" do
   fn helper() = 3
@@ -498,7 +501,7 @@ end
     )
 
 
-def test_words_of_tests_are_names_elsewhere(project: Path) -> None:
+def test_contextual_test_keywords_can_be_identifiers(project: Path) -> None:
     text = """
 fn test(n) = n + 1
 fn describe(text) = "<${text}>"
@@ -525,7 +528,7 @@ end
     assert result.stdout == "own true\n"
 
 
-def test_a_function_of_its_own_called_assert(project: Path) -> None:
+def test_user_function_can_shadow_assert(project: Path) -> None:
     text = """
 fn assert(n) do
   println("own ${n}")
@@ -558,7 +561,9 @@ def test_assertions_are_unknown_outside_test_files(project: Path, call: str) -> 
         ('test("x") do\n', "P0001", ""),
     ],
 )
-def test_errors_in_a_test_file(project: Path, text: str, code: str, message: str) -> None:
+def test_invalid_test_file_is_reported_as_a_compile_error(
+    project: Path, text: str, code: str, message: str
+) -> None:
     out = output_of(project, text)
     assert f"[{code}]" in out or code in out
     assert message in out
@@ -572,14 +577,14 @@ def test_a_file_without_tests_runs_its_main(project: Path) -> None:
     assert "1 failed, 0 passed in 0.00s (0 tests)\nstatus 1\n" in output_of(project, text)
 
 
-def test_a_run_that_ends_early_has_failed(project: Path) -> None:
+def test_file_that_exits_before_running_all_tests_fails(project: Path) -> None:
     text = 'fn zero() = 0\ntest("a") do\nend\ntest("${1 / zero()}") do\nend\n'
     out = output_of(project, text)
     assert "ENDED EARLY: x.test.mpl\n  status 1 before all tests had been run\n" in out
     assert "1 failed, 0 passed in 0.00s (1 test)\nstatus 1\nMesh panic at x.test.mpl:4:" in out
 
 
-def test_several_files(project: Path) -> None:
+def test_files_are_discovered_filtered_and_summarized(project: Path) -> None:
     (project / "a.test.mpl").write_text('test("a") do\n  assert(false)\nend\n')
     for hidden in (".hidden", "target"):
         (project / hidden).mkdir()
@@ -607,13 +612,13 @@ def test_several_files(project: Path) -> None:
     assert _without_times(result.stdout).endswith("\n2 passed in 0.00s (1 test)\n")
 
 
-def test_a_time_limit(project: Path) -> None:
+def test_timeout_fails_only_the_blocked_test(project: Path) -> None:
     text = 'test("waits") do\n  receive do\n    :never -> ()\n  end\nend\ntest("next") do\nend\n'
     out = output_of(project, text, "--timeout", "20")
     assert "  ✗ waits\n    timed out after 20ms\n  ✓ next\n" in out
 
 
-def test_nothing_to_run(tmp_path: Path) -> None:
+def test_project_without_tests_or_an_entry_file_passes(tmp_path: Path) -> None:
     (tmp_path / "mesh.toml").write_text('[package]\nname = "lib"\nversion = "1.0.0"\n')
     result = meshc_test(tmp_path)
     assert (result.returncode, result.stdout) == (0, "No *.test.mpl files found.\n")
@@ -622,7 +627,7 @@ def test_nothing_to_run(tmp_path: Path) -> None:
     assert meshc_test(tmp_path).returncode == 0
 
 
-def test_mistakes(tmp_path: Path) -> None:
+def test_invalid_targets_and_options_are_errors(tmp_path: Path) -> None:
     (tmp_path / "x").mkdir()
     for arguments, message in [
         (["x"], "Could not resolve a Mesh project root for test target"),
@@ -635,7 +640,7 @@ def test_mistakes(tmp_path: Path) -> None:
     assert meshc_test(tmp_path, "--html", "pages").returncode == 2
 
 
-def test_output_that_nobody_can_read(project: Path) -> None:
+def test_broken_pipe_is_not_an_error(project: Path) -> None:
     (project / "x.test.mpl").write_text(BOOKKEEPING)
     reading, writing = os.pipe()
     os.close(reading)
@@ -652,7 +657,7 @@ def test_output_that_nobody_can_read(project: Path) -> None:
     assert (done.stderr, done.returncode) == ("", 0)
 
 
-def test_colours_only_where_wanted(project: Path) -> None:
+def test_piped_output_is_coloured_only_when_forced(project: Path) -> None:
     (project / "x.test.mpl").write_text(BOOKKEEPING)
     plain = meshc_test(project).stdout
     assert "\x1b" not in plain
@@ -662,7 +667,7 @@ def test_colours_only_where_wanted(project: Path) -> None:
     assert "\x1b" not in meshc_test(project, "--no-color", env={"FORCE_COLOR": "1"}).stdout
 
 
-# ---------------------------------------------------------------- order, several at a time, reports
+# Shuffling, parallel runs and JUnit reports
 
 LETTERS = "".join(f'test("{c}") do\n  println("{c}")\nend\n' for c in "abcdefgh")
 
@@ -671,7 +676,7 @@ def _order(out: str) -> str:
     return "".join(re.findall(r"✓ (\w)", out))
 
 
-def test_a_seed_decides_the_order(project: Path) -> None:
+def test_shuffle_seed_determines_the_order_of_tests(project: Path) -> None:
     plain = output_of(project, LETTERS)
     assert _order(plain) == "abcdefgh"
     first = output_of(project, LETTERS, "--shuffle", "1")
@@ -682,7 +687,7 @@ def test_a_seed_decides_the_order(project: Path) -> None:
     assert "8 passed in" in first and first.endswith("status 0\n")
 
 
-def test_a_seed_decides_the_order_of_files(project: Path) -> None:
+def test_shuffle_also_reorders_files(project: Path) -> None:
     for name in "abcdefgh":
         (project / f"{name}.test.mpl").write_text('test("t") do\nend\n')
     out = meshc_test(project, "--shuffle", "3").stdout
@@ -690,7 +695,7 @@ def test_a_seed_decides_the_order_of_files(project: Path) -> None:
     assert sorted(names) == list("abcdefgh") != names
 
 
-MEETING = """
+RENDEZVOUS = """
 # Each of two files waits for the other.
 fn wait(times :: Int) -> Bool do
   if File.exists("THEIRS") do true else again(times) end
@@ -708,9 +713,9 @@ end
 """
 
 
-def test_several_files_at_a_time(project: Path) -> None:
+def test_files_run_in_parallel_and_are_reported_in_order(project: Path) -> None:
     for ours, theirs in (("a", "b"), ("b", "a")):
-        text = MEETING.replace("OURS", f"{ours}.txt").replace("THEIRS", f"{theirs}.txt")
+        text = RENDEZVOUS.replace("OURS", f"{ours}.txt").replace("THEIRS", f"{theirs}.txt")
         (project / f"{ours}.test.mpl").write_text(text)
     (project / "c.test.mpl").write_text('test("c") do\n  panic("no")\nend\n')
     (project / "d.test.mpl").write_text("nonsense\n")
@@ -727,11 +732,11 @@ def test_several_files_at_a_time(project: Path) -> None:
     assert result.returncode == 1
 
 
-def test_reports_stand_in_their_places_with_several_files_at_a_time(project: Path) -> None:
-    """Where both streams are one, as on a terminal."""
+def test_parallel_run_interleaves_stdout_and_stderr_like_a_serial_run(project: Path) -> None:
+    """The order matters when both streams have the same destination, such as a terminal."""
     (project / "a.test.mpl").write_text("nonsense\n")
     (project / "b.test.mpl").write_text('test("b") do\n  IO.eprintln("from b")\nend\n')
-    said = [
+    outputs = [
         forking.run(
             [sys.executable, "-m", "meshc", "test", str(project), "-j", jobs],
             stdin=subprocess.DEVNULL,
@@ -743,24 +748,24 @@ def test_reports_stand_in_their_places_with_several_files_at_a_time(project: Pat
         ).stdout
         for jobs in ("1", "2")
     ]
-    assert _without_times(said[0]) == _without_times(said[1])
-    report, _, rest = said[1].partition("COMPILE ERROR")
+    assert _without_times(outputs[0]) == _without_times(outputs[1])
+    report, _, rest = outputs[1].partition("COMPILE ERROR")
     assert "[E0004] Error:" in report
     assert "from b\n  ✓ b\n" in rest
 
 
-def test_fail_fast_begins_no_more_files(project: Path) -> None:
+def test_fail_fast_starts_no_more_files(project: Path) -> None:
     (project / "a.test.mpl").write_text('test("a") do\n  panic("no")\nend\n')
     for name in "bcdefgh":
-        # These end when the first has failed.
-        text = MEETING.replace("OURS", f"{name}.txt").replace("THEIRS", "never.txt")
+        # These files wait briefly, so that the first file fails before they finish.
+        text = RENDEZVOUS.replace("OURS", f"{name}.txt").replace("THEIRS", "never.txt")
         (project / f"{name}.test.mpl").write_text(text.replace("3000", "20"))
     out = meshc_test(project, "-j", "2", "--fail-fast").stdout
     assert out.startswith("a.test.mpl\n  ✗ a")
     assert "h.test.mpl" not in out
 
 
-def test_a_report_for_continuous_integration(project: Path) -> None:
+def test_junit_report_lists_passes_failures_and_errors(project: Path) -> None:
     (project / "a.test.mpl").write_text(
         'test("good") do\nend\n'
         'test("bad <1>") do\n  assert(false)\n  assert_eq("\x1b&", "b")\nend\n'
@@ -804,13 +809,13 @@ def test_a_report_for_continuous_integration(project: Path) -> None:
         )
 
 
-def test_a_report_of_no_tests(project: Path) -> None:
-    """Services take a report that is missing for a failure."""
+def test_junit_report_is_written_when_there_are_no_tests(project: Path) -> None:
+    """CI services treat a missing report as a failure."""
     assert meshc_test(project, "--junit", "report.xml").returncode == 0
     assert ElementTree.parse(project / "report.xml").getroot().get("tests") == "0"
 
 
-def test_a_report_that_cannot_be_written(project: Path) -> None:
+def test_unwritable_junit_report_is_an_error(project: Path) -> None:
     (project / "a.test.mpl").write_text('test("good") do\nend\n')
     result = meshc_test(project, "--junit", "nowhere/report.xml")
     assert result.returncode == 1
@@ -820,13 +825,13 @@ def test_a_report_that_cannot_be_written(project: Path) -> None:
 
 
 @pytest.mark.parametrize("arguments", [["-j", "0"], ["-j", "x"], ["--shuffle", "x"]])
-def test_wrong_numbers(project: Path, arguments: list[str]) -> None:
+def test_invalid_job_count_or_seed_is_a_usage_error(project: Path, arguments: list[str]) -> None:
     result = meshc_test(project, *arguments)
     assert result.returncode == 2
     assert "usage: meshc test" in result.stderr
 
 
-def test_definitions_in_tests(project: Path) -> None:
+def test_setup_and_test_bodies_may_contain_definitions(project: Path) -> None:
     text = """
 describe("all") do
   setup do

@@ -1,4 +1,4 @@
-"""`meshc test --json`: what editors and scripts are told."""
+"""The event stream of `meshc test --json`, for editors and scripts."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ end
 
 
 def events(directory: Path, *arguments: str, status: int = 0) -> list[dict[str, Any]]:
-    """What is told, without the times."""
+    """Run `meshc test --json` and return its events without their durations."""
     done = meshc_test(directory, "--json", *arguments)
     assert (done.returncode, done.stderr) == (status, "")
     found = [json.loads(line) for line in done.stdout.splitlines()]
@@ -36,7 +36,7 @@ def events(directory: Path, *arguments: str, status: int = 0) -> list[dict[str, 
     return found
 
 
-def test_events(tmp_path: Path) -> None:
+def test_events_report_passes_failures_and_compile_errors_in_file_order(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = ()\n")
     (tmp_path / "a.test.mpl").write_text(PASSES)
     (tmp_path / "b.test.mpl").write_text(FAILS)
@@ -89,13 +89,13 @@ def test_a_timeout_is_reported_as_a_failure(tmp_path: Path) -> None:
     ]
 
 
-def test_what_a_file_prints_outside_of_tests(tmp_path: Path) -> None:
+def test_output_outside_tests_is_part_of_the_file_event(tmp_path: Path) -> None:
     (tmp_path / "a.test.mpl").write_text('fn main() = println("alone")\n')
     (tmp_path / "main.mpl").write_text("fn main() = ()\n")
     assert events(tmp_path)[1] == {"action": "pass", "file": "a.test.mpl", "output": "alone\n"}
 
 
-def test_a_list_of_tests(tmp_path: Path) -> None:
+def test_list_option_emits_an_event_for_each_test(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = ()\n")
     assert events(tmp_path) == []
     (tmp_path / "a.test.mpl").write_text(PASSES)
@@ -104,7 +104,7 @@ def test_a_list_of_tests(tmp_path: Path) -> None:
     ]
 
 
-def test_what_keeps_all_tests_from_being_run(tmp_path: Path) -> None:
+def test_invalid_target_or_option_is_an_error_without_events(tmp_path: Path) -> None:
     done = meshc_test(tmp_path, "--json", "nowhere")
     assert (done.returncode, done.stdout) == (1, "")
     assert json.loads(done.stderr)["message"] == "Test target 'nowhere' does not exist"

@@ -1,4 +1,4 @@
-"""`meshc verify`: check, form and tests in one go."""
+"""`meshc verify`, which runs `check`, `fmt --check` and `test`."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ def verify(project: Path, *arguments: str, **environment: str) -> tuple[int, str
     return done.returncode, re.sub(r"\d+\.\d\ds", "0.00s", done.stdout), done.stderr
 
 
-def test_nothing_is_wrong(project: Path) -> None:
-    said = "a.test.mpl\n  ✓ price\n\n1 passed in 0.00s\n\n1 passed in 0.00s (1 test)\n"
-    assert verify(project) == (0, said, "")
-    assert verify(project, GITHUB_ACTIONS="true") == (0, said, "")
+def test_valid_project_passes(project: Path) -> None:
+    expected = "a.test.mpl\n  ✓ price\n\n1 passed in 0.00s\n\n1 passed in 0.00s (1 test)\n"
+    assert verify(project) == (0, expected, "")
+    assert verify(project, GITHUB_ACTIONS="true") == (0, expected, "")
 
 
-def test_each_part_can_fail(project: Path) -> None:
+def test_failure_of_any_step_fails_the_command(project: Path) -> None:
     (project / "prices.mpl").write_text("pub fn price()=3\n")
     status, out, err = verify(project)
     assert (status, err) == (1, "  would reformat: ./prices.mpl\n1 file(s) would be reformatted\n")
@@ -48,8 +48,8 @@ def test_each_part_can_fail(project: Path) -> None:
     assert err.endswith("The tests have not been run.\n")
 
 
-def test_annotations(project: Path) -> None:
-    """The path is that in the repository, of which the project is a folder."""
+def test_failures_are_annotated_in_github_actions(project: Path) -> None:
+    """Paths are relative to the repository root, which is the project's parent here."""
     inside = {"GITHUB_ACTIONS": "true", "GITHUB_WORKSPACE": str(project.parent)}
     text = MAIN.replace("println(", "println( ")
     write_files(project, {"main.mpl": text, "prices.mpl": "pub fn price() = 4\n"})
@@ -70,12 +70,12 @@ def test_an_error_in_a_test_file_is_annotated(project: Path) -> None:
     assert err.count("::error file=") == 1
 
 
-def test_a_package_has_no_main(project: Path) -> None:
+def test_package_without_an_entry_file_passes(project: Path) -> None:
     (project / "main.mpl").unlink()
     (project / "mesh.toml").write_text('[package]\nname = "prices"\nversion = "1"\n')
     assert verify(project)[0] == 0
 
 
-def test_what_is_no_project(project: Path) -> None:
+def test_path_that_is_not_a_directory_is_an_error(project: Path) -> None:
     assert verify(project, "main.mpl") == (1, "", "error: 'main.mpl' is not a directory\n")
     assert verify(project, "nowhere") == (1, "", "error: 'nowhere' is not a directory\n")

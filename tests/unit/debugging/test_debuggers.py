@@ -1,4 +1,4 @@
-"""Breakpoints in Mesh lines, a look at where a program failed, and what takes time."""
+"""Breakpoints on Mesh source lines, post-mortem debugging and profiling."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def run(program: Path, text: str, *options: str) -> subprocess.CompletedProcess[
     )
 
 
-def test_a_break_and_the_place_of_a_failure(program: Path) -> None:
+def test_pdb_stops_at_debug_break_and_at_a_panic(program: Path) -> None:
     done = run(program, "p n\nc\np cents, people\nup\nc\n", "--pdb")
     stops = [line for line in done.stdout.splitlines() if line.startswith(("> ", "(pdb) > "))]
     assert "share.mpl(15)main()" in stops[0]
@@ -63,7 +63,7 @@ def test_a_break_and_the_place_of_a_failure(program: Path) -> None:
     assert done.stderr == "Mesh panic at share.mpl:3: division by zero\n"
 
 
-def test_leaving_pdb_is_no_failure(program: Path) -> None:
+def test_quitting_pdb_exits_without_a_crash_report(program: Path) -> None:
     done = run(program, "q\n")
     assert (done.stderr, done.returncode) == ("", 1)
 
@@ -96,7 +96,7 @@ TICKS_ON_REQUEST = OTHERS.replace("sleep(200)", "sleep(30)").replace(
 )
 
 
-def test_others_go_on_while_one_stands_at_a_breakpoint(program: Path) -> None:
+def test_other_processes_run_while_one_is_stopped_in_pdb(program: Path) -> None:
     program.write_text(TICKS_ON_REQUEST)
     with subprocess.Popen(
         [sys.executable, "-m", "meshc", "run", program.name],
@@ -122,7 +122,7 @@ def test_others_go_on_while_one_stands_at_a_breakpoint(program: Path) -> None:
             running.kill()
 
 
-def test_on_a_terminal(program: Path) -> None:
+def test_pdb_on_a_terminal_completes_names_while_other_processes_run(program: Path) -> None:
     program.write_text(TICKS_ON_REQUEST)
     command = [sys.executable, "-m", "meshc", "run", program.name]
     terminal = Terminal(command, program.parent)
@@ -130,7 +130,7 @@ def test_on_a_terminal(program: Path) -> None:
         terminal.wait_for("(pdb) ")
         (program.parent / "stopped").touch()
         terminal.wait_for("tick 3")
-        # Completed by Tab.
+        # Tab completes `cen` to `cents`.
         terminal.type("p cen\t * 10\r")
         terminal.wait_for("70")
         terminal.type("c\r")
@@ -140,14 +140,14 @@ def test_on_a_terminal(program: Path) -> None:
         terminal.close()
 
 
-def test_an_interrupt_at_the_prompt_ends_the_program(program: Path) -> None:
+def test_interrupt_at_the_prompt_exits_and_restores_the_terminal(program: Path) -> None:
     program.write_text(OTHERS)
     line = f"{sys.executable} -m meshc run {program.name}; stty -a | grep -o ' -\\?icanon'"
     terminal = Terminal(["sh", "-c", f"trap : INT; {line}"], program.parent)
     try:
         terminal.wait_for("(pdb) ")
         terminal.type("\x03")
-        # The terminal reads whole lines again.
+        # The terminal is back in canonical (line-buffered) mode.
         assert "-" not in terminal.wait_for("icanon").splitlines()[-1]
         terminal.end()
     finally:
@@ -165,15 +165,15 @@ def test_two_actors_stop_one_after_the_other(program: Path) -> None:
     assert (done.stderr, done.returncode) == ("", 0)
 
 
-def test_breakpoints(program: Path) -> None:
+def test_pdb_sets_breakpoints_by_mesh_file_and_line(program: Path) -> None:
     done = run(program, "b share.mpl:8\nb share.mpl:3\nb none.mpl:3\nc\np n\nc\np people\nc\n")
     assert "*** 'none.mpl' not found" in done.stdout
     assert "share.mpl(8)clerk()" in done.stdout
     assert "share.mpl(3)share()\n-> whole / people\n(pdb) 0\n" in done.stdout
 
 
-@pytest.mark.skipif(sys.version_info >= (3, 13), reason="looks for files of Python only")
-def test_breakpoints_of_pdb_in_a_built_program(tmp_path: Path) -> None:
+@pytest.mark.skipif(sys.version_info >= (3, 13), reason="pdb accepts only Python files")
+def test_standard_pdb_sets_breakpoints_in_a_built_program(tmp_path: Path) -> None:
     project = tmp_path / "app"
     project.mkdir()
     main = project / "main.mpl"
@@ -193,7 +193,7 @@ def test_breakpoints_of_pdb_in_a_built_program(tmp_path: Path) -> None:
     assert f"> {main}(3)share()\n-> whole / people\n(Pdb) 0\n" in done.stdout
 
 
-def test_profile(program: Path, tmp_path: Path) -> None:
+def test_profile_reports_mesh_functions(program: Path, tmp_path: Path) -> None:
     program.write_text("fn fib(n) do\n  if n < 2 do n else fib(n - 1) + fib(n - 2) end\nend\n")
     with program.open("a") as file:
         file.write('\nfn main() = println("${fib(15)}")\n')
@@ -208,7 +208,7 @@ def test_profile(program: Path, tmp_path: Path) -> None:
 
 
 class Client:
-    """An editor's side of the Debug Adapter Protocol."""
+    """A minimal Debug Adapter Protocol client."""
 
     def __init__(self, port: int) -> None:
         import socket
@@ -225,7 +225,7 @@ class Client:
         self._file.flush()
         return self._count
 
-    def ask(self, command: str, **arguments: object) -> dict[str, Any]:
+    def call(self, command: str, **arguments: object) -> dict[str, Any]:
         number = self.send(command, **arguments)
         while (message := self._read()).get("request_seq") != number:
             self.events.append(message)
@@ -243,7 +243,7 @@ class Client:
     def _read(self) -> dict[str, Any]:
         length = 0
         while (line := self._file.readline().strip()) or not length:
-            assert line, "the debugger has gone"
+            assert line, "the debugger closed the connection"
             if line.startswith(b"Content-Length:"):
                 length = int(line.partition(b":")[2])
         found: dict[str, Any] = json.loads(self._file.read(length))
@@ -251,7 +251,7 @@ class Client:
 
 
 @pytest.mark.slow
-def test_breakpoints_of_an_editor(program: Path) -> None:
+def test_dap_client_stops_at_a_breakpoint_and_evaluates_variables(program: Path) -> None:
     pytest.importorskip("debugpy")
     port = free_ports(1)[0]
     program.write_text(SHARE.replace("  Debug.break()\n", ""))
@@ -263,20 +263,20 @@ def test_breakpoints_of_an_editor(program: Path) -> None:
         try:
             assert running.stderr.readline() == f"Waiting for a debugger at 127.0.0.1:{port}\n"
             client = Client(port)
-            client.ask("initialize", adapterID="test", pathFormat="path")
+            client.call("initialize", adapterID="test", pathFormat="path")
             client.send("attach", justMyCode=True)
             client.event("initialized")
-            client.ask("setBreakpoints", source={"path": str(program)}, breakpoints=[{"line": 3}])
-            client.ask("configurationDone")
+            client.call("setBreakpoints", source={"path": str(program)}, breakpoints=[{"line": 3}])
+            client.call("configurationDone")
             thread = client.event("stopped")["threadId"]
-            frames = client.ask("stackTrace", threadId=thread)["stackFrames"]
+            frames = client.call("stackTrace", threadId=thread)["stackFrames"]
             assert [(frame["name"], frame["line"]) for frame in frames[:2]] == [
                 ("share", 3),
                 ("clerk", 8),
             ]
-            shown = client.ask("evaluate", expression="people", frameId=frames[0]["id"])
+            shown = client.call("evaluate", expression="people", frameId=frames[0]["id"])
             assert shown["result"] == "0"
-            client.ask("continue", threadId=thread)
+            client.call("continue", threadId=thread)
             client.event("terminated")
             client.send("disconnect")
             assert running.wait(30) == 0
@@ -287,7 +287,9 @@ def test_breakpoints_of_an_editor(program: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("own_code", [True, False])
-def test_others_go_on_while_an_editor_has_stopped_one(program: Path, own_code: bool) -> None:
+def test_other_processes_run_while_one_is_stopped_by_a_dap_client(
+    program: Path, own_code: bool
+) -> None:
     pytest.importorskip("debugpy")
     port = free_ports(1)[0]
     program.write_text(OTHERS.replace("    Debug.break()\n", "").replace(", timeout: 50", ""))
@@ -299,20 +301,20 @@ def test_others_go_on_while_an_editor_has_stopped_one(program: Path, own_code: b
         try:
             running.stderr.readline()
             client = Client(port)
-            client.ask("initialize", adapterID="test", pathFormat="path")
+            client.call("initialize", adapterID="test", pathFormat="path")
             client.send("attach", justMyCode=own_code)
             client.event("initialized")
-            client.ask("setBreakpoints", source={"path": str(program)}, breakpoints=[{"line": 5}])
-            client.ask("configurationDone")
+            client.call("setBreakpoints", source={"path": str(program)}, breakpoints=[{"line": 5}])
+            client.call("configurationDone")
             thread = client.event("stopped")["threadId"]
             assert [running.stdout.readline() for _ in range(3)] == [
                 f"tick {n}\n" for n in (1, 2, 3)
             ]
-            (frame, *_) = client.ask("stackTrace", threadId=thread)["stackFrames"]
+            (frame, *_) = client.call("stackTrace", threadId=thread)["stackFrames"]
             assert frame["line"] == 5
-            shown = client.ask("evaluate", expression="cents", frameId=frame["id"])
+            shown = client.call("evaluate", expression="cents", frameId=frame["id"])
             assert shown["result"] == "7"
-            client.ask("continue", threadId=thread)
+            client.call("continue", threadId=thread)
             client.event("terminated")
             client.send("disconnect")
             assert running.wait(30) == 0

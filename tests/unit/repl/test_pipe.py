@@ -1,4 +1,4 @@
-"""`meshc repl` in a pipe: no prompts, values on standard output, errors on standard error."""
+"""`meshc repl` with piped input: no prompts, values on stdout and errors on stderr."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def repl(text: str, directory: Path, *arguments: str) -> subprocess.CompletedPro
     )
 
 
-def test_values_with_their_types(tmp_path: Path) -> None:
+def test_values_are_printed_with_their_types(tmp_path: Path) -> None:
     inputs = {
         "6 * 7": "42 :: Int",
         "1.0": "1.0 :: Float",
@@ -52,7 +52,7 @@ def test_values_with_their_types(tmp_path: Path) -> None:
     assert (done.stderr, done.returncode) == ("", 0)
 
 
-def test_failures_end_an_input_and_not_the_session(tmp_path: Path) -> None:
+def test_session_continues_after_errors_and_panics(tmp_path: Path) -> None:
     text = (
         "1 / 0\n\nnope\nexit(3)\nfn f(x) do\n  let y = 10 / x\n\n  y\n"
         "end\nf(0)\n1 + )\n:what\nf(5)\n"
@@ -60,7 +60,7 @@ def test_failures_end_an_input_and_not_the_session(tmp_path: Path) -> None:
     done = repl(text, tmp_path)
     assert done.stdout == "Defined: f :: (Int) -> Int\n2 :: Int\n"
     assert done.returncode == 1
-    for said in (
+    for message in (
         "Mesh panic at <repl>:1: division by zero",
         "[E0004] Error: undefined variable: nope\n   ╭─[ <repl>:",
         "Error: exit(3)",
@@ -68,11 +68,11 @@ def test_failures_end_an_input_and_not_the_session(tmp_path: Path) -> None:
         "unmatched `)`",
         "Error: Unknown command: :what\nType :help for the commands.",
     ):
-        assert said in done.stderr
+        assert message in done.stderr
     assert "Traceback" not in done.stderr
 
 
-def test_actors_and_messages_stay(tmp_path: Path) -> None:
+def test_actors_and_messages_persist_between_inputs(tmp_path: Path) -> None:
     text = """\
 type Question do
   Ask(Pid, Int)
@@ -128,7 +128,7 @@ apply(fn x -> receive do y -> x + y after 1 -> 0 end end, 1)
     ]
 
 
-def test_a_linked_actor_that_fails_ends_the_input(tmp_path: Path) -> None:
+def test_crash_of_a_linked_actor_aborts_only_the_current_input(tmp_path: Path) -> None:
     text = """\
 let bad = spawn_link(fn () do receive do n -> println("${1 / n}") end end)
 if true do
@@ -142,7 +142,7 @@ end
     assert "division by zero" in done.stderr and "Error: the linked process <0." in done.stderr
 
 
-def test_modules_of_a_project(tmp_path: Path) -> None:
+def test_project_modules_and_loaded_files_are_available(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = println(1)\n")
     (tmp_path / "pricing").mkdir()
     module = tmp_path / "pricing" / "tax.mpl"
@@ -169,7 +169,7 @@ def test_modules_of_a_project(tmp_path: Path) -> None:
     assert repl("twice(2)\n", tmp_path, "more.txt").stdout == "Loaded 'more.txt'\n4 :: Int\n"
 
 
-def test_lines_that_belong_to_the_input_before_them(tmp_path: Path) -> None:
+def test_continuation_lines_join_the_previous_input(tmp_path: Path) -> None:
     text = """\
 let total = [1, 2]
   |> List.map(fn x -> x * 2 end)
@@ -194,7 +194,7 @@ a line of the program
     ]
 
 
-def test_a_function_that_replaces_another_says_so(tmp_path: Path) -> None:
+def test_redefining_a_function_prints_a_note(tmp_path: Path) -> None:
     text = "fn f(0) = 1\n1\nfn f(n) = n\nfn g(0) = 1; fn g(n) = n\n"
     assert repl(text, tmp_path).stdout.splitlines() == [
         "Defined: f :: (Int) -> Int",
@@ -206,7 +206,7 @@ def test_a_function_that_replaces_another_says_so(tmp_path: Path) -> None:
     ]
 
 
-def test_documentation(tmp_path: Path) -> None:
+def test_doc_command_shows_doc_comments(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = println(1)\n")
     (tmp_path / "tax.mpl").write_text(
         "##! Taxes.\n\n## With tax.\npub fn gross(0) = 0\n"
@@ -234,7 +234,7 @@ def test_documentation(tmp_path: Path) -> None:
     ]
 
 
-def test_commands_without_what_they_are_about(tmp_path: Path) -> None:
+def test_command_without_its_argument_prints_usage(tmp_path: Path) -> None:
     names = ("type", "time", "doc", "load", "save", "links", "kill", "trace")
     done = repl("".join(f":{name}\n" for name in names), tmp_path)
     assert (done.stdout, done.returncode) == ("", 1)
@@ -242,7 +242,7 @@ def test_commands_without_what_they_are_about(tmp_path: Path) -> None:
     assert usages == [f"Error: usage: :{name}" for name in names]
 
 
-def test_tracing(tmp_path: Path) -> None:
+def test_trace_command_toggles_tracing_of_messages_and_exits(tmp_path: Path) -> None:
     text = """\
 let pid = spawn(fn () do receive do n -> receive do m -> println("${n + m}") end end end)
 service Counter do
@@ -275,17 +275,17 @@ send(pid, 2)
 
 
 @pytest.mark.parametrize("text", ["", "\n\n", "# nothing\n"])
-def test_nothing_is_no_mistake(text: str, tmp_path: Path) -> None:
+def test_empty_input_is_not_an_error(text: str, tmp_path: Path) -> None:
     done = repl(text, tmp_path)
     assert (done.stdout, done.stderr, done.returncode) == ("", "", 0)
 
 
-def test_a_path_that_does_not_exist(tmp_path: Path) -> None:
+def test_missing_path_is_an_error(tmp_path: Path) -> None:
     done = repl("", tmp_path, "nowhere")
     assert (done.stderr, done.returncode) == ("error: 'nowhere' does not exist\n", 1)
 
 
-def test_a_module_with_errors_matters_only_to_those_who_use_it(tmp_path: Path) -> None:
+def test_module_errors_are_reported_only_on_use_or_reload(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = println(1)\n")
     (tmp_path / "good.mpl").write_text("pub fn one() = 1\n")
     (tmp_path / "bad.mpl").write_text("pub fn two() -> Int = nope\n")
@@ -296,7 +296,7 @@ def test_a_module_with_errors_matters_only_to_those_who_use_it(tmp_path: Path) -
     assert "nope" in repl(":reload\n", tmp_path).stderr
 
 
-def test_what_is_saved_can_be_entered_again(tmp_path: Path) -> None:
+def test_saved_session_can_be_replayed(tmp_path: Path) -> None:
     text = "fn f(0) = 1\n\nfn f(n) = n + 1\nlet n = 2\nlet n = f(n)\nn + 1\n"
     first = repl(f"{text}:save all.txt\n", tmp_path).stdout.splitlines()
     assert first[-2:] == ["4 :: Int", "Saved 5 inputs to 'all.txt'"]
@@ -315,7 +315,7 @@ def test_the_project_is_not_run_until_an_input_needs_it(tmp_path: Path) -> None:
     assert done.stdout == "Defined: n :: Int\n2 :: Int\nproject ran\n4 :: Int\n2 :: Int\n"
 
 
-def test_reloading_while_processes_run(tmp_path: Path) -> None:
+def test_reload_uses_new_code_and_counts_processes_on_old_code(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = println(1)\n")
     module = tmp_path / "tax.mpl"
     text = (
@@ -347,7 +347,7 @@ def test_reloading_while_processes_run(tmp_path: Path) -> None:
         assert session.wait(30) == 0
 
 
-def test_earlier_functions_find_keys_whose_type_gets_impls(tmp_path: Path) -> None:
+def test_earlier_functions_find_keys_after_eq_and_hash_are_implemented(tmp_path: Path) -> None:
     inputs = [
         "struct P do x :: Int end deriving(Debug)",
         "type Side do\nLeft\nRight\nend",

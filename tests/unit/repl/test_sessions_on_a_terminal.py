@@ -1,4 +1,4 @@
-"""`meshc repl` on a terminal, both a capable and a dumb one."""
+"""`meshc repl` on a pseudo-terminal, with `TERM=xterm` and `TERM=dumb`."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def terminal(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Termina
 
 
 @ALSO_ON_A_DUMB_TERMINAL
-def test_a_session(terminal: Terminal, tmp_path: Path) -> None:
+def test_session_evaluates_inputs_and_saves_its_history(terminal: Terminal, tmp_path: Path) -> None:
     terminal.ask("6 * 7", "42 :: Int\n")
     terminal.wait_for("mesh>")
     terminal.type("fn f(x) do\r")
@@ -38,7 +38,7 @@ def test_a_session(terminal: Terminal, tmp_path: Path) -> None:
     terminal.type("\x04")
     terminal.wait_for("Goodbye!\n")
     assert terminal.end() == 0
-    # An input of several lines is one entry, and nobody else can read it.
+    # A multi-line input is one history entry, and only the owner can read the file.
     history = tmp_path / ".mesh_repl_history"
     assert history.read_text() == '"6 * 7"\n"fn f(x) do\\nx + 1\\nend"\n'
     assert history.stat().st_mode & 0o777 == 0o600
@@ -58,7 +58,7 @@ def test_ctrl_c_discards_the_input_on_a_dumb_terminal(terminal: Terminal) -> Non
     terminal.ask("1 + 1", "2 :: Int\n")
 
 
-def test_interrupts(terminal: Terminal) -> None:
+def test_ctrl_c_discards_the_input_or_stops_the_evaluation(terminal: Terminal) -> None:
     terminal.type("abc")
     terminal.wait_for("abc")
     terminal.type("\x03")
@@ -80,8 +80,8 @@ def test_interrupts(terminal: Terminal) -> None:
 
 
 @ALSO_ON_A_DUMB_TERMINAL
-def test_an_interrupted_read_takes_nothing_from_the_prompt(terminal: Terminal) -> None:
-    # The actor has its turn when the session waits for the line.
+def test_interrupted_read_does_not_consume_the_next_input(terminal: Terminal) -> None:
+    # The actor runs only once the evaluation blocks in `IO.read_line`.
     terminal.ask('actor waiting() do receive do _ -> println("it waits") end end', "Defined: w")
     terminal.wait_for("mesh>")
     terminal.ask("fn ask() do send(spawn(waiting), 1); IO.read_line() end", "Defined: ask")
@@ -99,7 +99,7 @@ def test_an_interrupted_read_takes_nothing_from_the_prompt(terminal: Terminal) -
 
 
 @ALSO_ON_A_DUMB_TERMINAL
-def test_lines_that_are_typed_ahead(terminal: Terminal) -> None:
+def test_lines_typed_ahead_are_evaluated(terminal: Terminal) -> None:
     terminal.ask("let a = [1, 2]\r  |> List.sum()\r", "Defined: a :: Int\n")
     terminal.wait_for("mesh>")
     terminal.ask("1 + 1\rfn f(0) = 1\rfn f(n) = 7\rf(3)", "2 :: Int\n")
@@ -107,7 +107,7 @@ def test_lines_that_are_typed_ahead(terminal: Terminal) -> None:
 
 
 @ALSO_ON_A_DUMB_TERMINAL
-def test_what_actors_print_stands_above_the_line(terminal: Terminal) -> None:
+def test_actor_output_does_not_disturb_the_line_being_edited(terminal: Terminal) -> None:
     terminal.ask(
         'let p = spawn(fn () do receive do n -> println("got ${n}") end end)', "Defined: p"
     )
@@ -119,7 +119,7 @@ def test_what_actors_print_stands_above_the_line(terminal: Terminal) -> None:
     terminal.wait_for("42 :: Int\n")
 
 
-def test_completion(terminal: Terminal) -> None:
+def test_tab_completes_a_variable_name(terminal: Terminal) -> None:
     terminal.ask("let customers = [3]", "Defined: customers")
     terminal.wait_for("mesh>")
     terminal.type("custo\t")

@@ -1,4 +1,4 @@
-"""The loop of a session outlives what goes wrong in it."""
+"""The REPL loop continues after an internal error or an interrupt."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ from meshc.tools.repl.shell import Shell
 from meshrt.repl.evaluation import Job, Outcome
 
 
-class Given:
-    """Inputs that a test has."""
+class FakeReader:
+    """A fake reader that returns a fixed list of inputs."""
 
     interactive = False
 
@@ -32,8 +32,8 @@ class Given:
         pass
 
 
-class Machine:
-    """Notes what it is to run."""
+class FakeBackend:
+    """A fake backend that records its inputs instead of evaluating them."""
 
     def __init__(self) -> None:
         self.ran: list[str] = []
@@ -52,38 +52,40 @@ class Machine:
         pass
 
 
-class Troubled(Session):
-    """Something happens while `1` is compiled."""
+class HookedSession(Session):
+    """A session that calls `hook` while it compiles the input `1`."""
 
-    happens: Callable[[], None]
+    hook: Callable[[], None]
 
     def prepare(self, source: Source, part: tuple[tree.Statement, ...]) -> Prepared:
         if source.text == "1":
-            self.happens()
+            self.hook()
         return super().prepare(source, part)
 
 
-def run(happens: Callable[[Shell], None]) -> tuple[int, list[str]]:
-    session, machine = Troubled(), Machine()
+def run(hook: Callable[[Shell], None]) -> tuple[int, list[str]]:
+    session, backend = HookedSession(), FakeBackend()
 
-    async def connected(_node: str) -> Machine:
-        return machine
+    async def connected(_node: str) -> FakeBackend:
+        return backend
 
     shell = Shell(
         session,
-        machine,
-        Given("1", "2"),
+        backend,
+        FakeReader("1", "2"),
         color=False,
         files=list,
         documentation=lambda _name: False,
         connected=connected,
         command=command,
     )
-    session.happens = lambda: happens(shell)
-    return trio.run(shell.run), machine.ran
+    session.hook = lambda: hook(shell)
+    return trio.run(shell.run), backend.ran
 
 
-def test_a_defect_of_the_compiler(capsys: pytest.CaptureFixture[str]) -> None:
+def test_internal_compiler_error_skips_only_the_current_input(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     def fail(_shell: Shell) -> None:
         raise AssertionError("so")
 
@@ -91,6 +93,8 @@ def test_a_defect_of_the_compiler(capsys: pytest.CaptureFixture[str]) -> None:
     assert capsys.readouterr().err == "Error: internal compiler error: AssertionError: so\n"
 
 
-def test_an_interrupt_before_an_input_runs(capsys: pytest.CaptureFixture[str]) -> None:
+def test_interrupt_during_compilation_skips_only_the_current_input(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     assert run(Shell.interrupt) == (1, ["2"])
     assert capsys.readouterr().err == "Error: stopped\n"
