@@ -1,12 +1,11 @@
-"""More of the grammar of `random_state`, written as in `state_forms`, for the programs that are
-*blind*.
+"""Additional grammar for the *blind* programs of `random_state`, in the `state_forms` notation.
 
-To print a value is to hand it to the runtime, which needs boxes around all that is in it. So blind
-programs print only Ints, and their collections can be Python's own at any depth
-(`meshc.optimize.unboxing`).
+A blind program prints only Ints. Printing a collection would pass it to the runtime, which requires
+the collection and all its contents to be boxed. In a blind program, `meshc.optimize.unboxing` can
+use native Python collections at any depth.
 
-Two more roles: `digest` gives an Int that depends on all of a state. `fixed` is as `new`, but a
-constant if it can.
+There are two additional roles. `digest` computes an Int that depends on the entire state. `fixed`
+is like `new`, but produces a constant where possible.
 """
 
 OF_BLIND = """

@@ -1,7 +1,7 @@
-"""Runs small Mesh programs on their typed trees and keeps what values each expression had.
+"""An interpreter for typed ASTs that records the range of values of each expression.
 
-For comparing what the analysis of intervals claims with what happens. It knows Ints, Bools,
-lists, tuples and options, functions, closures and loops; Ints wrap at 64 bits.
+Tests compare these ranges with the results of interval analysis. The interpreter supports Ints,
+Bools, lists, tuples, options, functions, closures and loops. Ints wrap at 64 bits.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ _INT_OPERATIONS: dict[str, Callable[[int, int], Any]] = {
 
 
 class TooLong(Exception):
-    """The run has been cut off."""
+    """The run exceeded the limit on steps or list length."""
 
 
 class _Returned(Exception):
@@ -42,8 +42,11 @@ class _Returned(Exception):
 
 
 class Observer:
-    """Runs the functions of a module, for at most `steps` expressions. `seen` is the least and
-    the greatest Int that has been inside the values of each expression."""
+    """An interpreter for a module's functions that evaluates at most `steps` expressions.
+
+    Attributes:
+        seen: The minimum and maximum of the Ints in each expression's values, at any depth.
+    """
 
     def __init__(self, module: TypedModule, steps: int) -> None:
         self.module = module
@@ -52,7 +55,7 @@ class Observer:
         self._clauses = {(f.name, f.arity): [d.clause for d in f.clauses] for f in module.functions}
 
     def call(self, name: str, *args: Any) -> Any:
-        """What a function gives."""
+        """Call a function of the module and return its result."""
         return self._chosen(self._clauses[name, len(args)], args, {})
 
     def _chosen(self, clauses: list[tree.Clause], args: tuple[Any, ...], scope: Scope) -> Any:
@@ -69,7 +72,7 @@ class Observer:
         raise AssertionError("no clause")
 
     def run(self, node: tree.Node, scope: Scope) -> Any:
-        """The value of an expression or block."""
+        """Evaluate an expression or block, and record the Ints in its value."""
         self.steps -= 1
         if self.steps < 0:
             raise TooLong

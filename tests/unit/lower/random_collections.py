@@ -1,9 +1,9 @@
-"""Random expressions about collections, which often panic and say in which order they are
-evaluated.
+"""Generator of random collection expressions, which often panic and print their evaluation order.
 
-In `FORMS`, `[L]` heads the forms of a kind of value: `I` Int, `O` Option, `B` Bool, `L` list, `G`
-list of lists, `M` map, `N` map of lists, `S` set, `Q` queue, `R` struct. Those behind `=` have no
-holes. `@L` is a hole for a value of a kind, `#L` a new variable, and `;` ends an arm.
+In `FORMS`, a heading such as `[L]` starts the templates for one kind of value: `I` Int, `O` Option,
+`B` Bool, `L` list, `G` list of lists, `M` map, `N` map of lists, `S` set, `Q` queue, `R` struct.
+Templates that start with `=` have no holes. `@L` is a hole for a value of kind `L`, `#L` binds a
+new variable, and `;` separates `case` arms.
 """
 
 from __future__ import annotations
@@ -222,7 +222,7 @@ fn none() -> List<Int> = []
 fn nomap() -> Map<Int, List<Int>> = %{}
 """
 
-# A value that is shown as a whole needs boxes for all that is in it.
+# Print these kinds in parts. Printing a whole value would force all its contents to be boxed.
 _SHOWN = {
     "g": 'for x in _ do println("${x}") end',
     "n": 'for {k, x} in _ do println("${k} ${x}") end',
@@ -265,7 +265,7 @@ class _Writer:
 
 
 def random_collections(seed: int) -> str:
-    """A program. Its first values may be top-level `let`s, or come from a function."""
+    """Return a program. Its first values may be top-level `let`s or the result of a function."""
     random = Random(seed)
     writer = _Writer(random)
     names: list[str] = []

@@ -1,4 +1,4 @@
-"""Random expressions of every type, closures among them."""
+"""Generator of random expressions of every type, including closures."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from typing import Any
 from tests.unit.lower.random_meaning import (
     Break,
     Continue,
+    EarlyReturn,
     Expr,
-    Leave,
     Names,
     Scope,
     truncated,
@@ -110,7 +110,7 @@ class Expressions(Patterns):
         return Expr(f"({a.text} {'|2>' if slot else '|>'} {name}({b.text}))", run)
 
     def _closure(self, names: Names, depth: int) -> Expr:
-        """`fn k -> … end`, as an expression or a block."""
+        """Generate a closure `fn k -> … end` whose body is an expression or a block."""
         inner = names.child(in_loop=False, result="Int")
         inner.add("k", "Int")
         if self.random.random() < 0.5:
@@ -126,8 +126,8 @@ class Expressions(Patterns):
             def call(k: int) -> Any:
                 try:
                     return body.run({**captured, "k": k})
-                except Leave as leave:
-                    return leave.value
+                except EarlyReturn as returned:
+                    return returned.value
 
             return call
 
@@ -163,8 +163,8 @@ class Expressions(Patterns):
             for x in values:
                 try:
                     acc = body.run({**scope, "acc": acc, "x": x})
-                except Leave as leave:
-                    acc = leave.value
+                except EarlyReturn as returned:
+                    acc = returned.value
             return acc
 
         return Expr(
@@ -172,7 +172,7 @@ class Expressions(Patterns):
         )
 
     def _int_closures(self, names: Names, depth: int) -> Expr:
-        """Closures made in a loop, called afterwards."""
+        """Generate closures that are created in a loop and called after it."""
         items = self.expression(names, "List", depth)
         inner = names.child(in_loop=True)
         inner.add("x", "Int")
@@ -194,7 +194,7 @@ class Expressions(Patterns):
         return Expr(text, run)
 
     def _int_nested(self, names: Names, depth: int) -> Expr:
-        """A named function inside a block, that captures and calls itself."""
+        """Generate a recursive local function that may capture variables."""
         self.fresh += 1
         name = f"local{self.fresh}"
         inner = names.child(in_loop=False, result="Int")
@@ -211,8 +211,8 @@ class Expressions(Patterns):
                 while n > 0:
                     t = wrap(t + step.run({**scope, "n": n, "t": t}))
                     n -= 1
-            except Leave as leave:
-                return leave.value
+            except EarlyReturn as returned:
+                return returned.value
             return t
 
         text = (

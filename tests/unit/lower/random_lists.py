@@ -1,8 +1,8 @@
-"""Random loops by tail calls that take lists apart and put lists together.
+"""Generator of random tail-recursive loops that destructure and build lists.
 
-A function goes through `xs` by a `case`, with `ys` beside it, and hands on `out`. What it does
-with them is what lowering knows special forms for, or nearly: arms that take one element, two
-or none, lists that change places, are used otherwise, or grow at either end.
+Each function iterates over `xs` with a `case`, and also passes a second list `ys` and an
+accumulator `out`. The loops match, or almost match, the patterns that the compiler optimizes. Arms
+consume zero, one or two elements, and lists are swapped, used elsewhere, or extended at either end.
 """
 
 from __future__ import annotations
@@ -11,11 +11,11 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from tests.unit.lower.random_meaning import Expr, Leave, Names, Scope
+from tests.unit.lower.random_meaning import EarlyReturn, Expr, Names, Scope
 from tests.unit.lower.random_types import Types
 
 PATTERNS = {"[]": 0, "[x]": 1, "x :: rest": 1, "_ :: rest": 1, "x :: y :: rest": 2, "_": 0}
-"""How many elements each takes."""
+"""The number of elements that each pattern consumes."""
 
 
 @dataclass
@@ -23,7 +23,7 @@ class _Arm:
     pattern: str
     guard: Expr | None
     args: list[Expr] | None
-    """Of the tail call; without one, the value is `value`."""
+    """The arguments of the tail call, or None if the arm returns `value`."""
     value: Expr
 
     def matches(self, xs: list[Any], scope: Scope) -> bool:
@@ -40,10 +40,10 @@ class _Arm:
 
 
 class Lists(Types):
-    """Adds functions over lists to the program."""
+    """A generator that also defines tail-recursive list functions."""
 
     def list_function(self, name: str) -> Callable[[int, int], Any]:
-        """Write a function `name(a, b)` that runs such a loop; gives its meaning."""
+        """Define a function `name(a, b)` that runs a list loop, and return its Python model."""
         names = Names(result="Int")
         for parameter in ("n", "a"):
             names.add(parameter, "Int")
@@ -85,8 +85,8 @@ class Lists(Types):
                         return arm.value.run(inside)
                     values = [arg.run(dict(inside)) for arg in arm.args]
                     scope = dict(zip(("n", "xs", "ys", "a", "out"), values, strict=True))
-            except Leave as leave:
-                return leave.value
+            except EarlyReturn as returned:
+                return returned.value
 
         return call
 

@@ -1,7 +1,7 @@
-"""What random programs are made of: Mesh text together with its meaning.
+"""Building blocks of random programs: Mesh source paired with a Python model.
 
-Every expression is made twice at once: as Mesh text, and as a Python function that evaluates
-it by the rules of the language, with no care for speed.
+Every expression is generated both as Mesh source and as a Python function that evaluates it naively
+according to the language's semantics.
 """
 
 from __future__ import annotations
@@ -14,24 +14,24 @@ from typing import Any
 Scope = dict[str, Any]
 
 
-class Leave(Exception):
-    """`return` or `?`: leaves the function or closure."""
+class EarlyReturn(Exception):
+    """An early return from a function or closure, by `return` or `?`."""
 
     def __init__(self, value: object) -> None:
         self.value = value
 
 
 class Break(Exception):
-    """`break`."""
+    """A `break` from the enclosing loop."""
 
 
 class Continue(Exception):
-    """`continue`."""
+    """A `continue` in the enclosing loop."""
 
 
 @dataclass
 class Expr:
-    """`text` is Mesh, `run` its meaning in a scope."""
+    """An expression: `text` is its Mesh source, and `run` evaluates it in a scope."""
 
     text: str
     run: Callable[[Scope], Any]
@@ -39,7 +39,7 @@ class Expr:
 
 @dataclass
 class Names:
-    """The names in scope, by type: `Int`, `List`, `Option`, `Closure` (of one Int)."""
+    """The variables in scope, by type: `Int`, `List`, `Option` or `Closure` (takes one Int)."""
 
     by_type: dict[str, list[str]] = field(default_factory=dict)
     in_loop: bool = False
@@ -83,8 +83,12 @@ def show(value: Any) -> str:
 
 
 class Parts:
-    """What the rules for all kinds of expressions share. `log` is what the program prints;
-    `functions` are the functions it has, by name, type and meaning."""
+    """Base class of the expression generators.
+
+    Attributes:
+        log: The lines that the program is expected to print.
+        functions: The name, result type and Python model of each generated function.
+    """
 
     def __init__(self, seed: int) -> None:
         self.random = Random(seed)
@@ -100,7 +104,7 @@ class Parts:
         return value
 
     def expression(self, names: Names, type_: str, depth: int) -> Expr:
-        """An expression of a type: a name in scope, or by the rule for that type."""
+        """Generate an expression of a type, either a variable or by the method for that type."""
         known = names.by_type.get(type_)
         if known and self.random.random() < (0.7 if depth <= 0 else 0.2):
             name = self.random.choice(known)
@@ -109,5 +113,5 @@ class Parts:
         return rule(names, depth)
 
     def block(self, names: Names, type_: str, depth: int) -> Expr:
-        """Statements and a value, each on a line."""
+        """Generate statements followed by a result expression, one per line."""
         raise NotImplementedError

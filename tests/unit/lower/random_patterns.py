@@ -1,4 +1,4 @@
-"""Random patterns, and `case` over values of every type."""
+"""Generator of random patterns, and of `case` expressions over values of every type."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from typing import Any
 from tests.unit.lower.random_meaning import Expr, Names, Parts, Scope
 
 Test = Callable[[Any, Scope], bool]
-"""Whether a value matches a pattern; what the pattern binds goes into the scope."""
+"""A function that returns whether a value matches a pattern, and adds the bindings to the scope."""
 
 
 class Patterns(Parts):
     def int_pattern(self, names: Names, name: str) -> tuple[str, Test]:
-        """A pattern for an Int; what it binds goes into `names` and the scope."""
+        """Generate an Int pattern and its matcher, and add any variable it binds to `names`."""
         kind = self.random.choice(["literal", "alternatives", "name", "wildcard", "as"])
         values = self.random.sample([0, 1, 2, 3, -1, 7, 10, 255], 2)
         if kind == "literal":
@@ -31,7 +31,10 @@ class Patterns(Parts):
         return (name if kind == "name" else f"{values[0]} | {values[1]} as {name}"), bind
 
     def _element(self, names: Names, name: str, exact: bool) -> tuple[str, Test]:
-        """A pattern for an item of a list; `as` binds more loosely than `::`."""
+        """Generate a pattern for a list element.
+
+        Only `exact` list patterns may use `as`, because it binds more loosely than `::`.
+        """
         while True:
             trial = names.child()
             text, test = self.int_pattern(trial, name)

@@ -1,5 +1,7 @@
-"""Random pipes: steps of the library over a list or a range, which lowering makes one loop of where
-nobody can notice, and what is then asked of the list."""
+"""Generator of random pipelines over a list or range, and of expressions that consume them.
+
+The compiler fuses the steps of a pipeline into one loop if the difference is unobservable.
+"""
 
 from __future__ import annotations
 
@@ -74,7 +76,7 @@ class Pipes(Expressions):
         return value.text, step
 
     def _int_total(self, names: Names, depth: int) -> Expr:
-        """A pipe that ends in a sum, or in a reduction of one expression."""
+        """Generate a pipeline that ends in a sum or in a `reduce` with a single-expression body."""
         items = self._list_pipe(names, depth)
         if self.random.random() < 0.3:
             return Expr(f"List.sum({items.text})", lambda scope: wrap(sum(items.run(scope))))
@@ -92,34 +94,33 @@ class Pipes(Expressions):
         return Expr(text, run)
 
     def _int_item(self, names: Names, depth: int) -> Expr:
-        """An item of a list, by its place from the front or the end, or the first one."""
-        items, place = self._list_pipe(names, depth), self.expression(names, "Int", depth)
+        """Generate a read of a pipeline's first element, its last element or a computed index."""
+        items, index = self._list_pipe(names, depth), self.expression(names, "Int", depth)
         self.fresh += 1
         made, size = f"items{self.fresh}", f"size{self.fresh}"
-        asked = self.random.choice(["get", "get", "head", "last"])
+        accessor = self.random.choice(["get", "get", "head", "last"])
         text = (
             f"(if true do\nlet {made} = {items.text}\nlet {size} = List.length({made})\n"
             f"if {size} == 0 do\n0\nelse\n"
         )
         text += (
-            f"List.get({made}, ({place.text} % {size} + {size}) % {size})"
-            if asked == "get"
-            else (f"List.{asked}({made}) + {size}")
+            f"List.get({made}, ({index.text} % {size} + {size}) % {size})"
+            if accessor == "get"
+            else (f"List.{accessor}({made}) + {size}")
         )
 
         def run(scope: Scope) -> Any:
             found = items.run(scope)
             if not found:
                 return 0
-            if asked == "get":
-                return found[place.run(scope) % len(found)]
-            return wrap(found[0 if asked == "head" else -1] + len(found))
+            if accessor == "get":
+                return found[index.run(scope) % len(found)]
+            return wrap(found[0 if accessor == "head" else -1] + len(found))
 
         return Expr(f"{text}\nend\nelse\n0\nend)", run)
 
     def _int_table(self, names: Names, depth: int) -> Expr:
-        """A map that a reduction puts together, of which some entries are then chosen and summed
-        up."""
+        """Generate a `reduce` that builds a map, followed by a filter and a sum of its entries."""
         items = self._list_pipe(names, depth)
         inner = self._inside(names)
         key = self.expression(inner, "Int", depth)

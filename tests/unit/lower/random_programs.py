@@ -1,4 +1,4 @@
-"""Random programs with what they print: functions of several forms, blocks and statements."""
+"""Generator of random programs with their expected output: functions, blocks and statements."""
 
 from __future__ import annotations
 
@@ -6,18 +6,20 @@ from collections.abc import Callable
 from typing import Any
 
 from tests.unit.lower.random_lists import Lists
-from tests.unit.lower.random_meaning import Break, Continue, Expr, Leave, Names, Scope, show
+from tests.unit.lower.random_meaning import Break, Continue, EarlyReturn, Expr, Names, Scope, show
 
 
 def random_program(seed: int, *, waits: bool) -> tuple[str, str]:
-    """The text of a program, and its output. With `waits` the function that prints also
-    waits, so that everything around it may be suspended."""
+    """Return the source of a program and its expected output.
+
+    With `waits`, the function that prints also sleeps, so that all of its callers can be suspended.
+    """
     return _Programs(seed).program(waits)
 
 
 class _Programs(Lists):
     def program(self, waits: bool) -> tuple[str, str]:
-        """See `random_program`."""
+        """Return the source of a program and its expected output."""
         if self.random.random() < 0.7:
             self.declare_types()
             self.more_kinds = ("field", "method", "method", "shape_case")
@@ -63,13 +65,13 @@ class _Programs(Lists):
         def call(a: int, b: int) -> Any:
             try:
                 return body.run({"a": a, "b": b})
-            except Leave as leave:
-                return leave.value
+            except EarlyReturn as returned:
+                return returned.value
 
         self.functions.append((name, kind, call))
 
     def _tail_function(self, name: str) -> None:
-        """A loop by tail calls, whose arguments change places."""
+        """Define a tail-recursive function that may swap its arguments."""
         names = Names(result="Int")
         for parameter in ("n", "a", "b"):
             names.add(parameter, "Int")
@@ -100,13 +102,13 @@ class _Programs(Lists):
                     a, b = (b, a) if swap else (first.run(dict(scope)), second.run(dict(scope)))
                     n -= 1
                 return last.run({"n": n, "a": a, "b": b})
-            except Leave as leave:
-                return leave.value
+            except EarlyReturn as returned:
+                return returned.value
 
         self.functions.append((name, "Int", call))
 
     def _clause_function(self, name: str) -> None:
-        """Clauses with literals, alternatives and guards in both places."""
+        """Define a two-parameter function whose clauses have literals, alternatives and guards."""
         clauses: list[tuple[str, Callable[[int, int], Scope | None], Expr]] = []
         for _ in range(self.random.randint(1, 3)):
             names = Names(result="Int")
@@ -146,15 +148,15 @@ class _Programs(Lists):
         def left(a: int, b: int) -> Any:
             try:
                 return call(a, b)
-            except Leave as leave:
-                return leave.value
+            except EarlyReturn as returned:
+                return returned.value
 
         self.functions.append((name, "Int", left))
 
-    # -- blocks
+    # Blocks
 
     def block(self, names: Names, type_: str, depth: int) -> Expr:
-        """Statements and a value, each on a line."""
+        """Generate statements followed by a result expression, one per line."""
         names = names.child()
         lines: list[str] = []
         steps: list[Callable[[Scope], Any]] = []
@@ -216,7 +218,7 @@ class _Programs(Lists):
 
             def leave(scope: Scope) -> None:
                 if condition.run(scope):
-                    raise Leave(value.run(scope))
+                    raise EarlyReturn(value.run(scope))
 
             return f"if {condition.text} do\n  return {value.text}\nend", leave
         if kind == "say":
@@ -232,7 +234,7 @@ class _Programs(Lists):
             def unpack(scope: Scope) -> None:
                 option = value.run(scope)
                 if option[0] == "None":
-                    raise Leave(option)
+                    raise EarlyReturn(option)
                 scope[name] = option[1]
 
             names.add(name, "Int")
@@ -265,7 +267,7 @@ class _Programs(Lists):
         return text, bind
 
     def _name(self, names: Names) -> str:
-        """A new name, or one that shadows."""
+        """Return a fresh variable name, or an existing name to shadow."""
         known = [name for group in names.by_type.values() for name in group]
         if known and self.random.random() < 0.4:
             return self.random.choice(known)

@@ -1,5 +1,8 @@
-"""Random programs whose numbers grow: functions that call each other and themselves, with
-counters, accumulators, lists, and sums of results."""
+"""Generator of random recursive programs whose integers grow.
+
+The functions are directly or mutually recursive, and use counters, accumulators, lists and sums of
+results.
+"""
 
 from __future__ import annotations
 
@@ -9,24 +12,26 @@ _EDGES = (2**31, 2**40, 2**52, 2**61, 2**62, 2**63 - 2, 2**63 - 1)
 
 
 def random_recursion(seed: int) -> str:
-    """The text of a module with a function `run()`."""
+    """Return the source of a module that defines `run()`."""
     return _Programs(Random(seed)).program()
 
 
 class _Programs:
-    """Functions take `n`, which falls by one with each call, two Ints and a list. `_kinds` is
-    what each gives: an Int, a list, a pair or an option."""
+    """Generator of functions that take a decreasing counter `n`, two Ints and a list.
+
+    `kinds` has the result kind of each function: "int", "list", "pair" or "option".
+    """
 
     def __init__(self, random: Random) -> None:
         self.random = random
         self.kinds = [random.choice(("int", "int", "int", "list", "pair", "option"))]
         self.kinds += [random.choice(("int", "list", "pair")) for _ in range(random.randint(0, 2))]
         self.fresh = 0
-        self.most_edges = random.choice((0.0, 0.0, 0.1, 0.3))
+        self.edge_probability = random.choice((0.0, 0.0, 0.1, 0.3))
         self.has_products = random.random() < 0.4
 
     def program(self) -> str:
-        """See `random_recursion`."""
+        """Return the source of a module that defines `run()`."""
         parts = [self.function(number, kind) for number, kind in enumerate(self.kinds)]
         n = self.random.choice((3, 8, 70, 200))
         start = f"f0({n}, {self.literal()}, {self.literal()}, [{self.literal()}, 2, 3])"
@@ -34,7 +39,7 @@ class _Programs:
         return "\n".join(parts)
 
     def function(self, number: int, kind: str) -> str:
-        """A function that ends when its first parameter is 0."""
+        """Return a function whose base case is `n <= 0`."""
         types = {"int": "Int", "list": "List<Int>", "pair": "(Int, Int)", "option": "Int?"}
         names = {"n": "int", "a": "int", "b": "int", "xs": "list"}
         public = "pub " if self.random.random() < 0.15 else ""
@@ -49,7 +54,7 @@ class _Programs:
         )
 
     def block(self, kind: str, names: dict[str, str], depth: int) -> str:
-        """Some lets, and a value."""
+        """Return a few `let` statements followed by a result."""
         names = dict(names)
         lines: list[str] = []
         for _ in range(self.random.randint(0, 2)):
@@ -74,7 +79,7 @@ class _Programs:
         return "\n".join("    " + line for line in lines)
 
     def of_kind(self, kind: str, names: dict[str, str], depth: int) -> str:
-        """An expression."""
+        """Return an expression of the given kind."""
         targets = [i for i, of in enumerate(self.kinds) if of == kind]
         if targets and self.calls and self.random.random() < 0.5:
             self.calls -= 1
@@ -95,14 +100,14 @@ class _Programs:
         return self.random.choice((f"Some({inner})", f"Some({inner})", "None"))
 
     def call(self, target: int, names: dict[str, str], depth: int) -> str:
-        """A call with a smaller first argument."""
+        """Return a call whose first argument is smaller than `n`."""
         first = self.random.choice(("n - 1", "n - 1", "n - 2", "n / 2"))
         numbers = [self.argument(names, depth) for _ in range(2)]
         items = "xs" if self.random.random() < 0.6 else self.list(names, depth - 1)
         return f"f{target}({first}, {numbers[0]}, {numbers[1]}, {items})"
 
     def argument(self, names: dict[str, str], depth: int) -> str:
-        """Mostly what makes counters and accumulators."""
+        """Return an Int argument, usually one that acts as a counter or an accumulator."""
         name = self.name(names, "int")
         choice = self.random.random()
         if choice < 0.3:
@@ -115,14 +120,14 @@ class _Programs:
         return self.random.choice([name for name, of in names.items() if of == kind])
 
     def literal(self) -> str:
-        if self.random.random() < self.most_edges:
+        if self.random.random() < self.edge_probability:
             number = self.random.choice(_EDGES)
         else:
             number = self.random.choice((0, 1, 1, 2, 3, 7, 100, 1009))
         return f"(0 - {number})" if self.random.random() < 0.2 else str(number)
 
     def number(self, names: dict[str, str], depth: int) -> str:
-        """An Int."""
+        """Return an expression of type `Int`."""
         if depth <= 0:
             return self.name(names, "int") if self.random.random() < 0.7 else self.literal()
         deeper = [self.of_kind("int", names, depth - 1) for _ in range(2)]
@@ -168,7 +173,7 @@ class _Programs:
         return f"List.length({items})"
 
     def list(self, names: dict[str, str], depth: int) -> str:
-        """A list of Ints."""
+        """Return an expression of type `List<Int>`."""
         if depth <= 0:
             return self.name(names, "list")
         kind = self.random.randint(0, 7)
@@ -194,7 +199,7 @@ class _Programs:
         return f"({of} ++ [{self.name(names, 'int')}])"
 
     def condition(self, names: dict[str, str]) -> str:
-        """A Bool."""
+        """Return an expression of type `Bool`."""
         left, right = self.name(names, "int"), self.number(names, 0)
         test = f"{left} {self.random.choice(('<', '<=', '>', '>=', '==', '!='))} {right}"
         if self.random.random() < 0.25:

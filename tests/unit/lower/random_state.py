@@ -1,9 +1,9 @@
-"""Random programs that thread a state through private functions, with what they print.
+"""Generator of random programs that thread a state value through private functions.
 
-They are for the passes that change values in place. A third are linear: nobody looks at a version
-of the state after it has been changed. The others have one or two *hazards*, where somebody does.
-`state_forms` has the pieces, and `state_model` says what is printed. Those of odd seeds are
-*blind*: see `blind_forms`.
+The programs test the passes that update values in place. A third of them are linear: they never
+read an old version of the state after an update. The others contain one or two *hazards*, which are
+such reads. `state_forms` has the grammar, and `state_model` computes the expected output. Odd seeds
+produce *blind* programs, which print only Ints (see `blind_forms`).
 """
 
 from __future__ import annotations
@@ -20,13 +20,13 @@ from tests.unit.lower.blind_forms import OF_BLIND
 from tests.unit.lower.state_forms import DEFINITIONS, KEY_DEFINITIONS, OF_ALL, OF_KINDS
 from tests.unit.lower.state_model import TooLong, output
 
-_MOST_LINES = 110
+_MAX_LINES = 110
 _HOLE = re.compile(r"@(int|step)|@(\w+)(?:\.([AB]))?\(([\w.]*)(?:, ([\w.]+))?\)")
-_LINE_END = re.compile(
+_LINE_BREAK = re.compile(
     r"; |(?<=\bdo) |(?<=\belse) | (?=(?:end|else)\b)|(?<=->) (?=let|for|println)"
 )
-_LEAVES_EARLY = re.compile(r"\?|\breturn\b")
-# The Ints of forms are called i, j, m and n.
+_RETURNS_EARLY = re.compile(r"\?|\breturn\b")
+# In the grammar, the Int variables are named i, j, m and n.
 _SHOWS_WHOLE = re.compile(r"""println\(".*\$\{(\$s|old|'[^ijmn])""")
 _SHARES_BUFFER = re.compile(r"(\)|_|'v|x) :: ('r|rest|\$s)|\+\+ \$s|List\.(drop|slice)")
 _RESULTS = {
@@ -54,18 +54,21 @@ _WRAPPERS = {
 
 
 def random_state(seed: int) -> tuple[str, str]:
-    """The text of a program with `seed % 3` hazards, and its output."""
+    """Return the source of a program with `seed % 3` hazards, and its expected output."""
     random = Random(seed)
     while True:
         text = _with_hazards(random, seed % 3, is_blind=seed % 2 == 1)
-        if text is not None and text.count("\n") <= _MOST_LINES:
+        if text is not None and text.count("\n") <= _MAX_LINES:
             with contextlib.suppress(TooLong, RecursionError):
                 return text, output(text)
 
 
 def _with_hazards(random: Random, count: int, *, is_blind: bool) -> str | None:
-    """A program is made again for each hazard, and is the same up to there. None if there is no
-    room."""
+    """Return a program with `count` hazards, or None if it has no site for the next hazard.
+
+    The program is regenerated from the same seed for each hazard, so it is identical up to that
+    hazard's site.
+    """
     seed = random.getrandbits(64)
     hazards: list[int] = []
     while True:
@@ -73,14 +76,14 @@ def _with_hazards(random: Random, count: int, *, is_blind: bool) -> str | None:
         text = program.text()
         if len(hazards) == count:
             return text
-        places = [place for place in program.places if place > max(hazards, default=0)]
-        if not places:
+        sites = [site for site in program.sites if site > max(hazards, default=0)]
+        if not sites:
             return None
-        hazards.append(random.choice(places))
+        hazards.append(random.choice(sites))
 
 
 def _forms(grammar: str) -> dict[str, list[str]]:
-    """The forms under their headings, each as often as it weighs."""
+    """Parse a grammar into lists of forms by heading. Each form is repeated by its weight."""
     forms: dict[str, list[str]] = defaultdict(list)
     heading = ""
     for entry in re.split(r"\n+(?! )", grammar.strip()):
@@ -100,14 +103,14 @@ def _without(forms: dict[str, list[str]], unwanted: re.Pattern[str]) -> dict[str
 
 _FORMS = _forms(OF_KINDS + OF_ALL)
 _BLIND_FORMS = _without(_forms(OF_KINDS + OF_ALL + OF_BLIND), _SHOWS_WHOLE)
-# One such form anywhere is enough for all lists that it may get to have boxes.
+# A single form that shares a buffer forces every list that can reach it to be boxed.
 _UNSHARED_FORMS = _without(_BLIND_FORMS, _SHARES_BUFFER)
 
 
-def _laid_out(definition: str) -> str:
-    """With a line for each statement."""
+def _indented(definition: str) -> str:
+    """Split a one-line definition into indented lines, one per statement."""
     lines, depth = [], 0
-    for line in _LINE_END.split(definition):
+    for line in _LINE_BREAK.split(definition):
         lines.append("  " * (depth - line.startswith(("end", "else"))) + line)
         depth += len(re.findall(r"\bdo$|\bfn (?!\w+\()", line)) - line.startswith("end")
     return "\n".join(lines)
@@ -120,12 +123,12 @@ class _Type:
     parts: tuple[_Type, ...] = ()
 
     def filled(self, form: str, **more: str) -> str:
-        """The form with this type and its parts."""
+        """Substitute this type for `$T` in `form`, and its component types for `$A` and `$B`."""
         names = {name: part.text for name, part in zip("AB", self.parts, strict=False)}
         return Template(form).safe_substitute(names, T=self.text, **more)
 
     def needs_annotation(self) -> bool:
-        """Fields do not tell which struct they are of."""
+        """Return whether the type contains a struct, which field accesses cannot identify."""
         return "Struct" in self.kind or any(part.needs_annotation() for part in self.parts)
 
 
@@ -141,8 +144,12 @@ _KEYS = [
 
 @dataclass(frozen=True)
 class _Hole:
-    """What is wanted. `ints` are the Ints in scope; `is_block` says that statements may stand
-    here."""
+    """A hole in a form, to be filled with generated code.
+
+    Attributes:
+        ints: The Int variables in scope.
+        is_block: Whether statements are allowed at this position.
+    """
 
     role: str
     type: _Type
@@ -161,17 +168,16 @@ class _Program:
             self.forms = _UNSHARED_FORMS if self.random.random() < 0.75 else _BLIND_FORMS
         self.numbers = itertools.count(1)
         self.is_tight = self.random.random() < 0.3
-        """Whether it is one loop with the changes written out in it, as the passes for loops want
-        it."""
+        """Whether the program is a single loop with inline updates, which suits the loop passes."""
         self.hazards = hazards
-        self.places: list[int] = []
-        """Where a hazard could be, each as often as it weighs."""
+        self.sites: list[int] = []
+        """The candidate sites for a hazard, each repeated by its weight."""
         self.of_types: list[str] = []
         self.definitions: list[str] = []
         self.functions: dict[tuple[str, _Type], list[str]] = defaultdict(list)
 
     def text(self) -> str:
-        """The whole program."""
+        """Generate the program and return its source."""
         depths = [0, 0, 1] if self.is_tight else [0, 0, 1, 1, 1, 2]
         state = self._type(self.random.choice(depths[1:] + depths[2:] if self.is_blind else depths))
         role, depth = ("tight", 0) if self.is_tight else ("main", self.random.randint(2, 4))
@@ -181,7 +187,7 @@ class _Program:
             name = re.findall(r"\w+", definition)[1]
             if any(name in other for other in definitions):
                 definitions.insert(0, definition)
-        return "\n\n".join(map(_laid_out, definitions)) + "\n"
+        return "\n\n".join(map(_indented, definitions)) + "\n"
 
     def _type(self, depth: int) -> _Type:
         kinds = ["Map", "Map", "Map", "List", "List", "Tree"]
@@ -189,7 +195,7 @@ class _Program:
         keys = _KEYS
         if self.forms is _UNSHARED_FORMS:
             kinds += ["List", "Map"] * 3
-            # A table whose keys are variants has a box.
+            # A map or set with variant keys is always boxed.
             keys = _KEYS[:-1]
         kind = self.random.choice(kinds)
         parts = [self._type(depth - 1) if depth else _INT]
@@ -214,21 +220,24 @@ class _Program:
         return self.random.choice([number, ints[-1], ints[-1], f"({ints[0]} + {number})"])
 
     def _form(self, hole: _Hole) -> str:
-        """One with a hazard if this is its place; one of the type's kind where the depth is used
-        up."""
+        """Choose a form for a hole.
+
+        A site selected for a hazard gets a hazard form. At the depth limit, forms specific to the
+        type's kind are preferred.
+        """
         role, kind = "try" if hole.role in _WRAPPERS else hole.role, hole.type.kind
-        place = next(self.numbers)
+        site = next(self.numbers)
         if hole.type.parts and self.forms[f"{role}!"]:
-            self.places += [place] * (1 if role in ("new", "read") else 6)
-            if place in self.hazards:
+            self.sites += [site] * (1 if role in ("new", "read") else 6)
+            if site in self.hazards:
                 own = self.forms[f"{role}! {kind}"]
                 return self.random.choice(self.random.choice([own, []]) or self.forms[f"{role}!"])
         own = self.forms[f"{role} {kind}"]
         general = self.forms[role] + (self.forms[hole.role] if role == "try" else [])
         if role in ("new", "read", "up"):
             chance = 0.75 if role == "up" else 0.15
-            goes_on = hole.type.parts and hole.depth > 0 and self.random.random() < chance
-            return self.random.choice(general if goes_on else own)
+            recurses = hole.type.parts and hole.depth > 0 and self.random.random() < chance
+            return self.random.choice(general if recurses else own)
         if self.is_tight and role == "test":
             general = [form for form in general if "fn " not in form]
         if hole.depth < 0:
@@ -236,8 +245,7 @@ class _Program:
         return self.random.choice(general + own * 3)
 
     def _code(self, hole: _Hole) -> str:
-        """What fills the hole: a form, or the call of a function, which may be one that others call
-        too."""
+        """Return code for a hole: an inline form, or a call of a new or existing function."""
         known = self.functions[hole.role, hole.type]
         if known and not self.is_tight and self.random.random() < 0.35:
             name = self.random.choice(known)
@@ -246,13 +254,13 @@ class _Program:
             body = form.partition("\n")[0]
             fits = hole.is_block or not body.startswith(("let ", "for "))
             stays = self.is_tight or not hole.type.parts or self.random.random() < 0.65
-            if hole.role not in _RESULTS or (fits and stays and not _LEAVES_EARLY.search(body)):
+            if hole.role not in _RESULTS or (fits and stays and not _RETURNS_EARLY.search(body)):
                 return self._expanded(form, hole)
             name = self._function(form, hole)
         return f"{name}({', '.join(filter(None, [hole.state, self._int(hole.ints)]))})"
 
     def _function(self, form: str, hole: _Hole) -> str:
-        """The name of a new function with the form as its body."""
+        """Define a function with `form` as its body and return its name."""
         name = f"{hole.role}{next(self.numbers)}"
         body = self._expanded(form, replace(hole, state="s", ints=("n",)))
         head = f"({'s :: $T, ' if hole.state else ''}n :: Int) -> {_RESULTS[hole.role]}"
@@ -263,12 +271,13 @@ class _Program:
         return name
 
     def _expanded(self, form: str, hole: _Hole) -> str:
-        """The form with its holes filled. Its definitions become the program's."""
+        """Return `form` with its holes filled, and add its definitions to the program."""
         wrapper = hole.role if hole.role in _WRAPPERS else self.random.choice(list(_WRAPPERS))
         form = form.replace("@try", f"@{wrapper}").replace("$R", _RESULTS[wrapper])
         form = hole.type.filled(form, s=hole.state, **_WRAPPERS[wrapper])
         body, *needed = re.sub(r"'(\w+)", rf"\g<1>{next(self.numbers)}", form).split("\n  ")
-        # Clauses must stay together, behind all that they need.
+        # Expand all definitions first, so that a function's clauses stay adjacent and follow their
+        # dependencies.
         definitions = [
             self._filled(line, replace(hole, ints=("n",) if line.startswith("fn") else ()))
             for line in needed

@@ -1,5 +1,8 @@
-"""Random programs whose lists go through steps, in pipes and by names, of which some print and some
-may panic: where loops become one that should not, another line comes first."""
+"""Generator of random list pipelines for testing loop fusion.
+
+Steps are chained directly or through variables. Some steps print and some may panic, so an invalid
+fusion changes the order of the output or the line of the panic.
+"""
 
 from __future__ import annotations
 
@@ -54,15 +57,20 @@ end
     def _int(self, *own: str) -> str:
         pick = self._random.choice
         a, b, table = pick(own), pick([*own, *self._ints]), pick(self._maps)
-        calm = [a, f"{a} + {b}", f"{a} * 3 % 14", f"calm({a})", f"{table}.get_or({a}, {b})"]
-        calm += [
+        pure = [a, f"{a} + {b}", f"{a} * 3 % 14", f"calm({a})", f"{table}.get_or({a}, {b})"]
+        pure += [
             f"(0..{a} % 4).map(fn z -> z + {b} end).sum()",
             f"[{a}, {b}].count(fn z -> z > 2 end)",
         ]
-        calm += [f'"${{{a}}} 7".words().length()', f"if {a} > 4 do {b} else {a} + 1 end"]
-        loud = [f'9 % String.length("x".repeat({a}))', f"named(({a} + 1) / 13)"]
-        loud += [f"said({a})", f"risky({a})", f"20 / ({a} - 11)", f"[{a}, {b}].map(said).length()"]
-        return pick(calm if self._random.random() < 0.7 else loud)
+        pure += [f'"${{{a}}} 7".words().length()', f"if {a} > 4 do {b} else {a} + 1 end"]
+        impure = [f'9 % String.length("x".repeat({a}))', f"named(({a} + 1) / 13)"]
+        impure += [
+            f"said({a})",
+            f"risky({a})",
+            f"20 / ({a} - 11)",
+            f"[{a}, {b}].map(said).length()",
+        ]
+        return pick(pure if self._random.random() < 0.7 else impure)
 
     def _list(self) -> str:
         pick = self._random.choice

@@ -1,7 +1,7 @@
-"""Random types of a program: a struct, a sum type, and an interface that both implement, as Int
-does.
+"""Generator of code that uses a struct, a sum type, and an interface for both and for Int.
 
-A `Pair` is the tuple ("Pair", left, right), a `Shape` one of ("Dot",), ("One", a), ("Two", a, b).
+The model represents a `Pair` as ("Pair", left, right), and a `Shape` as ("Dot",), ("One", a) or
+("Two", a, b).
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from tests.unit.lower.random_meaning import Expr, Leave, Names, Scope, wrap
+from tests.unit.lower.random_meaning import EarlyReturn, Expr, Names, Scope, wrap
 from tests.unit.lower.random_patterns import Test
 from tests.unit.lower.random_pipes import Pipes
 
@@ -30,7 +30,7 @@ VARIANTS = {"Dot": 0, "One": 1, "Two": 2}
 
 class Types(Pipes):
     def declare_types(self) -> None:
-        """Make the types, the interface and its impls, and a function that is general in them."""
+        """Declare the types, the interface, its impls and a function that is generic over them."""
         self.methods: dict[str, Method] = {}
         pair = self._body(Names(), {"l": "self.left", "r": "self.right"})
         shapes = {name: self._body(Names(), {}, count) for name, count in VARIANTS.items()}
@@ -75,7 +75,7 @@ class Types(Pipes):
         self.methods = {"measure": measure, "both": both_, "general": general}
 
     def _body(self, names: Names, lets: dict[str, str], count: int = 0) -> Expr:
-        """The body of a method, which knows `by`, what `lets` binds, and a variant's parts."""
+        """Generate a method body that can use `by`, the `lets` and `count` variant fields."""
         names.result = "Int"
         names.add("by", "Int")
         for name in [*lets, *(f"p{at}" for at in range(count))]:
@@ -88,7 +88,7 @@ class Types(Pipes):
         parts = ", ".join(f"p{at}" for at in range(VARIANTS[name]))
         return f"{name}({parts})" if parts else name
 
-    # -- values
+    # Constructors
 
     def _pair(self, names: Names, depth: int) -> Expr:
         left, right = self.expression(names, "Int", depth), self.expression(names, "Int", depth)
@@ -117,7 +117,7 @@ class Types(Pipes):
         text = f"{name}({', '.join(part.text for part in parts)})" if parts else name
         return Expr(text, lambda scope: (name, *(part.run(scope) for part in parts)))
 
-    # -- what is done with them
+    # Field accesses, method calls and pattern matching
 
     def _int_field(self, names: Names, depth: int) -> Expr:
         pair = self.expression(names, "Pair", depth)
@@ -168,5 +168,5 @@ class Types(Pipes):
 def _called(body: Expr, scope: Scope) -> Any:
     try:
         return body.run(scope)
-    except Leave as leave:
-        return leave.value
+    except EarlyReturn as returned:
+        return returned.value

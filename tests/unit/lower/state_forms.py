@@ -1,22 +1,31 @@
-"""The grammar of `random_state`: pieces of Mesh with holes.
+"""The grammar of `random_state`: *forms*, which are templates of Mesh code with holes.
 
-`[role kind]` heads the forms of a role for one kind of type, or without a kind for all; `[role!]`
-heads those with a hazard. A form is one line, in which `;` ends a statement; `3x` before it is its
-weight. Indented lines below it are the definitions that it needs, whose functions all have an Int
-`n`.
+The heading `[role kind]` starts the forms of a role for one kind of type. `[role]` applies to all
+kinds, and `[role!]` starts the forms that contain a hazard. A form is a single line in which `;`
+separates statements. A prefix such as `3x` is its weight. The indented lines below a form are the
+definitions that it needs. Each function among them has an Int named `n` in scope.
 
-    $s             the state, of the type $T, whose parts are of the types $A and $B
-    'x             a name of this form's own
-    @up(x)         a form of the role `up` for the state `x`
-    @up.A(x, i)    the same for the type $A; it may use the Int `i`
-    @int  @step    some Int; the name of a function `($T, Int) -> $T`
-    $Ok $Err $Fail $M $R    `Some`, the pattern `None`, the value `None`, `Option`, `Option<$T>`;
-                   or the same of Result. `$W` behind a type makes it such a one.
+    $s             the state, of type $T, whose component types are $A and $B
+    'x             a name that is local to this form
+    @up(x)         a form of the role `up`, applied to the state `x`
+    @up.A(x, i)    the same for the type $A; the form may use the Int `i`
+    @int           an arbitrary Int
+    @step          the name of a function of type `($T, Int) -> $T`
+    $Ok $Err $Fail `Some`, the pattern `None` and the value `None`, or their Result equivalents
+    $M $R          `Option` and `Option<$T>`, or their Result equivalents
+    $W             a suffix that wraps a type in Option or Result
 
-The roles: `new` makes a state and `up` changes it. `pair` changes it and gives `(Int, $T)`. `try`
-changes it and gives an $R; `option` and `result` say which. `read` gives an Int, `test` a Bool,
-`see` prints. `other` makes a key of a key.
-A program begins as `main`, or as `tight`, which is one `loop`.
+The roles are:
+
+    new            creates a state
+    up             updates a state
+    pair           updates a state and returns `(Int, $T)`
+    try            updates a state and returns $R
+    option, result like `try`, with a fixed wrapper type
+    read, test     compute an Int or a Bool from a state
+    see            prints a state
+    other          derives a key from another key
+    main, tight    start a program; a `tight` program consists of a single `loop`
 """
 
 OF_KINDS = """
@@ -521,7 +530,7 @@ let 'g = 'attempt; println("${'g($s, 2)}"); 'attempt($s, @int)
 Result.map_err(@result($s), fn 'e -> 'e <> "!" end)
 """
 
-# What a type of a kind brings with it; each is left out if the program does not name it.
+# The definitions that each kind of type needs. Those that a program does not use are omitted.
 KEY_DEFINITIONS = ["struct Spot do x :: Int; y :: Int end", "type Side do Left; Right end"]
 
 DEFINITIONS = {

@@ -1,7 +1,7 @@
-"""What a program of `random_state` prints: a naive interpreter that copies with every change.
+"""Reference interpreter for `random_state` programs, which copies a value on every update.
 
-It has the parser in common with the compiler, and nothing with the runtime. Ints are taken to be
-small, and not negative where they are divided.
+It shares the parser with the compiler, and no code with the runtime. It assumes that Ints are
+small, and that the operands of a division are not negative.
 """
 
 from __future__ import annotations
@@ -16,25 +16,25 @@ from meshc.source import Source
 from meshc.syntax import parse, tree
 
 Scope = dict[str, Any]
-_MOST_STEPS = 30_000
-_MOST_ITEMS = 200
-_DEEPEST = 30
+_MAX_STEPS = 30_000
+_MAX_ITEMS = 200
+_MAX_DEPTH = 30
 
 
 class TooLong(Exception):
-    """The program takes too many steps, calls too deep, or its values grow too large."""
+    """The program exceeded the limit on steps, call depth or list length."""
 
 
-class _Leave(Exception):
-    """`return` or `?`, with the value."""
+class _Return(Exception):
+    """An early return by `return` or `?`. The argument is the result."""
 
 
 class _Set(dict[Any, None]):
-    """The elements are the keys."""
+    """A set, stored as the keys of a dict to preserve insertion order."""
 
 
 class _Queue(list[Any]):
-    """The front comes first."""
+    """A queue whose front is at index 0."""
 
 
 @dataclass
@@ -79,7 +79,7 @@ def _parted(groups: dict[Any, list[Any]]) -> tuple[list[Any], list[Any]]:
     return groups.get(True, []), groups.get(False, [])
 
 
-# A name without a module is for all that have no entry of their own.
+# An unqualified name applies to every module that has no qualified entry for it.
 LIBRARY: dict[str, Callable[..., Any]] = {
     "size": len,
     "length": len,
@@ -165,7 +165,7 @@ LIBRARY: dict[str, Callable[..., Any]] = {
 
 
 def output(text: str) -> str:
-    """What the program prints."""
+    """Interpret a program and return its output."""
     module, problems = parse(Source("random.mpl", text))
     assert not problems, f"{problems}\n{text}"
     return _Model().run(module)
@@ -178,7 +178,7 @@ def _all_match(patterns: Sequence[tree.Pattern], values: Sequence[Any], scope: S
 
 
 def _matches(pattern: tree.Pattern, value: Any, scope: Scope) -> bool:
-    """Whether the value fits. The names of the pattern go into the scope."""
+    """Return whether `value` matches `pattern`, and add the pattern's bindings to `scope`."""
     match pattern:
         case tree.PWildcard():
             return True
@@ -211,7 +211,7 @@ class _Model:
         self.depth = 0
 
     def run(self, module: tree.Module) -> str:
-        """See `output`."""
+        """Run the module's `main` and return its output."""
         clauses: dict[str, list[tree.Clause]] = {}
         for item in module.items:
             if isinstance(item, tree.FunctionDef):
@@ -225,7 +225,7 @@ class _Model:
 
     def _step(self) -> None:
         self.steps += 1
-        if self.steps > _MOST_STEPS or self.depth > _DEEPEST:
+        if self.steps > _MAX_STEPS or self.depth > _MAX_DEPTH:
             raise TooLong
 
     def _call(self, clauses: Sequence[tree.Clause], outer: Scope, *args: Any) -> Any:
@@ -236,11 +236,11 @@ class _Model:
                 self.depth += 1
                 try:
                     return self._value(clause.body, scope)
-                except _Leave as leave:
+                except _Return as leave:
                     return leave.args[0]
                 finally:
                     self.depth -= 1
-        raise AssertionError("no clause fits")
+        raise AssertionError("no clause matches")
 
     def _holds(self, guard: tree.Expr | None, scope: Scope) -> bool:
         return guard is None or bool(self._value(guard, scope))
@@ -263,7 +263,7 @@ class _Model:
                 return of(node.left) or of(node.right)
             case tree.Binary():
                 value = _OPERATORS[node.op](of(node.left), of(node.right))
-                if isinstance(value, list) and len(value) > _MOST_ITEMS:
+                if isinstance(value, list) and len(value) > _MAX_ITEMS:
                     raise TooLong
                 return value
             case tree.Field(object=tree.Name(name=module)) if module[0].isupper():
@@ -285,21 +285,21 @@ class _Model:
                     if _matches(arm.pattern, subject, inner) and self._holds(arm.guard, inner):
                         return self._value(arm.body, inner)
             case tree.For():
-                rounds = (
+                iterations = (
                     scope | dict(zip(node.names, item if node.braces else [item], strict=True))
                     for item in _items(of(node.iterable))
                 )
-                return [self._value(node.body, r) for r in rounds if self._holds(node.guard, r)]
+                return [self._value(node.body, r) for r in iterations if self._holds(node.guard, r)]
             case tree.Closure():
                 return partial(self._call, node.clauses, dict(scope))
             case tree.Pipe(right=tree.Call() as call, slot=1):
                 return of(call.callee)(of(node.left), *map(of, call.args))
             case tree.Return():
-                raise _Leave(of(node.value))
+                raise _Return(of(node.value))
             case tree.Try():
                 if outcome := of(node.operand):
                     return outcome.fields[0]
-                raise _Leave(outcome)
+                raise _Return(outcome)
             case tree.Tuple():
                 return tuple(map(of, node.items))
             case tree.List():
@@ -319,7 +319,7 @@ class _Model:
         return ", ".join(map(self._show, values))
 
     def _show(self, value: Any) -> str:
-        """The text form. Fields are taken to be declared in the order of the alphabet."""
+        """Format a value as Mesh prints it, assuming that fields are declared alphabetically."""
         self._step()
         match value:
             case bool():

@@ -1,7 +1,7 @@
-"""The Python that each construct becomes, pinned: emitted/NAME.mpl is lowered to NAME.py.
+"""Snapshot tests of the generated Python: emitted/NAME.mpl compiles to emitted/NAME.py.txt.
 
-If a file reads badly, that is a bug. `MESH_UPDATE=1 pytest tests/unit/lower` writes the
-files anew; look at the difference before keeping it.
+Unreadable generated code is a bug. `MESH_UPDATE=1 pytest tests/unit/lower` regenerates the
+snapshots. Review the diff before committing it.
 """
 
 from __future__ import annotations
@@ -37,8 +37,8 @@ def emitted_module(text: str, disabled: Collection[str] = ()) -> ast.Module:
 
 
 @pytest.mark.parametrize("program", sorted(EMITTED.glob("*.mpl")), ids=lambda p: p.stem)
-def test_emitted_code(program: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    # One shows what CPython 3.11 gets, the others what later versions do.
+def test_emitted_code_matches_the_snapshot(program: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    # One snapshot shows the code for CPython 3.11. The others show the code for later versions.
     monkeypatch.setattr(
         inline_comprehensions, "ARE_CALLED", program.stem == "inline_comprehensions"
     )
@@ -48,14 +48,16 @@ def test_emitted_code(program: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     expected = program.with_suffix(".py.txt")
     if os.environ.get("MESH_UPDATE"):
         expected.write_text(text)
-    # Versions of Python write other quotes.
+    # Normalize the snapshot, because Python versions differ in how they quote strings.
     assert text == ast.unparse(ast.parse(expected.read_text())) + "\n"
 
 
 @pytest.mark.parametrize("program", sorted(EMITTED.glob("*.mpl")), ids=lambda p: p.stem)
-def test_loops_are_fast_in_the_first_call(program: Path) -> None:
-    """CPython 3.11 does not specialise code while it only jumps back conditionally. A comprehension
-    does so for what it leaves out."""
+def test_loops_have_no_conditional_backward_jumps(program: Path) -> None:
+    """CPython 3.11 does not specialize a running loop whose backward jumps are all conditional.
+
+    Comprehensions are exempt, because their filters compile to such a jump.
+    """
     codes = [compile(emitted_module(program.read_text()), str(program), "exec")]
     for code in codes:
         codes += [constant for constant in code.co_consts if isinstance(constant, CodeType)]
@@ -63,7 +65,7 @@ def test_loops_are_fast_in_the_first_call(program: Path) -> None:
         assert not jumps or code.co_name in ("<listcomp>", "<dictcomp>"), code.co_name
 
 
-def test_a_text_grows_in_place_in_the_first_call() -> None:
+def test_string_accumulator_is_appended_in_place_in_the_first_call() -> None:
     text = """
 fn write(text, n, size) do
   if n == size do text else write("${text}${n}, ", n + 1, size) end
@@ -77,7 +79,7 @@ end
     assert "BINARY_OP_INPLACE_ADD_UNICODE" in used
 
 
-def test_every_node_has_a_place_in_the_source() -> None:
+def test_every_node_has_a_valid_source_line() -> None:
     for program in EMITTED.glob("*.mpl"):
         text = program.read_text()
         lines = text.count("\n") + 1
@@ -86,7 +88,7 @@ def test_every_node_has_a_place_in_the_source() -> None:
                 assert 1 <= node.lineno <= lines, ast.dump(node)
 
 
-def test_an_expression_keeps_its_line() -> None:
+def test_statements_have_the_line_numbers_of_their_source() -> None:
     text = 'fn f(a) do\n  let b = a + 1\n\n  println("${b}")\n  b * 2\nend\n'
     (function,) = [n for n in emitted_module(text).body if isinstance(n, ast.FunctionDef)]
     assert list(dict.fromkeys(statement.lineno for statement in function.body)) == [2, 4, 5]

@@ -1,4 +1,4 @@
-"""The intervals behind overflow checks, against brute force."""
+"""Interval arithmetic for overflow check elimination, compared with concrete arithmetic."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def interval_and_member(draw: st.DrawFn) -> tuple[tuple[int, int], int]:
 
 
 @given(interval_and_member(), interval_and_member(), st.sampled_from("+-*/%"))
-def test_results_lie_inside(
+def test_result_interval_contains_the_concrete_result(
     a: tuple[tuple[int, int], int], b: tuple[tuple[int, int], int], op: str
 ) -> None:
     (first, x), (second, y) = a, b
@@ -35,7 +35,7 @@ def test_results_lie_inside(
     assert low <= results[op] <= high
 
 
-def test_what_leaves_64_bits_may_be_anything() -> None:
+def test_overflowing_interval_widens_to_the_full_range() -> None:
     assert not fits(combine("+", (0, INT_MAX), (1, 1)))
     assert after_wrap((INT_MIN, INT_MAX + 1)) == FULL
     assert after_wrap((0, 5)) == (0, 5)

@@ -1,4 +1,4 @@
-"""Programs that are long in one direction: Python's compiler nests where they do not."""
+"""Very long or deep constructs compile, although they become deeply nested Python ASTs."""
 
 from __future__ import annotations
 
@@ -53,11 +53,11 @@ def _main(body: str) -> str:
     ),
     ids=["sum", "text", "and", "pipe", "case", "clauses", "else-if", "nested", "loops"],
 )
-def test_long_program(text: str, tmp_path: Path) -> None:
+def test_long_program_compiles(text: str, tmp_path: Path) -> None:
     compiled(text, tmp_path)
 
 
-def test_the_right_one_of_many_arms_runs(tmp_path: Path) -> None:
+def test_long_case_selects_the_matching_arm(tmp_path: Path) -> None:
     arms = "".join(f'    {i} -> "v{i}"\n' for i in range(700))
     text = f'fn f(n) do\n  let t = case n do\n{arms}    _ -> "none"\n  end\n  t\nend\n'
     program = compiled(text + "fn main() do f(1) end\n", tmp_path)
@@ -67,7 +67,7 @@ def test_the_right_one_of_many_arms_runs(tmp_path: Path) -> None:
     assert found == ["v0", "v149", "v150", "v151", "v699", "none"]
 
 
-def test_a_guard_may_hold_for_any_alternative_of_many_arms(tmp_path: Path) -> None:
+def test_long_case_tries_the_guard_for_each_alternative(tmp_path: Path) -> None:
     arms = "".join(f"    (a, _) when a == {i} -> {i}\n" for i in range(200))
     arms += "    (a, b) | (b, a) when a > b -> a * 10 + b\n    (a, b) -> a - b\n"
     text = f"fn f(x :: Int, y :: Int) do\n  case (x, y) do\n{arms}  end\nend\n"

@@ -1,4 +1,4 @@
-"""Crash reports and `Process.info` call functions what they are called in Mesh."""
+"""Crash reports and `Process.info` show the Mesh names of functions."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ end
 """
 
 
-def test_the_line_says_which_function_of_a_loop_it_is(tmp_path: Path) -> None:
+def test_line_number_identifies_the_function_in_a_merged_loop(tmp_path: Path) -> None:
     path = tmp_path / "main.mpl"
     path.write_text(CYCLE)
     program, _ = compile_program(discover(str(path)))
@@ -69,7 +69,7 @@ def test_the_line_says_which_function_of_a_loop_it_is(tmp_path: Path) -> None:
     assert [title_of(loop, line) for line in (2, 5, 9, 10)] == ["waiting"] * 2 + ["class"] * 2
 
 
-def test_titles(tmp_path: Path) -> None:
+def test_qualified_names_are_the_mesh_names(tmp_path: Path) -> None:
     path = tmp_path / "main.mpl"
     path.write_text(PROGRAM)
     program, _ = compile_program(discover(str(path)))

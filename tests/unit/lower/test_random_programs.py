@@ -1,8 +1,8 @@
-"""Random programs print what the rules of the language say, whether they wait or not.
+"""Random programs print the same output as their model, whether or not they suspend.
 
-The generator mixes what lowering has to keep apart: operands with blocks inside, shadowed
-names, closures in loops, early returns, `?`, patterns with guards, tail calls, methods of types
-that are known and that are not. `./scripts/fuzz programs` makes any number of them.
+The generator combines features that interact in lowering: blocks inside operands, shadowed names,
+closures in loops, early returns, `?`, guarded patterns, tail calls, and statically and dynamically
+dispatched methods. `./scripts/fuzz programs` runs more of these programs.
 """
 
 from __future__ import annotations
@@ -19,11 +19,11 @@ SEEDS = range(150)
 
 
 @pytest.mark.parametrize("first", sampled(SEEDS[::5], 30))
-def test_random_programs(first: int) -> None:
+def test_random_programs_match_the_model(first: int) -> None:
     for seed in SEEDS[first : first + 5]:
         mixed_program(Random(seed))
 
 
-def test_programs_differ() -> None:
+def test_each_seed_generates_a_different_program() -> None:
     texts = {random_program(seed, waits=False)[0] for seed in SEEDS}
     assert len(texts) == len(SEEDS)

@@ -1,6 +1,6 @@
-"""Programs that thread a state print the same as if every change made a copy.
+"""Programs that thread a state value print the same output as if every update made a copy.
 
-`./scripts/fuzz programs` makes any number of them. `MESH_SEEDS=0:1500` gives this test other seeds.
+`./scripts/fuzz programs` runs more of these programs. `MESH_SEEDS=0:1500` selects other seeds.
 """
 
 from __future__ import annotations
@@ -19,11 +19,13 @@ SEEDS = range(*map(int, os.environ.get("MESH_SEEDS", "0:150").split(":")))
 
 
 @pytest.mark.parametrize("seed", sampled(SEEDS, 8))
-def test_random_state(seed: int) -> None:
+def test_program_matches_the_copying_interpreter(seed: int) -> None:
     check(*random_state(seed))
 
 
-def test_only_hazards_show_a_change_in_place(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_programs_with_hazards_observe_in_place_updates(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     def store(collection: Any, key: Any, value: Any = None) -> Any:
         collection[key] = value
         return collection

@@ -1,4 +1,4 @@
-"""Where arithmetic is known to stay within 64 bits, and where it is not."""
+"""Range analysis removes overflow checks only where arithmetic provably fits in 64 bits."""
 
 from __future__ import annotations
 
@@ -27,8 +27,8 @@ def run(text: str, *args: Any) -> Any:
 FIB = "fn fib(n :: Int) -> Int = if n < 2 do n else fib(n - 1) + fib(n - 2) end\n"
 
 WITHOUT_CHECKS = {
-    "sums of results of inner calls": FIB + "pub fn run(n :: Int) -> Int = fib(n)",
-    "the same with names": """
+    "sums of recursive results": FIB + "pub fn run(n :: Int) -> Int = fib(n)",
+    "sums of recursive results in variables": """
 fn fib(n :: Int) -> Int do
   if n < 2 do
     n
@@ -39,7 +39,7 @@ fn fib(n :: Int) -> Int do
   end
 end
 pub fn run(n :: Int) -> Int = fib(n)""",
-    "a counter that goes through results": """
+    "a counter passed through return values": """
 fn row(j :: Int, n :: Int, found :: Int) -> Int do
   if j >= n do found else row(j + 1, n, if j % 7 == 3 do found + 1 else found end) end
 end
@@ -51,8 +51,8 @@ pub fn run(n :: Int) -> Int = rows(0, n, 0)""",
 fn even(n :: Int, steps :: Int) -> Int = if n == 0 do steps else odd(n / 2, steps + 1) end
 fn odd(n :: Int, steps :: Int) -> Int = if n == 0 do steps else even(n / 3, steps + 2) end
 pub fn run(n :: Int) -> Int = even(n, 0)""",
-    "the variable of a loop": "pub fn run(n :: Int) = for i in 0..n do i * 31 + 7 end",
-    "numbers that come out of lists": """
+    "a loop variable": "pub fn run(n :: Int) = for i in 0..n do i * 31 + 7 end",
+    "list elements": """
 fn largest(xs :: List<Int>, best :: Int) -> Int do
   case xs do
     [] -> best
@@ -65,31 +65,31 @@ pub fn run(size :: Int) -> Int do
   let squares = List.map(List.filter(numbers, fn n -> n % 2 == 0 end), fn n -> n * n end)
   List.reduce(squares, 0, fn sum, n -> sum + n end) + largest(List.reverse(numbers), 0) * 2
 end""",
-    "letters that are moved in the alphabet": """
+    "a Caesar shift": """
 fn moved(code :: Int, by :: Int) -> Int = Int.modulo(code - 97 + by, 26) + 97
 pub fn run(by :: Int) -> List<Int> = String.codes("abc").map(fn code -> moved(code, \
 by % 26) end)""",
-    "an accumulator that adds what is small": """
+    "an accumulator with small increments": """
 fn digits(n :: Int, sum :: Int) -> Int = if n <= 0 do sum else digits(n / 10, sum + n % 10) end
 pub fn run(n :: Int) -> Int = digits(n, 0)""",
-    "a list made by recursion": """
+    "a list built by recursion": """
 fn upto(n :: Int, done :: List<Int>) -> List<Int> do
   if n <= 0 do done else upto(n - 1, List.append(done, n % 100)) end
 end
 pub fn run(n :: Int) = List.map(upto(n, []), fn x -> x * x - 1 end)""",
-    "numbers of a pair": """
+    "tuple elements": """
 fn both(n :: Int) -> (Int, Int) = (n % 10, n % 100)
 pub fn run(n :: Int) -> Int do
   let (a, b) = both(n)
   a * b
 end""",
-    "what ? gives": """
+    "the result of ?": """
 fn digit(n :: Int) -> Int? = if n < 0 do None else Some(n % 10) end
 pub fn run(n :: Int) -> Int? do
   let d = digit(n)?
   Some(d * d)
 end""",
-    "the middle of two positions": """
+    "the midpoint of a binary search": """
 fn search(low :: Int, high :: Int, n :: Int) -> Int do
   if low >= high do
     low
@@ -111,22 +111,22 @@ fn size(tree :: Tree) -> Int do
   end
 end
 pub fn run() -> Int = size(Branch(Leaf, Branch(Leaf, Leaf)))""",
-    "functions that the library calls": """
+    "callbacks of the standard library": """
 fn square(n :: Int) -> Int = n * n
 fn add(a :: Int, b :: Int) -> Int = a + b
 pub fn run(n :: Int) -> Int do
   let numbers = for i in 0..n do i % 1000 end
   List.head(List.map(numbers, square)) + 1 + (numbers |> List.reduce(0, add))
 end""",
-    "what has been an index": """
+    "a value already used as an index": """
 pub fn run(xs :: List<Int>, i :: Int) -> Int = List.get(xs, i) / 10 + (i + 1)
 pub fn second(xs :: List<Int>, i :: Int) -> Int = xs[i] / 10 + (i + 1)""",
-    "a loop that makes a list": """
+    "a loop that builds a list": """
 pub fn run(n :: Int) -> List<(Int, Int)> do
   let numbers = for i in 0..n do i * 7919 % 100 end
   numbers.map(fn i -> (i, i / 7) end)
 end""",
-    "a range that is gone through": """
+    "iteration over a range": """
 fn half(n :: Int) -> Bool = n / 2 > 7
 pub fn run(n :: Int) -> List<Int> = (0..n).map(fn i -> i * 1000 % 7 end) ++ (0..n).filter(half)""",
     "counts in a map": """
@@ -141,24 +141,22 @@ pub fn run() -> Int = Map.get(count(["a", "b", "a"], Map.new()), "a")""",
 
 
 @pytest.mark.parametrize("shape", WITHOUT_CHECKS)
-def test_no_check_is_needed(shape: str) -> None:
+def test_overflow_check_is_removed(shape: str) -> None:
     text = emitted(WITHOUT_CHECKS[shape] + "\n")
     assert "wrap" not in text, text
     assert "remainder" not in text, text
 
 
 WITH_CHECKS = {
-    "a loop that makes a list only at times": (
-        "pub fn run(n) = for i in 0..n when i > 5 do i * 7919 end"
-    ),
-    "a loop that goes on early": """
+    "a loop with a filter": ("pub fn run(n) = for i in 0..n when i > 5 do i * 7919 end"),
+    "a loop with continue": """
 pub fn run(n) = for i in 0..n do
   if i % 2 == 0 do
     continue
   end
   i * 7919
 end""",
-    "a loop whose list nobody gets": """
+    "a loop whose result is unused": """
 pub fn run(n) do
   for i in 0..n do
     i * 7919
@@ -169,7 +167,7 @@ end""",
 
 
 @pytest.mark.parametrize("shape", WITH_CHECKS)
-def test_what_takes_no_memory_may_go_on(shape: str) -> None:
+def test_overflow_check_remains_if_memory_does_not_bound_the_loop(shape: str) -> None:
     assert "wrap" in emitted(WITH_CHECKS[shape] + "\n")
 
 
@@ -178,7 +176,7 @@ def doublings(count: int, start: int = 1) -> int:
 
 
 def grown(count: int) -> int:
-    """2, times three, halved, `count` times over, in 64 bits."""
+    """Start from 2, apply `n = 3 * n / 2` with 64-bit wrapping `count` times, and return `n`."""
     n = 2
     for _ in range(count):
         n = divide(wrap(3 * n), 2)
@@ -204,7 +202,7 @@ pub fn run(n :: Int) -> Int = f(n, 1)""",
         [63],
         doublings(63),
     ),
-    "it is doubled through a result": (
+    "an accumulator is doubled by a helper function": (
         """
 fn twice(x :: Int) -> Int = x + x
 fn f(n :: Int, acc :: Int) -> Int = if n == 0 do acc else f(n - 1, twice(acc)) end
@@ -212,12 +210,12 @@ pub fn run(n :: Int) -> Int = f(n, 3)""",
         [63],
         doublings(63, 3),
     ),
-    "one result is taken twice": (
+    "one result is used twice": (
         TREE_SUM % "let a = f(n - 1, xs)\n    a + a",
         [64],
         doublings(64),
     ),
-    "one result is taken twice, once as what a reduction starts with": (
+    "one result is used twice, once as the initial value of a reduction": (
         TREE_SUM % "let a = f(n - 1, xs)\n    List.reduce([0], a, fn acc, x -> acc + x end) + a",
         [63],
         doublings(63),
@@ -243,7 +241,7 @@ end""",
         [63],
         doublings(63),
     ),
-    "a result goes through a parameter": (
+    "a result is passed as an argument": (
         """
 fn twice(x :: Int) -> Int = x + x
 fn f(n :: Int) -> Int = if n == 0 do 1 else twice(f(n - 1)) end
@@ -274,7 +272,7 @@ pub fn run(n :: Int) -> Int = List.head(f(n, [7]))""",
         [19],
         wrap(7 * 10**19),
     ),
-    "an early return gives more": (
+    "an early return has a larger value": (
         """
 fn f(n :: Int) -> Int do
   if n > 5 do
@@ -299,47 +297,47 @@ end""",
         [6],
         -(2**63),
     ),
-    "the sum of two positions is too large for their middle": (
+    "the sum in a midpoint overflows": (
         """
 fn middle(a :: Int, b :: Int) -> Int = (a + b) / 2
 pub fn run(n :: Int) -> Int = middle(n, n) + 1""",
         [2**62],
         -(2**62) + 1,
     ),
-    "a middle that wraps goes round": (
+    "a wrapped midpoint is passed to the next iteration": (
         """
 fn f(n :: Int, a :: Int, b :: Int) -> Int = if n == 0 do a / 2 else f(n - 1, (a + b) / 2, b) end
 pub fn run(n :: Int) -> Int = f(n, 9223372036854775806, 9223372036854775807)""",
         [1],
         0,
     ),
-    "half of three times a number is more than the number": (
+    "repeated multiplication by 3/2": (
         """
 fn f(n :: Int, a :: Int) -> Int = if n == 0 do a else f(n - 1, (a + a + a) / 2) end
 pub fn run(n :: Int) -> Int = f(n, 2)""",
         [110],
         grown(110),
     ),
-    "the other operand of or has been false": (
+    "the left operand of or is false": (
         """
 fn f(x :: Int) -> Bool = x > 5 and x > 6 or x - 10 > 0
 pub fn run(x :: Int) -> Int = if f(x) do 1 else 0 end""",
         [-(2**63)],
         1,
     ),
-    "a branch takes the absolute value of the least number": (
+    "the absolute value of the minimum Int": (
         "pub fn run(x :: Int) -> Int = Math.abs(x) - 1",
         [-(2**63)],
         2**63 - 1,
     ),
-    "a closure is called later, with anything": (
+    "an escaping closure gets an arbitrary argument": (
         """
 fn apply(f :: Fun(Int) -> Int, x :: Int) -> Int = f(x)
 pub fn run(x :: Int) -> Int = apply(fn y -> y + 1 end, x)""",
         [2**63 - 1],
         -(2**63),
     ),
-    "a function is called by the library, and by others": (
+    "a standard library callback also escapes": (
         """
 fn double(n :: Int) -> Int = n + n
 fn later(f :: Fun(Int) -> Int, x :: Int) -> Int = f(x)
@@ -347,7 +345,7 @@ pub fn run(x :: Int) -> Int = List.head(List.map([1], double)) + later(double, x
         [2**62],
         -(2**63) + 2,
     ),
-    "the library calls a function that doubles": (
+    "a standard library callback doubles its argument": (
         """
 fn double(n :: Int) -> Int = n + n
 fn f(n :: Int, xs :: List<Int>) -> List<Int> do
@@ -357,12 +355,12 @@ pub fn run(n :: Int) -> Int = List.head(f(n, [1]))""",
         [63],
         doublings(63),
     ),
-    "an index is used before it is known to be one": (
+    "a value is used before it serves as an index": (
         "pub fn run(n :: Int) -> Int = List.head([n - 1, List.get([0], 0 - (n / n + 1) / 2 + 1)])",
         [-(2**63)],
         2**63 - 1,
     ),
-    "an index is one after it has wrapped": (
+    "an index is valid only after wrapping": (
         """
 pub fn run(a :: Int, b :: Int) -> Int do
   let xs = [1, 2, 3]
@@ -371,7 +369,7 @@ end""",
         [-(2**63), -(2**63) + 1],
         10,
     ),
-    "the larger one of two numbers wraps": (
+    "an operand of a comparison wraps": (
         """
 pub fn run(a :: Int) -> Int do
   let larger = if a > 0 and a + 1 > 5 do 1 else 0 end
@@ -382,7 +380,7 @@ end""",
         [2**63 - 1],
         110,
     ),
-    "a number is needed several times": (
+    "a subexpression is repeated": (
         "pub fn run(x :: Int) -> Int = List.sum([x - 1, (x - 1) / 2, "
         "if x - 1 > 0 do x - 1 else 0 end])",
         [-(2**63)],
@@ -397,6 +395,6 @@ end""",
 
 
 @pytest.mark.parametrize("shape", WRAPS)
-def test_what_wraps_is_checked(shape: str) -> None:
+def test_overflowing_arithmetic_wraps(shape: str) -> None:
     text, args, expected = WRAPS[shape]
     assert run(text + "\n", *args) == expected

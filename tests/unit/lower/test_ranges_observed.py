@@ -1,4 +1,4 @@
-"""Values of expressions when random programs run, against the intervals claimed for them."""
+"""Soundness of range analysis: random programs' values stay within the inferred intervals."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ def typed(text: str) -> TypedModule:
     return found
 
 
-def wrong(text: str, steps: int = 3_000) -> list[str]:
-    """Run a program, and give what its values contradict."""
+def violations(text: str, steps: int = 3_000) -> list[str]:
+    """Run a program and describe each expression whose values leave its inferred interval."""
     module = typed(text)
     claimed = ranges(module)
     observer = Observer(module, steps)
@@ -43,8 +43,8 @@ def wrong(text: str, steps: int = 3_000) -> list[str]:
     for node, (low, high) in observer.seen.items():
         first, last = claimed.of(node)
         if not (isinstance(node, tree.Int) or first <= low <= high <= last):
-            piece = text[node.span.start : node.span.end]
-            found.append(f"{piece}: {low}..{high} is not within {first}..{last}")
+            snippet = text[node.span.start : node.span.end]
+            found.append(f"{snippet}: {low}..{high} is not within {first}..{last}")
     return found
 
 
@@ -52,4 +52,4 @@ def wrong(text: str, steps: int = 3_000) -> list[str]:
 def test_values_are_within_the_intervals(first: int) -> None:
     for seed in range(first, first + 20):
         text = random_recursion(seed)
-        assert wrong(text) == [], f"{seed}:\n{text}"
+        assert violations(text) == [], f"{seed}:\n{text}"

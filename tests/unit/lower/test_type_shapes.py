@@ -1,4 +1,4 @@
-"""The digest of a type's parts by which two builds find out that they differ."""
+"""Type shapes: digests of a type's fields that detect incompatible definitions across builds."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from meshc.types import infer
 
 
 def shapes(text: str) -> dict[str, str]:
-    """The shape of each struct and variant of a program, by its name."""
+    """Return the shape of each struct and variant in a program, by name."""
     source = Source("test.mpl", text)
     module, problems = parse(source)
     assert problems == []
@@ -37,11 +37,11 @@ def struct(fields: str, more: str = "") -> str:
     return shapes(f"struct It{more} do\n{fields}\nend\nstruct Other do\n  x :: Int\nend\n")["It"]
 
 
-def test_the_order_of_fields_does_not_count() -> None:
+def test_shape_ignores_field_order() -> None:
     assert struct("a :: Int\nb :: String") == struct("b :: String\na :: Int") != ""
 
 
-def test_names_and_types_of_fields_count() -> None:
+def test_shape_depends_on_field_names_and_types() -> None:
     kinds = (
         "a :: Int",
         "a :: Float",
@@ -57,18 +57,18 @@ def test_names_and_types_of_fields_count() -> None:
     assert len({struct(kind) for kind in kinds}) == len(kinds)
 
 
-def test_type_parameters_count_by_their_place_and_not_by_their_name() -> None:
+def test_shape_identifies_type_parameters_by_position() -> None:
     first = struct("a :: A\nb :: B", "<A, B>")
     assert first == struct("a :: X\nb :: Y", "<X, Y>")
     assert first != struct("a :: B\nb :: A", "<A, B>")
 
 
-def test_an_alias_is_what_it_means() -> None:
+def test_shape_expands_type_aliases() -> None:
     aliased = shapes("type Cents = Int\nstruct It do\n  a :: Cents\nend\n")["It"]
     assert aliased == struct("a :: Int")
 
 
-def test_each_variant_has_its_own() -> None:
+def test_each_variant_has_an_independent_shape() -> None:
     old = shapes("type Shape do\n  Dot\n  Circle(Int)\n  Box(Int, Int)\nend\n")
     new = shapes("type Shape do\n  Circle(Int)\n  Line(Int)\n  Box(Int, Float)\n  Dot\nend\n")
     assert old["Dot"] == new["Dot"] == ""
@@ -76,6 +76,6 @@ def test_each_variant_has_its_own() -> None:
     assert old["Box"] != new["Box"]
 
 
-def test_a_generic_type_without_its_arguments_is_the_same_in_every_build() -> None:
+def test_shape_of_a_generic_type_without_arguments_is_deterministic() -> None:
     text = "struct Box<T> do\n  item :: T\nend\nstruct It do\n  a :: Box\n  b :: Box\nend\n"
     assert shapes(text)["It"] == shapes(text)["It"]

@@ -52,7 +52,7 @@ REWRITTEN = {
 }
 
 UNCHANGED = {
-    "a tail that another parameter keeps": (
+    "a tail that another parameter retains": (
         over_list("kept :: List<Int>", "kept", "go(rest, if x == 0 do rest else kept end)"),
         "[1, 0, 2], []",
     ),
@@ -92,13 +92,13 @@ def test_the_loop_is_rewritten_and_has_the_same_result(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", UNCHANGED)
-def test_the_loop_is_left_alone(name: str) -> None:
+def test_the_loop_is_not_rewritten(name: str) -> None:
     text = program(*UNCHANGED[name])
     without = emitted_module(text, ["loop-variables"])
     assert ast.unparse(emitted_module(text)) == ast.unparse(without)
 
 
-def test_the_caller_keeps_its_version_of_a_large_map() -> None:
+def test_the_callers_version_of_a_large_map_is_unchanged() -> None:
     text = (
         counting("m :: Map<Int, Int>", "m", "m.put(n, 0)")
         + "\n\nfn main() do\n  let old = Map.from_list(for n in 1..1001 do (n, 1) end)\n"

@@ -1,4 +1,4 @@
-"""The list of passes: each has a name and a switch that works, and none guesses from spelling."""
+"""The optimizer pipeline: each pass can be disabled, and no pass matches methods by name alone."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def test_every_optimization_is_listed_once_in_order() -> None:
 
 
 @pytest.mark.parametrize("name", sorted(ALL_PASSES))
-def test_each_switch_changes_the_code(name: str) -> None:
+def test_disabling_any_pass_changes_the_code(name: str) -> None:
     assert code(name) != code()
 
 
@@ -80,13 +80,13 @@ def test_without_passes_library_functions_are_called_and_tail_calls_are_loops() 
     assert plain.count("while True:") == 2
 
 
-def test_passes_after() -> None:
+def test_passes_after_returns_the_later_passes() -> None:
     assert passes_after(PASSES[0].name) == ALL_PASSES - {PASSES[0].name}
     assert passes_after(PASSES[-1].name) == set()
 
 
 def names_of_plain_attributes(source: str) -> set[str]:
-    """Return the attribute names for which `source` matches an `ast.Attribute` without a fact."""
+    """Return the attribute names that `source` matches with a bare `ast.Attribute` pattern."""
     return {
         name.value
         for node in ast.walk(ast.parse(source))
@@ -104,7 +104,7 @@ def test_no_pass_matches_an_attribute_by_its_name_alone() -> None:
         assert names_of_plain_attributes(file.read_text()) <= {"__class__", "mesh_tag"}, file
 
 
-def test_specialization_does_not_take_an_operator_on_strings_for_int_arithmetic() -> None:
+def test_specialization_does_not_treat_a_string_operator_as_int_arithmetic() -> None:
     text = """
 impl Add for String do
   fn add(self, other :: String) -> String = self <> other

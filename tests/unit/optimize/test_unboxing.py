@@ -1,7 +1,6 @@
-"""A program prints the same, and panics in the same line, as if all collections had boxes and none
-changed in place.
+"""Unboxing and in-place updates change neither a program's output nor the line of its panic.
 
-`MESH_SEEDS=0:5000` gives this test other seeds.
+`MESH_SEEDS=0:5000` selects other seeds.
 """
 
 from __future__ import annotations
@@ -26,7 +25,7 @@ SEEDS = range(*map(int, os.environ.get("MESH_SEEDS", "0:200").split(":")))
 
 
 def outcome(module: ast.Module) -> tuple[str, str, int | None]:
-    """What a program prints, and its panic with the line."""
+    """Run a program and return its output, and the message and line of its panic, if any."""
     names: dict[str, Any] = {"__name__": "mesh.main"}
     exec(compile(module, "test.mpl", "exec"), names)
     with redirect_stdout(io.StringIO()) as printed:
@@ -40,12 +39,12 @@ def outcome(module: ast.Module) -> tuple[str, str, int | None]:
 
 
 @pytest.mark.parametrize("seed", sampled(SEEDS, 8))
-def test_boxes_make_no_difference(seed: int) -> None:
+def test_unboxing_preserves_behavior(seed: int) -> None:
     text = random_collections(seed)
     assert outcome(emitted_module(text)) == outcome(emitted_module(text, ALL_PASSES)), text
 
 
-def test_most_programs_lose_boxes() -> None:
+def test_unboxing_applies_to_most_programs() -> None:
     def boxes(*disabled: str) -> list[int]:
         modules = [emitted_module(random_collections(seed), disabled) for seed in range(20)]
         return [ast.unparse(module).count("List.adopt") for module in modules]
