@@ -13,13 +13,13 @@ from hypothesis import HealthCheck, settings
 
 from tests.support import tiers
 
-# A shell ignores SIGINT in what it starts in the background, and so would all that the tests
-# start; several interrupt what they have started.
+# A shell starts background jobs with SIGINT ignored, and the tests' subprocesses would inherit
+# that. Several tests need to interrupt a subprocess.
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
     signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
-# They belong to projects that tests run, and some are there to fail.
+# These files belong to projects that the tests run, and some of them fail on purpose.
 collect_ignore_glob = ["*.test.mpl"]
 
 
@@ -47,14 +47,14 @@ def pytest_configure(config: pytest.Config) -> None:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    kept, left_out = [], []
+    selected, deselected = [], []
     for item in items:
         if "postgres_server" in getattr(item, "fixturenames", ()):
             item.add_marker(pytest.mark.external)
         marked = item.get_closest_marker("slow") or item.get_closest_marker("external")
-        (left_out if marked and not tiers.ALL else kept).append(item)
-    config.hook.pytest_deselected(items=left_out)
-    items[:] = kept
+        (deselected if marked and not tiers.ALL else selected).append(item)
+    config.hook.pytest_deselected(items=deselected)
+    items[:] = selected
 
 
 def pytest_collection_finish() -> None:
@@ -72,7 +72,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
 
 @pytest.fixture(scope="session")
 def postgres_server(tmp_path_factory: pytest.TempPathFactory) -> tuple[Any, str]:
-    """A connection to the one PostgreSQL server of all processes of the test run, and its URL."""
+    """Return a connection to the PostgreSQL server that all test workers share, and its URL."""
     assert tiers.ALL, "a test that needs PostgreSQL must be marked `external`"
     pytest.importorskip("psycopg")
     from tests.postgres.databases import Unavailable, connect, server
@@ -89,7 +89,7 @@ def postgres_server(tmp_path_factory: pytest.TempPathFactory) -> tuple[Any, str]
 
 @pytest.fixture
 def postgres(postgres_server: tuple[Any, str]) -> Iterator[str]:
-    """The URL of an empty database for the test."""
+    """Create an empty database for the test and yield its URL."""
     from tests.postgres.databases import database
 
     with database(*postgres_server) as url:

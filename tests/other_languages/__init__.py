@@ -1,7 +1,8 @@
-"""Runs programs in the languages that the guide compares Mesh with.
+"""Runners for programs in the languages that the guide compares Mesh with.
 
-* `programs`: all programs of one language at once, by what the machine has or conda-forge's
-  compilers.
-* `gleam`: the part of Gleam's library that the guide uses. Gleam gets its library from a registry
-  of its own, which tests cannot count on; here are functions of the same names and types.
+* `programs`: runs all programs of one language in a batch, with the installed compiler or with one
+  from conda-forge.
+* `gleam`: stand-ins, with the same names and types, for the functions of Gleam's standard library
+  that the guide uses. The real library comes from Gleam's package registry, which tests cannot rely
+  on.
 """

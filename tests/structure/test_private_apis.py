@@ -46,7 +46,7 @@ class SteppedTask:
     @types.coroutine
     def _steps(self) -> Generator[Any, Any, None]:
         self.task = current_task()
-        # Trio receives the trap. The coroutine that made it is discarded.
+        # Only the trap is passed to Trio. The coroutine that yielded it is discarded.
         resumed = yield wait_task_rescheduled(self._abort).send(None)
         while isinstance(resumed, str) and resumed != "exit":
             self.log.append(resumed)
@@ -142,7 +142,7 @@ def test_httpx2_exposes_the_parser_of_a_connection(trailing: bytes, connections:
     assert len(accepted) == connections
 
 
-def test_h11_uses_the_names_that_are_replaced(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_h11_uses_the_patched_attributes(monkeypatch: pytest.MonkeyPatch) -> None:
     def parse(response: bytes) -> None:
         connection = h11.Connection(h11.CLIENT)
         connection.send(h11.Request(method="GET", target="/", headers=[("Host", "a")]))

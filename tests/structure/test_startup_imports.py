@@ -1,4 +1,4 @@
-"""Modules that are loaded at start-up. They determine how long a start takes."""
+"""Limits on the modules that are imported at start-up, which dominate the start-up time."""
 
 from __future__ import annotations
 
@@ -50,9 +50,10 @@ end
 
 
 def loaded_by_warm_run(program: str, directory: Path) -> set[str]:
-    """The modules that a second `meshc run` of a program loads, as a process of its own.
+    """Run a program twice in subprocesses and return the modules that the second run imports.
 
-    Python starts with -S, so that what `site` loads for other packages does not count."""
+    Python starts with -S to exclude the modules that `site` imports for other packages.
+    """
     (directory / "p.mpl").write_text(program)
     script = (
         "import atexit, sys\n"
@@ -75,7 +76,7 @@ def loaded_by_warm_run(program: str, directory: Path) -> set[str]:
     return set(done.stderr.split())
 
 
-def test_a_warm_start_of_a_plain_program_loads_next_to_nothing(tmp_path: Path) -> None:
+def test_warm_start_without_actors_imports_no_heavy_modules(tmp_path: Path) -> None:
     loaded = loaded_by_warm_run(PLAIN, tmp_path)
     assert "meshrt.loader" in loaded
     assert loaded & HEAVY == set()
@@ -91,7 +92,7 @@ def test_a_warm_start_of_a_plain_program_loads_next_to_nothing(tmp_path: Path) -
     assert "meshrt.values.collections.custom_keys" not in loaded
 
 
-def test_a_warm_start_with_actors_loads_no_compiler_and_no_cluster(tmp_path: Path) -> None:
+def test_warm_start_with_actors_imports_neither_compiler_nor_cluster(tmp_path: Path) -> None:
     loaded = loaded_by_warm_run(ACTORS, tmp_path)
     assert "trio" in loaded
     assert loaded & {"parsimonious", "cryptography", "argparse", "msgpack"} == set()
@@ -101,7 +102,7 @@ def test_a_warm_start_with_actors_loads_no_compiler_and_no_cluster(tmp_path: Pat
     assert not any(name.startswith("meshrt.node") for name in loaded)
 
 
-def test_the_cluster_state_machine_loads_no_transport() -> None:
+def test_cluster_state_machine_does_not_import_the_transport() -> None:
     code = "import sys, meshrt.node.state.cluster; print(*sys.modules)"
     done = subprocess.run(
         [sys.executable, "-c", code], cwd=ROOT, capture_output=True, text=True, check=True

@@ -1,4 +1,4 @@
-"""Certificate authorities for tests, and files with what they sign."""
+"""Certificate authorities that issue TLS certificates for tests."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ VARIABLES = ("MESH_TLS_CA", "MESH_TLS_CERT", "MESH_TLS_KEY")
 
 
 class TestAuthority:
-    """An authority whose files are below `directory`."""
+    """A certificate authority that writes its files to `directory`."""
 
     __test__ = False
 
@@ -28,12 +28,14 @@ class TestAuthority:
         self.path.write_bytes(certificate.public_bytes(serialization.Encoding.PEM))
 
     def files(self, host: str) -> tuple[str, str]:
-        """The paths of a certificate for a web server, and of its key."""
+        """Issue a web server certificate and return the paths of the certificate and its key."""
         _, certificate, key = self.environment(host).values()
         return certificate, key
 
     def environment(self, name: str, *, password: bytes | None = None) -> dict[str, str]:
-        """A certificate for `name`: the variables that lead to it."""
+        """Issue a certificate for `name` and return the `MESH_TLS_*` environment variables for
+        it.
+        """
         key = ec.generate_private_key(ec.SECP256R1())
         subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
         certificate = self._sign(subject, key.public_key(), authority=False)
@@ -73,7 +75,7 @@ class TestAuthority:
         if authority:
             builder = builder.add_extension(_SIGNS_CERTIFICATES, critical=True)
         else:
-            # Clients of the web look for the name of the host here.
+            # HTTPS clients check the host name against this extension.
             names = x509.SubjectAlternativeName([x509.DNSName(str(name))])
             builder = builder.add_extension(names, critical=False)
         return builder.sign(self._key, hashes.SHA256())

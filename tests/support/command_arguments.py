@@ -1,4 +1,4 @@
-"""Kinds of arguments that several commands for long runs take."""
+"""Argument types shared by the long-running test commands."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import argparse
 
 
 def positive(text: str) -> int:
-    """A whole number above 0, as a `type` of argparse."""
+    """Parse a positive integer. Use this as the `type` of an argparse argument."""
     if not (text.isascii() and text.isdigit() and int(text) > 0):
-        raise argparse.ArgumentTypeError("a number above 0")
+        raise argparse.ArgumentTypeError("expected a positive integer")
     return int(text)

@@ -1,6 +1,7 @@
-"""Programs from conda-forge, for tests that need what a machine may not have.
+"""Installation of conda-forge packages, for tests that need a program that may not be installed.
 
-They are installed below the project, in `.programs`, by a library of the makers of conda.
+Packages are installed in the repository's `.programs` directory with py-rattler, a library from the
+conda project.
 """
 
 from __future__ import annotations
@@ -16,18 +17,21 @@ CHANNEL = "https://conda.anaconda.org/conda-forge"
 
 
 class Missing(Exception):
-    """The programs cannot be had; the text says why."""
+    """The packages cannot be installed. The message states the reason."""
 
 
 def programs(packages: list[str], prefix: Path) -> Path:
-    """The folder with the programs of `packages`, which are installed in `prefix` unless they are
-    there. Raises `Missing`."""
+    """Install `packages` in `prefix` if necessary, and return its `bin` directory.
+
+    Raises:
+        Missing: The packages cannot be installed.
+    """
     complete = prefix / ".complete"
     prefix.parent.mkdir(parents=True, exist_ok=True)
     with prefix.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not complete.exists():
-            # What a run that was cut off has left.
+            # Remove the remains of an interrupted installation.
             shutil.rmtree(prefix, ignore_errors=True)
             _install(packages, prefix)
             complete.touch()
@@ -44,7 +48,7 @@ def _install(packages: list[str], prefix: Path) -> None:
         asyncio.run(_install_into(prefix, packages))
     except Exception as error:
         reason = str(error).partition("\n")[0]
-        raise Missing(f"install {packages[0]}; conda-forge's cannot be had: {reason}") from error
+        raise Missing(f"install {packages[0]}; conda-forge failed: {reason}") from error
 
 
 async def _install_into(prefix: Path, packages: list[str]) -> None:

@@ -1,7 +1,7 @@
 """CPU time limits that scale with the speed of the machine.
 
-Prefer counting function calls. These limits are for work that a count cannot see, such as loops
-in C code, and they only need to tell linear work from quadratic or exponential work.
+Prefer counting function calls. These limits are for work that a count cannot see, such as loops in
+C code. They only need to distinguish linear work from quadratic or exponential work.
 """
 
 from __future__ import annotations

@@ -239,7 +239,7 @@ def _serve() -> bool:
 
 
 def _adopt_streams(descriptors: list[int]) -> None:
-    """Make three descriptors the standard streams, configured as Python does at start-up."""
+    """Install three descriptors as the standard streams, configured as at Python start-up."""
     for number, name in enumerate(("stdin", "stdout", "stderr")):
         os.dup2(descriptors[number], number)
         os.close(descriptors[number])

@@ -1,4 +1,4 @@
-"""Ports for programs that listen."""
+"""Free TCP ports for servers in tests."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from contextlib import ExitStack
 
 
 def free_ports(count: int) -> list[int]:
-    """Ports that are free now, below those that systems take for outgoing connections."""
+    """Return `count` ports that are currently free and below the ephemeral port range."""
     found: list[int] = []
     with ExitStack() as held:
         for port in random.SystemRandom().sample(range(20_000, 32_000), 1000):

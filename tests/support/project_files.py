@@ -1,4 +1,4 @@
-"""Projects on disk."""
+"""Creation of test projects on disk."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from pathlib import Path
 
 
 def write_files(root: Path, files: Mapping[str, str]) -> Path:
-    """Write files, by their paths below `root`, with the folders that they are in. Gives `root`."""
+    """Write `files` at their paths relative to `root`, creating directories. Return `root`."""
     for name, text in files.items():
         path = root / name
         path.parent.mkdir(parents=True, exist_ok=True)

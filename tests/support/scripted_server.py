@@ -1,4 +1,4 @@
-"""HTTP servers that say what a test wants, byte for byte, in threads of their own."""
+"""Threaded HTTP servers whose responses a test controls byte for byte."""
 
 from __future__ import annotations
 
@@ -13,7 +13,12 @@ from typing import NamedTuple
 
 
 class Received(NamedTuple):
-    """A request: names of `headers` as sent, in order. `connection` counts connections from 0."""
+    """A request that the server received.
+
+    Attributes:
+        headers: The headers in their original order and case.
+        connection: The zero-based number of the connection that carried the request.
+    """
 
     method: str
     target: str
@@ -22,39 +27,39 @@ class Received(NamedTuple):
     connection: int
 
     def header(self, name: str) -> str | None:
-        """The last value of a header."""
+        """Return the last value of a header, or None. The name is case-insensitive."""
         return {key.lower(): value for key, value in self.headers}.get(name.lower())
 
 
 Answer = bytes | Callable[["Connection"], None]
-"""What is sent, or what is done with the connection, which is closed afterwards."""
+"""The bytes of a response, or a function that handles the connection before it is closed."""
 
 
 def answer(status: int = 200, body: bytes | str = b"", *headers: str) -> bytes:
-    """A whole answer; the connection stays open."""
+    """Return a complete response that leaves the connection open."""
     content = body.encode() if isinstance(body, str) else body
     lines = (f"HTTP/1.1 {status} Reason", f"Content-Length: {len(content)}", *headers, "", "")
     return "\r\n".join(lines).encode() + content
 
 
 def redirect(status: int, location: str) -> bytes:
-    """An answer that leads elsewhere."""
+    """Return a redirect response."""
     return answer(status, b"", f"Location: {location}")
 
 
 def chunks(*pieces: bytes) -> bytes:
-    """An answer whose body comes in chunks."""
+    """Return a response with a chunked body."""
     head = b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
     return head + b"".join(b"%x\r\n%s\r\n" % (len(piece), piece) for piece in (*pieces, b""))
 
 
 def silence(connection: Connection) -> None:
-    """Say nothing until the client has gone."""
+    """Send no response, and wait until the client disconnects."""
     connection.rfile.read(1)
 
 
 def reset(connection: Connection) -> None:
-    """Close the connection so that the client gets an error."""
+    """Abort the connection with a TCP reset."""
     linger = struct.pack("ii", 1, 0)
     connection.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, linger)
     connection.rfile.close()
@@ -62,7 +67,7 @@ def reset(connection: Connection) -> None:
 
 
 class Connection(StreamRequestHandler):
-    """Serves one connection."""
+    """The handler for the requests of one connection."""
 
     server: Server
 
@@ -87,9 +92,11 @@ class Connection(StreamRequestHandler):
 
 
 class Server(ThreadingTCPServer):
-    """Answers each request with what `respond` gives for it. To be used with `with`.
+    """An HTTP server that responds to each request with the result of `respond`.
 
-    `files` are the paths of a certificate and its key, for TLS. `requests` are all that came."""
+    Use it as a context manager. To enable TLS, pass the paths of a certificate and its key as
+    `files`. `requests` records every request received.
+    """
 
     daemon_threads = True
     allow_reuse_address = True
@@ -114,19 +121,19 @@ class Server(ThreadingTCPServer):
 
     @property
     def url(self) -> str:
-        """Where it is, without a slash at the end."""
+        """The server's base URL, without a trailing slash."""
         scheme = "http" if self._context is None else "https"
         return f"{scheme}://localhost:{self.port}"
 
     def finish_request(self, request: object, client_address: object) -> None:
-        """In the thread of the connection."""
+        """Perform the TLS handshake, if any, and serve the connection. Runs in its own thread."""
         assert isinstance(request, socket.socket)
         if self._context is not None:
             request = self._context.wrap_socket(request, server_side=True)
         Connection(request, client_address, self)
 
     def handle_error(self, request: object, client_address: object) -> None:
-        """Clients may go as they like."""
+        """Ignore errors, because clients may disconnect at any time."""
 
     def __enter__(self) -> Server:
         Thread(target=self.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()

@@ -1,5 +1,4 @@
-"""The Mesh programs of the project, which are kept in the form of `meshc fmt`:
-`./scripts/format`."""
+"""Formatting of the repository's Mesh programs with `meshc fmt`: `./scripts/format`."""
 
 from __future__ import annotations
 
@@ -15,31 +14,34 @@ from meshc.tools.formatter import formatted
 ROOT = Path(__file__).parents[2]
 
 EXCEPTIONS = {
-    "tests/programs/syntax": "what the tests are about is how programs can be written",
-    "tests/programs/rejected": "mistakes in named lines, many of which do not parse",
+    "tests/programs/syntax": "they test alternative ways to write a program",
+    "tests/programs/rejected": "errors are pinned to lines, and many files do not parse",
     "tests/unit/syntax/errors": "they do not parse",
     "tests/programs/modules/project/garden/plot.test.mpl": "it does not parse",
 }
-"""Folders and files whose programs stay as they are written, and why."""
+"""The directories and files that are not formatted, each with the reason."""
 
 _BLOCK = re.compile(r"(?<=^```mesh)((?: [^ \n]+)?\n)((?:.*\n)*?)(?=```$)", re.MULTILINE)
 
 
 def programs() -> list[str]:
-    """The paths of all programs that are to be in the standard form, from the root on."""
+    """Return the paths of all programs to format, relative to the repository root."""
     found = (str(Path(path).relative_to(ROOT)) for path in files_at(str(ROOT)))
     return [path for path in found if not path.startswith(tuple(EXCEPTIONS))]
 
 
 def documents() -> list[Path]:
-    """The documents whose blocks of Mesh are to be in the standard form. Those of errors.md are
-    made from the pages of the codes, and often wrong."""
+    """Return the documents whose Mesh code blocks are formatted.
+
+    errors.md is excluded: it is generated from the error code pages, and many of its examples are
+    invalid on purpose.
+    """
     found = (ROOT / "docs").rglob("*.md")
     return [ROOT / "README.md", *sorted(path for path in found if path.name != "errors.md")]
 
 
 def document(text: str) -> str:
-    """A document with its programs in the standard form; those with mistakes stay."""
+    """Return a document with its Mesh code blocks formatted, except those with syntax errors."""
 
     def block(found: re.Match[str]) -> str:
         name, program = found.groups()
@@ -52,7 +54,7 @@ def document(text: str) -> str:
 
 
 def main(*, check: bool) -> int:
-    """Format everything, or look whether all is formatted; the exit status."""
+    """Format all programs and documents, or only check them, and return the exit status."""
     status = format_paths(programs(), Options(check=check))
     for path in documents():
         old = path.read_text()

@@ -1,4 +1,4 @@
-"""A program on a terminal of its own, driven as a person would."""
+"""A driver for interactive programs on a pseudo-terminal."""
 
 from __future__ import annotations
 
@@ -18,8 +18,7 @@ _ESCAPES = re.compile(r"\x1b(\[[0-9;?]*[a-zA-Z]|\][^\x07]*\x07|[=>])")
 
 
 class Terminal:
-    """Starts `command`. What it has written so far is `text`, without what only moves the
-    cursor."""
+    """A pseudo-terminal that runs `command`. `text` is its output without escape sequences."""
 
     def __init__(self, command: Sequence[str], directory: Path, **environment: str) -> None:
         self._ours, theirs = pty.openpty()
@@ -39,12 +38,15 @@ class Terminal:
         os.close(theirs)
 
     def type(self, text: str) -> None:
-        """Press keys."""
+        """Send `text` as keyboard input."""
         os.write(self._ours, text.encode())
 
     def wait_for(self, text: str, seconds: float = 60) -> str:
-        """Read until `text` has been written behind what was waited for before; gives all since
-        then."""
+        """Wait for the next occurrence of `text`, and return the output since the previous match.
+
+        Raises:
+            AssertionError: The program exits or `seconds` pass before `text` appears.
+        """
         end = time.monotonic() + seconds
         while (at := self.text.find(text, self._seen)) < 0:
             if not self._read(end - time.monotonic()):
@@ -54,18 +56,18 @@ class Terminal:
         return since
 
     def ask(self, text: str, answer: str) -> str:
-        """Type a line, and wait for an answer."""
+        """Type a line and wait for `answer` in the output."""
         self.type(text + "\r")
         return self.wait_for(answer)
 
     def end(self) -> int:
-        """Read until the program has ended: its exit status."""
+        """Read until the program exits, and return its exit status."""
         while self._read(30):
             pass
         return self.process.wait(30)
 
     def close(self) -> None:
-        """End what still runs."""
+        """Kill the program if it is still running, and close the terminal."""
         if self.process.poll() is None:
             self.process.kill()
             self.process.wait()
@@ -76,10 +78,10 @@ class Terminal:
             return False
         try:
             part = os.read(self._ours, 65536)
-        except OSError:  # how Linux says that nobody writes any more
+        except OSError:  # Linux raises EIO when the other side is closed.
             return False
         if b"\x1b[6n" in part:
-            # Where the cursor is.
+            # Reply to a cursor position query.
             os.write(self._ours, b"\x1b[1;1R")
         self.text += _ESCAPES.sub("", part.decode("utf-8", "replace")).replace("\r", "")
         return bool(part)

@@ -1,4 +1,4 @@
-"""Frames as WebSocket clients send them, right ones and wrong ones."""
+"""Construction of valid and invalid WebSocket client frames."""
 
 from __future__ import annotations
 
@@ -6,7 +6,11 @@ MASK = b"\x12\x34\x56\x78"
 
 
 def client_frame(kind: int, payload: bytes, *, last: bool = True, length: int = 0) -> bytes:
-    """A frame. `length`: how many bytes tell its length behind the second, if not the fewest."""
+    """Return a masked frame with the opcode `kind`.
+
+    `length` is the size of the extended payload length field, 2 or 8 bytes. By default the frame
+    uses the shortest encoding.
+    """
     size = len(payload)
     length = length or (0 if size < 126 else 2 if size < 65536 else 8)
     second = {0: size, 2: 126, 8: 127}[length]
