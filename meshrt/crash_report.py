@@ -1,14 +1,15 @@
-"""The one-line report of a failure: `Mesh panic at FILE:LINE: MESSAGE`.
+"""Crash reports, of the form `Mesh panic at FILE:LINE: MESSAGE`.
 
-The position is that of the innermost frame of emitted code, which its globals tell: they
-contain `__mesh__`. Frames of the library and the runtime further in are left out, so the
-line is the one of the call in the Mesh program.
+The position is that of the innermost frame of compiled Mesh code, which is recognized by `__mesh__`
+in its globals. Deeper frames of the standard library and the runtime are skipped, so the line is
+that of the call in the Mesh program.
 
-With MESH_CRASH=full in the environment the report goes on: every frame of emitted code, the
-innermost first, and the last message that the process received.
+With the environment variable `MESH_CRASH=full`, the report also contains a stack trace, innermost
+frame first, and the last message that the process received.
 
-A process that ends with `Err(e)` has failed too, for there is nobody else to see it. The line is
-that of the `?`, or else of the function that it ran; of `main` the report is `Error: e`.
+A process that exits with `Err(e)` also counts as crashed, because no caller could handle the error.
+The reported line is that of the `?`, or otherwise that of the process's entry function. For `main`,
+the report is `Error: e`.
 """
 
 from __future__ import annotations
@@ -32,9 +33,9 @@ if TYPE_CHECKING:
 _T = TypeVar("_T")
 
 EXAMINE: list[Callable[[BaseException], object]] = []
-"""Called with each failure that is reported: a debugger."""
+"""Hooks that are called with each reported failure, such as the post-mortem debugger."""
 
-# How many frames of a deep stack are shown at either end.
+# The number of innermost and outermost frames that are shown of a deep stack.
 _FIRST, _LAST = 20, 5
 
 # With MESH_CRASH=full, messages that start like this are followed by Python's traceback.
@@ -44,8 +45,10 @@ _KEY = "hashing or comparing a Python object failed"
 
 
 class UnhandledErr(Panic):
-    """The `Err` that a process ended with. `code` is the function of the program that it ran, None
-    if the stack tells the place."""
+    """The panic for a process that exited with an `Err`.
+
+    `code` is the process's entry function, or None if the position comes from the traceback.
+    """
 
     def __init__(self, message: str, code: CodeType | None, of_main: bool) -> None:
         super().__init__(message)
@@ -54,8 +57,7 @@ class UnhandledErr(Panic):
 
 
 class WorkerPanic(Panic):
-    """A failure that happened in another process of the operating system, which has told its
-    position and, if they were asked for, its details."""
+    """A panic in a worker OS process, with the position and any stack trace that it reported."""
 
     def __init__(self, message: str, position: tuple[str, int], details: list[str]) -> None:
         super().__init__(message)
@@ -64,7 +66,7 @@ class WorkerPanic(Panic):
 
 
 def export_panic(failure: BaseException) -> tuple[str, tuple[str, int], list[str]]:
-    """What `WorkerPanic` takes."""
+    """Return the arguments for a `WorkerPanic` that represents `failure`."""
     details = _details(failure, None) if _wants_details() else []
     return message_of(failure), position_of(failure), details
 
@@ -75,14 +77,14 @@ def _wants_details() -> bool:
 
 @preemptible_in_callback
 def check_end(value: object, code: CodeType | None, *, of_main: bool) -> None:
-    """Raise `UnhandledErr` if the value that a process ended with is an `Err`."""
+    """Raise `UnhandledErr` if the exit value of a process is an `Err`."""
     if value.__class__ is Err:
         raise UnhandledErr(display(value._0), code, of_main)
 
 
 @preemptible_in_callback
 def end_process(found: _T) -> _T:
-    """What a process ends with where the program says `?`: an `Err` is a failure, `None` is not."""
+    """Check the value with which `?` exits a process. An `Err` is a crash, but `None` is not."""
     check_end(found, None, of_main=False)
     return found
 
@@ -119,7 +121,7 @@ def message_of(failure: BaseException) -> str:
     if isinstance(failure, ZeroDivisionError):
         return "division by zero"
     if isinstance(failure, ValueError) and str(failure) == "generator already executing":
-        # An adapter of an iterator is a Python generator.
+        # Iterator adapters are Python generators, which are not reentrant.
         return "Iter: two processes pull from one iterator"
     if isinstance(failure, KeyError) and _is_key_of_map(failure):
         return KeyNotFound.of(failure.args[0]).message
@@ -130,15 +132,17 @@ def message_of(failure: BaseException) -> str:
 
 
 def system_text(error: OSError | ValueError | OverflowError) -> str:
-    """How Mesh words a failure of the operating system, as native programs do; a ValueError
-    is what Python makes of a path with a NUL in it."""
+    """Format an OS error in the style of native programs: `MESSAGE (os error N)`.
+
+    Other exceptions, such as the ValueError for a path with a NUL, retain their own message.
+    """
     if isinstance(error, OSError) and error.errno is not None:
         return f"{os.strerror(error.errno)} (os error {error.errno})"
     return str(error)
 
 
 def _too_long(failure: BaseException) -> bool:
-    """Whether a sequence was to be made of more elements than an address has numbers for."""
+    """Return whether `failure` comes from creating a sequence too large for the address space."""
     text = str(failure)
     return isinstance(failure, OverflowError) and any(
         part in text for part in ("C ssize_t", "too long", "index-sized")
@@ -146,8 +150,10 @@ def _too_long(failure: BaseException) -> bool:
 
 
 def _is_key_of_map(failure: KeyError) -> bool:
-    """Whether emitted code has looked for it in the dict of a map. In its other dicts it looks for
-    classes."""
+    """Return whether `failure` comes from an inlined map lookup in compiled code.
+
+    All other dicts that compiled code uses have classes as keys.
+    """
     frame = _innermost(failure)
     is_emitted = frame is not None and "__mesh__" in frame.f_globals and frame.f_code not in FOREIGN
     return is_emitted and not isinstance(failure.args[0], type)
@@ -161,7 +167,7 @@ def _innermost(failure: BaseException) -> FrameType | None:
 
 
 def _let_without_value(failure: BaseException) -> str | None:
-    """The top-level `let` that was read before its value was made, if that is the failure."""
+    """Return the name of the top-level `let` that was read before its initialization, or None."""
     frame = _innermost(failure)
     if not isinstance(failure, NameError) or frame is None:
         return None
@@ -185,7 +191,8 @@ def _unexpected(failure: BaseException) -> str:
         package = module.partition(".")[0]
         if package != "meshrt" and package not in sys.stdlib_module_names:
             return f"{_PYTHON} `{module}`: {text}"
-    # A ValueError in emitted code unpacks a tuple of another length. Others are the library's own.
+    # A ValueError in compiled code comes from unpacking a tuple of the wrong length. Other
+    # ValueErrors come from the standard library.
     is_mismatch = isinstance(failure, TypeError | AttributeError | LookupError) or (
         isinstance(failure, ValueError) and len(frames) == 1
     )
@@ -201,7 +208,7 @@ def _unexpected(failure: BaseException) -> str:
 
 
 def _from_last_emitted(failure: BaseException) -> list[FrameType]:
-    """Return the innermost frame of emitted code and the frames that it called, if there is one."""
+    """Return the innermost frame of compiled Mesh code, if any, and the frames that it called."""
     frames: list[FrameType] = []
     step = failure.__traceback__
     while step is not None:
@@ -216,7 +223,7 @@ def _from_last_emitted(failure: BaseException) -> list[FrameType]:
 def _has_untyped_values(frame: FrameType) -> bool:
     """Return whether the compiler found untyped values in the program that `frame` belongs to.
 
-    All loaded modules count, because a value can travel far from where it lost its type.
+    All loaded modules count, because a value can be used far from where it lost its type.
     """
     return "__mesh_untyped__" in frame.f_globals or any(
         name.startswith("mesh.") and hasattr(module, "__mesh_untyped__")
@@ -236,16 +243,16 @@ def _details(failure: BaseException, mailbox: object) -> list[str]:
     if left_out > 0:
         lines[_FIRST : _FIRST + left_out] = [f"  … {left_out} more"]
     if failure.__cause__ is not None:
-        # The exception of Python code that the panic was made of.
+        # Show the Python exception that caused the panic.
         lines += _traceback_lines(failure.__cause__)
-    # Only a program that was started with MESH_CRASH=full keeps it.
+    # Mailboxes record the last message only if the program started with MESH_CRASH=full.
     if hasattr(mailbox, "last"):
         from meshrt.values.to_string import inspect
 
         try:
             lines.append(f"  last message: {inspect(mailbox.last)}")
         except Exception:
-            # The program's own text form of it fails.
+            # The program's own formatting code for this value panicked.
             lines.append("  last message: (it has no text form)")
     return lines
 
@@ -259,7 +266,7 @@ def _traceback_lines(failure: BaseException) -> list[str]:
 
 
 def _stack(failure: BaseException) -> list[tuple[str, str, int]]:
-    """Function, file and line of every frame of emitted code, the innermost first."""
+    """Return the function, file and line of each Mesh frame, innermost first."""
     found = []
     step = failure.__traceback__
     while step is not None:
@@ -275,14 +282,20 @@ def _stack(failure: BaseException) -> list[tuple[str, str, int]]:
 
 
 def is_part(code: CodeType) -> bool:
-    """Whether it is only a part of the function that calls it: the body of a comprehension,
-    which has a frame of its own before Python 3.12, or what starts the program."""
+    """Return whether `code` is compiler-generated and belongs to its caller in a stack trace.
+
+    This applies to the program's start-up code and to comprehensions, which have their own frames
+    before Python 3.12.
+    """
     return code.co_name != "<lambda>" and code.co_name.startswith(("<", "__mesh_"))
 
 
 def title(code: CodeType, line: int = 0) -> str:
-    """What a function of emitted code is called in Mesh. Several may have become one loop, which
-    names them all with their first lines: of these the one that `line` is in."""
+    """Return the Mesh name of a compiled function.
+
+    If several functions were merged into one loop, its qualified name lists each with its first
+    line. The result is then the function that contains `line`.
+    """
     if code.co_name == "<lambda>":
         return "closure"
     if "<locals>" in code.co_qualname:
@@ -296,7 +309,7 @@ def title(code: CodeType, line: int = 0) -> str:
 
 
 def position_of(failure: BaseException) -> tuple[str, int]:
-    """File and line of the innermost frame of emitted code; `("<unknown>", 0)` if none."""
+    """Return the file and line of the innermost Mesh frame, or `("<unknown>", 0)`."""
     if isinstance(failure, UnhandledErr) and failure.code is not None:
         return failure.code.co_filename, failure.code.co_firstlineno
     if isinstance(failure, WorkerPanic):
@@ -305,7 +318,7 @@ def position_of(failure: BaseException) -> tuple[str, int]:
     step = failure.__traceback__
     while step is not None:
         frame = step.tb_frame
-        # A declaration of Python code counts only where nothing of the program has called it.
+        # Prefer the call site to the wrapper of a `@python` declaration.
         if "__mesh__" in frame.f_globals and (frame.f_code not in FOREIGN or not position[1]):
             position = (frame.f_code.co_filename, step.tb_lineno)
         step = step.tb_next

@@ -1,8 +1,9 @@
-"""Python's pdb in Mesh programs: it steps through their lines, and over the runtime.
+"""Debugger support: pdb and debugpy step through Mesh source lines and skip the runtime.
 
-While somebody types, the process that has stopped is parked, and all others go on, provided that it
-has stopped where processes can be parked (`meshrt.process.scheduling.parking`). A process in which
-a program fails is past that: there everything stands still.
+While the debugger waits for a command, the stopped process is parked and other processes continue
+to run. This requires a point at which the process can be parked (see
+`meshrt.process.scheduling.parking`). A crashed process cannot be parked, so post-mortem debugging
+pauses the whole program.
 """
 
 from __future__ import annotations
@@ -23,16 +24,16 @@ from meshrt.process.observe.interception import disable_fast_send
 from meshrt.system.offload import OFFLOAD
 
 RUNTIME: Final = ("meshrt", "meshrt.*", "trio.*", "outcome.*", "greenlet.*", "_frozen_importlib*")
-"""Modules in which nobody wants to stop."""
+"""The modules that the debugger steps over."""
 
 _MOMENT: Final = 10
-"""Milliseconds between two looks at whether the one that stands at a breakpoint goes on."""
+"""The interval at which a process polls whether it can resume, in milliseconds."""
 
 _sleep: Final = Suspending(lambda me, ms: me.sleep(ms))
 
 
 def _input(prompt: str) -> str:
-    """What is typed, as the function of Python gives it, while other processes go on."""
+    """Read a line like the built-in `input`, without blocking other processes."""
     if sys.stdin is None or not sys.stdin.isatty():
         sys.stdout.write(prompt)
         sys.stdout.flush()
@@ -47,22 +48,22 @@ def _input(prompt: str) -> str:
         line_: str = OFFLOAD.wait(input, prompt)
         return line_
     finally:
-        # The program may end before somebody has typed something.
+        # Restore the terminal, because the program may exit in the middle of `input`.
         termios.tcsetattr(sys.stdin, termios.TCSADRAIN, settings)
 
 
 class Debugger(pdb.Pdb):
-    """pdb for the lines of the program."""
+    """A pdb debugger for Mesh source lines."""
 
     def __init__(self) -> None:
-        # A handler of SIGINT is there already: that of the program.
+        # The program has already installed its own SIGINT handler.
         super().__init__(skip=RUNTIME, nosigint=True)
         self.prompt = "(pdb) "
-        # From Python 3.15 on it would read from a terminal by other means than `input`.
+        # From Python 3.15 on, pdb would otherwise bypass `input` on a terminal.
         self.pyrepl_input = None
         disable_fast_send()
 
-    # The loop calls `input`, and offers no other way to say where lines come from.
+    # `cmdloop` has no hook for reading lines, so rebuild it with a different global `input`.
     cmdloop = FunctionType(
         cmd.Cmd.cmdloop.__code__,
         vars(cmd) | {"input": _input},
@@ -71,8 +72,11 @@ class Debugger(pdb.Pdb):
     )
 
     def lookupmodule(self, filename: str) -> str | None:
-        """The file that `b main.mpl:10` means, as the program was given it or beside that in which
-        it stands. Python looks for its own files only, from 3.13 on."""
+        """Resolve the file in a command such as `b main.mpl:10`.
+
+        The path is relative to the working directory or to the current source file. From Python
+        3.13 on, pdb itself finds only Python files.
+        """
         beside = Path(self.curframe.f_code.co_filename).parent if self.curframe else Path()
         for path in (Path(filename), beside / filename):
             if path.suffix == ".mpl" and path.is_file():
@@ -80,18 +84,19 @@ class Debugger(pdb.Pdb):
         return super().lookupmodule(filename)
 
     def set_stepinstr(self) -> None:
-        """What `set_trace` calls from Python 3.13 on, to stop in the line that calls it."""
+        """Stop at the next line. From Python 3.13 on, `set_trace` calls this method."""
         self.set_step()
 
     @parks
     def trace_dispatch(self, frame: FrameType, event: str, arg: Any) -> Any:
-        """What Python calls at each line: above it is the program, below it nothing but the
-        debugger."""
+        """Handle a trace event. This is the boundary at which a stopped process can be parked."""
         return super().trace_dispatch(frame, event, arg)
 
     def interaction(self, *where: Any) -> None:
-        """Talk to the person at the terminal, unless another process does. Meanwhile no call takes
-        too long."""
+        """Run the command loop, unless another process is already stopped at a breakpoint.
+
+        Calls do not time out while the loop runs.
+        """
         if scheduler.at_breakpoint:
             return
         scheduler.at_breakpoint += 1
@@ -102,21 +107,26 @@ class Debugger(pdb.Pdb):
 
 
 def await_turn() -> None:
-    """Wait until no other process stands at a breakpoint: nobody stops meanwhile. To be called by a
-    function of the library that says `parks=True`."""
+    """Wait until no other process is stopped at a breakpoint.
+
+    Breakpoints are ignored while a process is stopped. The caller must be a standard library
+    function that is declared with `parks=True`.
+    """
     while scheduler.at_breakpoint:
         from meshrt.process.scheduling.parking import parkable
 
         if parkable() is None:
-            # If it waited here, so would the other one.
+            # Waiting without parking would also block the stopped process.
             return
         _sleep(_MOMENT)
 
 
 def go_on_under_debugpy() -> None:
-    """While the debugger of an editor has stopped one process, let the others go on: the loop in
-    which it waits calls a function again and again, which is there for programs with windows.
-    Without a debugger nothing happens."""
+    """Let other processes run while debugpy has one process stopped.
+
+    This uses the input hook for GUI event loops, which debugpy calls repeatedly while it waits.
+    Does nothing if no debugger is attached.
+    """
     import pydevd  # type: ignore[import-not-found]
     from pydev_ipython.inputhook import set_inputhook  # type: ignore[import-not-found]
 
@@ -130,7 +140,7 @@ def go_on_under_debugpy() -> None:
 
 
 def _let_others_go_on() -> None:
-    """Park the process that stands at a breakpoint until the debugger has something to do."""
+    """Park the stopped process until the debugger has a command to handle."""
     import pydevd
     from _pydevd_bundle.pydevd_constants import (  # type: ignore[import-not-found]
         get_current_thread_id,
@@ -152,8 +162,7 @@ def _let_others_go_on() -> None:
 
 
 def examine(failure: BaseException) -> None:
-    """Look around where a program has failed: the innermost of its own lines, and those that called
-    it."""
+    """Start a post-mortem session on the Mesh frames of `failure`."""
     trace = _own(failure.__traceback__)
     if trace is not None:
         debugger = Debugger()
@@ -163,7 +172,7 @@ def examine(failure: BaseException) -> None:
 
 
 def _own(trace: TracebackType | None) -> TracebackType | None:
-    """The part of a traceback that is of emitted code."""
+    """Return a copy of the traceback with only the frames of compiled Mesh code."""
     if trace is None:
         return None
     rest = _own(trace.tb_next)

@@ -1,9 +1,8 @@
-"""Lines of standard input and of files, read bit by bit.
+"""Incremental line reading from standard input and files.
 
-What reads is a thread while processes run. It puts what it has read into a buffer, so nothing is
-lost when the process that waits for it is killed. (Python's own buffered reader will not do: at the
-end of the program a thread that still waits in it holds its lock, which the interpreter takes for
-fatal.)
+While processes run, reads happen in a thread. The thread stores the data in a buffer, so no input
+is lost if the waiting process is killed. Python's buffered reader is unsuitable: a thread that is
+blocked in it at exit still holds its lock, which is a fatal error for the interpreter.
 """
 
 from __future__ import annotations
@@ -22,10 +21,10 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from typing import Any
 
-    # A line that is not UTF-8 stays bytes.
+    # A line that is not valid UTF-8 is represented as bytes.
     Line = str | bytes
 else:
-    # Without the Python part of `collections`, which costs a program 2 ms at its start.
+    # Importing `collections` itself would add 2 ms to start-up.
     from _collections import deque
 
 __mesh_preemptible__ = True
@@ -40,9 +39,11 @@ def _nothing() -> None:
 
 
 class LineReader:
-    """The lines of what `read(size)` gives bit by bit, until that is b""; then `close` is called.
-    Several processes may read: each gets other lines. Who waits for one is a function of the
-    library that says `parks=True`."""
+    """A buffered reader of the lines from `read(size)`. It calls `close` when that returns `b""`.
+
+    Several processes may share a reader, and each line goes to only one of them. Blocking methods
+    must be called from a standard library function that is declared with `parks=True`.
+    """
 
     __slots__ = ("_close", "_come", "_ended", "_last", "_reading", "_reads", "read")
 
@@ -51,18 +52,18 @@ class LineReader:
     ) -> None:
         self.read = read
         self._close = close
-        # Whole lines that have come, and those of them that nobody has taken yet.
+        # The raw bytes of the buffered complete lines, and those lines that are still unread.
         self._come: tuple[bytes, deque[Line]] = (b"", deque())
-        # What has come of the next line.
+        # The incomplete last line.
         self._last = bytearray()
         self._reads = 0
         self._ended = False
         self._reading = allocate_lock()
 
     def next(self) -> Line | None:
-        """The next line without its end, `\\n` or `\\r\\n`; None at the end. Raises OSError."""
+        """Return the next line without its `\\n` or `\\r\\n`, or None at EOF. Raises OSError."""
         while True:
-            # In this order, for a thread may be adding lines.
+            # Read the state before the buffer, because a thread may be adding lines.
             reads, ended = self._reads, self._ended
             try:
                 return self._come[1].popleft()
@@ -72,7 +73,7 @@ class LineReader:
             OFFLOAD.wait(self._fill, reads)
 
     def ahead(self) -> str | None:
-        """The next line, which is not taken, if it has come already."""
+        """Return the next line without consuming it, or None if no line is buffered."""
         come = self._come[1]
         return readable(come[0]) if come else None
 
@@ -81,7 +82,7 @@ class LineReader:
 
         The iterator raises IndexError after the last one, and ValueError at invalid UTF-8."""
         come = self._come[1]
-        # C code takes each line when it is asked for.
+        # This pops the lines lazily and in C.
         lines: Iterator[Any] = iter(come.popleft, None)
         return map(text_of, lines) if bytes in set(map(type, come)) else lines
 
@@ -100,7 +101,7 @@ class LineReader:
             OFFLOAD.wait(self._fill, reads)
 
     def _rest_of_come(self) -> bytes:
-        """The bytes of the lines that have come, which are taken."""
+        """Consume the buffered lines and return their raw bytes."""
         data, lines = self._come
         pieces = data.split(b"\n")
         taken = len(pieces) - data.endswith(b"\n") - len(lines)
@@ -108,8 +109,7 @@ class LineReader:
         return b"\n".join(pieces[taken:])
 
     def _fill(self, reads_seen: int) -> None:
-        """Read what comes next, unless another thread has read something since the caller saw
-        `_reads` at `reads_seen`, and no lines."""
+        """Read the next chunk, unless another thread has read since `_reads` was `reads_seen`."""
         with self._reading:
             if self._reads != reads_seen:
                 return
@@ -149,15 +149,15 @@ def text_of(line: Line) -> str:
 
 
 def readable(line: Line) -> str:
-    """Return the line with U+FFFD in place of invalid UTF-8, for interactive commands."""
+    """Return the line with invalid UTF-8 replaced by U+FFFD, for interactive commands."""
     return line.decode("utf-8", "replace") if isinstance(line, bytes) else line
 
 
 def _lines_of(data: bytes) -> list[Line]:
-    """The lines of whole ones, without their ends."""
+    """Split `data` into lines without their terminators."""
     if not data:
         return []
-    if b"\r" in data:  # which is found out ten times as fast as what is replaced
+    if b"\r" in data:  # This test is ten times as fast as the replacement.
         data = data.replace(b"\r\n", b"\n")
     data = data.removesuffix(b"\n")
     try:

@@ -1,21 +1,21 @@
-"""How a compiled program is loaded and started.
+"""The loader, which imports and starts a compiled program.
 
-The modules of a program are Python modules below the package `mesh` (`Types.User` is
-`mesh.types.user`), so that imports between them, tracebacks and debuggers work as for any
-Python code. In memory they come from code objects through a finder on `sys.meta_path`; in
-a built file they are ordinary `.pyc` files.
+Mesh modules are Python modules in the package `mesh` (`Types.User` is `mesh.types.user`), so
+imports, tracebacks and debuggers work as for any Python code. A program that is compiled in memory
+is imported through a finder on `sys.meta_path`. A built program contains ordinary `.pyc` files.
 
-The entry module defines `__mesh_main__`. A program that uses no processes is called
-directly and never loads the scheduler or Trio: start-up time is most of a short program's
-time. Others run under `meshrt.process.run`, where `__mesh_main__` takes the main process.
+The entry module defines `__mesh_main__`. If the program uses no processes, that function is called
+directly, and neither the scheduler nor Trio is imported, because start-up dominates the run time of
+a short program. Other programs run under `meshrt.process.run`, which passes the main process to
+`__mesh_main__`.
 
-This module is loaded on every start and imports only what the interpreter has anyway.
+Every program imports this module, so it imports only modules that are already loaded.
 """
 
 from __future__ import annotations
 
 import sys
-from _frozen_importlib import ModuleSpec  # What `importlib.machinery` loads all of itself for.
+from _frozen_importlib import ModuleSpec  # `importlib.machinery` is slower to import.
 
 from meshrt.system.gc_tuning import set_collector
 from meshrt.system.recursion_limit import allow_recursion
@@ -27,16 +27,16 @@ if TYPE_CHECKING:
 
 PACKAGE = "mesh"
 
-# Frames of emitted code cost no C stack, so only memory bounds their number.
+# The recursion limit. Frames of compiled code use no C stack, so only memory bounds their number.
 _DEPTH = 1_000_000
 
 
 class ProgramFinder:
-    """Finds the modules of one program, given as code objects: those below `mesh`, and those
-    through which Python code uses them, if there are any.
+    """A finder and loader for the code objects of one program.
 
-    Every module is a package, since `types.mpl` may lie beside `types/user.mpl`; a
-    directory without a file of its own is an empty one.
+    It serves the modules in `mesh`, and any wrapper modules through which Python code calls them.
+    Every module is a package, because `types.mpl` may exist alongside `types/user.mpl`. A directory
+    without a corresponding file is an empty package.
     """
 
     def __init__(self, codes: Mapping[str, CodeType]) -> None:
@@ -46,7 +46,7 @@ class ProgramFinder:
         self.add(codes)
 
     def add(self, codes: Mapping[str, CodeType]) -> None:
-        """Find these modules, too, or instead of those with their names."""
+        """Add modules, replacing any that have the same names."""
         self._codes.update(codes)
         for name in codes:
             parts = name.split(".")
@@ -56,26 +56,26 @@ class ProgramFinder:
     def find_spec(
         self, name: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Part of the import protocol."""
+        """Return the spec for a module of the program, or None for any other module."""
         code = self._codes.get(name)
         if code is None and name not in self._packages:
             return None
         origin = code.co_filename if code is not None else None
         spec = ModuleSpec(name, self, origin=origin, is_package=True)  # type: ignore[arg-type]
-        # Makes `__file__` the Mesh source, for debuggers and reports.
+        # Set `__file__` to the Mesh source, for debuggers and crash reports.
         spec.has_location = origin is not None
         return spec
 
     def create_module(self, spec: ModuleSpec) -> ModuleType | None:
-        """Part of the import protocol: the default module is right."""
+        """Return None to request the default module object."""
         return None
 
     def get_code(self, name: str) -> CodeType | None:
-        """The code of a module, as loaders of Python give it."""
+        """Return the code object of a module, like `importlib.abc.InspectLoader.get_code`."""
         return self._codes.get(name)
 
     def exec_module(self, module: ModuleType) -> None:
-        """Part of the import protocol."""
+        """Execute the code of `module`, if it has any."""
         code = self._codes.get(module.__name__)
         if code is not None:
             exec(code, module.__dict__)
@@ -97,12 +97,14 @@ def install(codes: Mapping[str, CodeType]) -> ProgramFinder:
 
 
 def start(entry: str, *, uses_processes: bool, halt: bool = False) -> int:
-    """Import the module `entry`, run its `main`, and give the exit status.
+    """Import the module `entry`, run its `main`, and return the exit status.
 
-    `halt` ends a program whose node is up when `main` has returned and no actor is busy,
-    as if it had no node. A failure of `main`, or an `Err` that it ends with, prints its one line
-    and gives 1, Ctrl-C gives 130, `exit(status)` that status; nothing else leaves this function but
-    another SystemExit, of Python code.
+    The status is 1 if `main` panics or returns `Err`, which is also reported. It is 130 after
+    Ctrl-C, and `status` after `exit(status)`. Only a SystemExit from Python code with a non-integer
+    code propagates.
+
+    With `halt`, a running node does not prevent the exit: the program stops once `main` has
+    returned and all actors are idle.
     """
     if not uses_processes:
         allow_recursion(_DEPTH)
@@ -128,7 +130,7 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False) -> int:
         raise
     except Exception as failure:
         if failure.__class__.__name__ == "BdbQuit":
-            # Somebody has left the debugger.
+            # The user has quit the debugger.
             return 1
         from meshrt.crash_report import report
 
@@ -137,11 +139,11 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False) -> int:
 
 
 def finish(status: int) -> int:
-    """Make the exit with `status` a quiet one, even when nobody reads the output any more."""
+    """Flush standard output and return `status`. Exit quietly if the stream is broken."""
     try:
         sys.stdout.flush()
     except (OSError, ValueError, AttributeError):
-        # Python would report the same failure again while it shuts down.
+        # Python would otherwise report the same error during its shutdown.
         import os
 
         os._exit(status or 1)

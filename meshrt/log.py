@@ -1,4 +1,4 @@
-"""What `Log` writes, and the access log of HTTP servers."""
+"""Log output for the `Log` module and the HTTP access log."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ __mesh_preemptible__ = True
 _LEVELS: Final = ("debug", "info", "warning", "error", "none")
 _OWN_KEYS: Final = ("time", "level", "message")
 
-# What needs no quotes behind `name=`.
+# A value that needs no quotes after `name=`.
 _PLAIN: Final = re.compile(r"[^\s\"=\\]+")
 
 _least = -1
 
 
 def set_level(level: str) -> None:
-    """Write lines of this level and above."""
+    """Set the minimum level that is logged."""
     global _least
     _least = _LEVELS.index(level)
 

@@ -1,7 +1,7 @@
-"""What is known of the functions that jobs call: whether to have them done elsewhere is worth it.
+"""The cost model that decides whether to offload a job to a worker.
 
-That shows only when they run. So the first ones run here, as jobs always do, and what they take is
-kept with their code.
+The cost of a function is known only after it has run. The first jobs therefore run locally, and
+their CPU time is recorded for the function's code object.
 """
 
 from __future__ import annotations
@@ -15,27 +15,33 @@ from meshrt.multicore.driver import Cores
 from meshrt.process.core.suspending import Suspending
 
 LEAST: Final = 0.001
-"""Seconds that something has to take to be sent."""
+"""The minimum CPU time of work that is worth offloading, in seconds."""
 
 BRIEF: Final = 0.05
-"""Seconds that a piece of work may take for another one to wait behind it."""
+"""The maximum duration of a batch for another to be pipelined after it, in seconds."""
 
-# Seconds that jobs take together, those before and those to come, until there are workers: to start
-# them takes half of that.
+# The total job time, past and expected, that justifies starting the workers, in seconds. Starting
+# them takes about half as long.
 _WORTH: Final = 0.25
 
-# One of so many short jobs is measured.
+# One in `_SAMPLE` short jobs is timed. After `_UNKNOWN` jobs without a measurement, jobs are
+# assumed to be short.
 _SAMPLE: Final = 200
 _UNKNOWN: Final = 200
 
-# What a job costs besides its function, in seconds.
+# The overhead of a job, excluding its function, in seconds.
 _JOB: Final = 0.00001
 
 
 class CostEstimate:
-    """What is known of the functions with one `code`: `here` is how long a job with it takes in
-    this process, `sending` what this process has to do to have it done by a worker, in seconds.
-    `began` is when a call began that still runs here. `stays`: it cannot travel after all."""
+    """The measured cost of the functions that share the code object `code`.
+
+    Attributes:
+        here: The CPU time of one job when it runs locally, in seconds.
+        sending: The local CPU time needed to offload one job, in seconds.
+        began: The thread CPU time at which a running local call started, or None.
+        stays: Whether offloading has failed, so that the function must run locally.
+    """
 
     __slots__ = ("began", "calls", "code", "here", "sending", "stays")
 
@@ -48,8 +54,11 @@ class CostEstimate:
         self.calls = 0
 
     def is_brief(self) -> bool:
-        """Whether a job is so short that nothing need be known of it but now and then. So many that
-        none has run yet are taken to be short, too."""
+        """Return whether this job can skip the cost model because it is very short.
+
+        Short jobs are still sampled occasionally. A large burst of jobs of which none has run yet
+        is also assumed to be short.
+        """
         if self.seconds >= LEAST / 10:
             return False
         self.calls += 1
@@ -57,24 +66,30 @@ class CostEstimate:
 
     @property
     def seconds(self) -> float:
-        """How long a job takes; the one that runs has taken so long at least, unless others were
-        short: then it has been interrupted."""
+        """The estimated duration of a job, in seconds.
+
+        The elapsed time of a running job is a lower bound. It is ignored if earlier jobs were
+        short, because the running job has then probably been preempted.
+        """
         if self.began is None or 0 < self.here < LEAST / 10:
             return self.here
         return max(self.here, thread_time() - self.began)
 
     def note(self, seconds: float) -> None:
-        """A job took so long here. A single long one among short ones says little: others may have
-        run in its time, or the memory been tidied up."""
+        """Record the duration of a local job.
+
+        The growth of the estimate is capped, because an outlier may include other processes or a
+        garbage collection.
+        """
         self.here = min(seconds, 4 * self.here + LEAST / 10) if self.here else seconds
 
     def learn(self, there: float, sending: float) -> None:
-        """A worker took so long for a call, and this process to send it."""
+        """Record the duration of a call in a worker, and the local cost of sending it."""
         self.here = there + _JOB
         self.sending = sending
 
     def is_worth(self, cores: Cores, calls: int) -> bool:
-        """Whether so many calls should be shared out."""
+        """Return whether it pays to offload this number of calls."""
         seconds = self.seconds
         together = seconds * calls
         if self.stays or seconds < 2 * self.sending or together < LEAST:
@@ -82,12 +97,12 @@ class CostEstimate:
         return cores.pool.workers > 0 or together + cores.missed > _WORTH
 
 
-# By the identity of the code, which is faster to find than an equal one.
+# Keyed by the identity of the code object, which is faster than comparing by equality.
 _estimates: dict[int, CostEstimate] = {}
 
 
 def cost_estimate_of(function: Callable[..., Any]) -> CostEstimate:
-    """What is known of a function value, kept for all that have the same code."""
+    """Return the estimate for a function value. All closures with the same code share it."""
     if function.__class__ is Suspending:
         function = function.generator
     code: CodeType = function.__code__

@@ -1,8 +1,7 @@
-"""The workers of a program: started when there is work for them, and asked by a Trio task each.
+"""The worker driver, which starts workers on demand and serves each from a Trio task.
 
-A worker that ends, because it was killed or the memory did not suffice, takes nothing with it: its
-piece is done here. One that computes what nobody wants any more is killed, and another one takes
-its place.
+If a worker dies, for example because it is killed or runs out of memory, its batch runs locally, so
+no work is lost. A worker that is computing a cancelled batch is killed and replaced.
 """
 
 from __future__ import annotations
@@ -23,24 +22,27 @@ from meshrt.process.core.scheduler import scheduler
 if TYPE_CHECKING:
     from meshrt.multicore.fork_server import ForkServer, Worker
 
-# How long a worker may go on with what nobody wants, in seconds.
+# The time for which a worker may continue with a cancelled batch, in seconds.
 _GRACE: Final = 0.02
 
-# Seconds without work after which a worker ends.
+# The idle timeout after which workers exit, in seconds.
 _IDLE: Final = 60.0
 
-# After so many workers in a row that ended by themselves, before they had done anything, there are
-# no more.
+# Offloading is disabled after this many consecutive workers die without completing a batch.
 _MOST_FAILURES: Final = 3
 
-# Jobs at a time.
+# The number of concurrent jobs that counts as a burst.
 _MANY: Final = 300
 
 
 class Cores:
-    """The workers of one run of a program, `count` at most. `jobs` counts those of the program that
-    travel and have not ended; `missed` are the seconds for which this process has computed what
-    workers could have."""
+    """The workers of one program run.
+
+    Attributes:
+        count: The maximum number of workers.
+        jobs: The number of portable jobs that have not finished.
+        missed: The local CPU time spent on work that workers could have done, in seconds.
+    """
 
     def __init__(self, count: int) -> None:
         self.count = count
@@ -56,22 +58,24 @@ class Cores:
         self._asked: dict[Batch, trio.CancelScope] = {}
 
     def job_ended(self, _job: object) -> None:
-        """One of `jobs` has."""
+        """Record that a portable job has finished."""
         self.jobs -= 1
         if not self.jobs:
             self._is_probed = False
 
     def wants_probe(self) -> bool:
-        """Whether a job is the first of very many, and should run here to show how long they take
-        this time. Until a worker could tell, each of them would have been sent, or have got a task
-        to wait in."""
+        """Return whether this job should run locally to measure the cost of a burst.
+
+        This is true once per burst. Without the measurement, every job would be serialized or given
+        a waiting task before the first worker could reply.
+        """
         if self._is_probed or self.jobs < _MANY:
             return False
         self._is_probed = True
         return True
 
     def submit(self, batch: Batch) -> None:
-        """Have a piece done; `piece.deliver` may be called before this returns."""
+        """Queue a batch. `batch.deliver` may be called before this returns."""
         self.pool.submit(batch, monotonic())
         if self._idle:
             self._idle.unpark()
@@ -80,17 +84,17 @@ class Cores:
         self.look()
 
     def withdraw(self, batch: Batch) -> None:
-        """Nobody wants the piece any more."""
+        """Cancel a batch. If a worker is running it, that worker is killed after a grace period."""
         if not self.pool.withdraw(batch) and batch in self._asked:
             self._asked[batch].deadline = trio.current_time() + _GRACE
 
     def done_here(self) -> None:
-        """What `deliver(None)` has asked for is done."""
+        """Record the completion of a batch that `deliver` returned for local execution."""
         self.pool.done_here()
         self.look()
 
     def look(self) -> None:
-        """Let this process do what is to be done here."""
+        """Start the batches that are due to run locally, and schedule the next check."""
         now = monotonic()
         while (batch := self.pool.take_here(now)) is not None:
             batch.deliver(None)
@@ -105,14 +109,14 @@ class Cores:
     # Workers.
 
     def _hire(self) -> None:
-        """Have workers."""
+        """Start the task that runs the workers, unless it is running or workers are disabled."""
         if not self._serving and self.count:
             self._serving = self.pool.starting = True
             self.nursery.start_soon(self._serve, name="workers")
 
     async def _serve(self) -> None:
-        """The task of all workers, until they have had nothing to do for long."""
-        # Most programs have no work for workers.
+        """Run the fork server and the worker tasks until the idle timeout expires."""
+        # Import lazily, because most programs never use workers.
         from meshrt.multicore.fork_server import ForkServer
 
         fork_server = None
@@ -134,14 +138,13 @@ class Cores:
             scheduler.hooks.in_turn(self.look)
 
     def _fail(self) -> None:
-        """Do without workers if they fail again and again."""
+        """Count a worker failure, and disable offloading after repeated failures."""
         self._failures += 1
         if self._failures >= _MOST_FAILURES:
             self.count = 0
 
     async def _employ(self, fork_server: ForkServer, nursery: trio.Nursery) -> None:
-        """The task of one worker, which comes into being when there is a piece for it, and of those
-        that take its place."""
+        """Serve one worker slot: fork a worker when a batch arrives, and replace it if it exits."""
         self.pool.workers += 1
         try:
             while self.count and (batch := await self._next()) is not None:
@@ -163,10 +166,10 @@ class Cores:
         nursery.cancel_scope.cancel()
 
     async def _supply(self, worker: Worker, first: Batch) -> None:
-        """Give it one piece after the other, until there has been none for long. Raises
-        `WorkerExited`.
+        """Send batches to a worker until the idle timeout expires. Raises `WorkerExited`.
 
-        `asked` are those that it has, one or two: it does the first."""
+        `in_flight` holds the one or two batches that the worker has. It is running the first.
+        """
         asked = deque([first])
         try:
             await worker.ask(first)
@@ -183,7 +186,7 @@ class Cores:
                 self.pool.heard(monotonic())
                 self._failures = 0
                 try:
-                    # First, or it would have to wait for what is made of the reply.
+                    # Refill the worker first, so that it is not idle while the reply is decoded.
                     await self._ask_ahead(worker, asked)
                 finally:
                     if not batch.abandoned:
@@ -196,9 +199,11 @@ class Cores:
                     self._do_here(batch)
 
     async def _ask_ahead(self, worker: Worker, asked: deque[Batch]) -> None:
-        """Send the next piece, if there is one for this worker. It gets a second one when the first
-        is soon done and there are enough for all: it need not wait then when this process is
-        busy."""
+        """Send the next batch, if this worker should get one.
+
+        A second batch is pipelined if the first is short and the queue has enough for all workers.
+        The worker then stays busy even when this OS process is slow to respond.
+        """
         if not asked or (len(asked) == 1 and asked[0].brief and self.pool.has_plenty):
             batch = self.pool.take(monotonic())
             if batch is not None:
@@ -206,7 +211,7 @@ class Cores:
                 await worker.ask(batch)
 
     async def _next(self) -> Batch | None:
-        """The next piece for a worker that is free; None if nobody has had one for long."""
+        """Wait for the next batch. Return None if all workers have reached the idle timeout."""
         while (batch := self.pool.take(monotonic())) is None:
             with trio.move_on_after(_IDLE) as scope:
                 await self._idle.park()
@@ -215,8 +220,11 @@ class Cores:
         return batch
 
     async def _reply(self, worker: Worker, batch: Batch) -> Any:
-        """What a worker replies to a piece. Raises `WorkerExited`, also when nobody wants the piece
-        any more."""
+        """Return a worker's reply to `batch`.
+
+        Raises `WorkerExited` if the worker dies, or if the batch is cancelled and its grace period
+        expires.
+        """
         with trio.CancelScope() as scope:
             self._asked[batch] = scope
             if batch.abandoned:
@@ -242,14 +250,14 @@ _cores: RunLocal[Cores] = RunLocal()
 
 
 def program_cores() -> Cores:
-    """The workers of the program that runs."""
+    """Return the workers of the running program, creating the object on first use."""
     if _cores.value is None:
         _cores.value = Cores(available())
     return _cores.value
 
 
 def available() -> int:
-    """How many workers this machine has cores for; 0 where there is to be none."""
+    """Return the number of workers to use on this machine, or 0 to disable offloading."""
     wanted = os.environ.get("MESH_CORES", "")
     if wanted.isdecimal():
         count = int(wanted)
@@ -261,7 +269,7 @@ def available() -> int:
 
 
 def _quota() -> int:
-    """How many cores the control group of this process may use, as containers are limited."""
+    """Return the CPU limit of this OS process's cgroup in cores, as set by containers."""
     try:
         with open("/sys/fs/cgroup/cpu.max") as file:
             quota, period = file.read().split()

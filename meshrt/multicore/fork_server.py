@@ -1,11 +1,10 @@
-"""The processes of the operating system that compute for this one.
+"""Handles for the fork server and the worker OS processes.
 
-The first has the program's modules and does nothing else than to divide itself, which takes
-milliseconds where a new interpreter takes a tenth of a second. What it divides into are the
-workers.
+The fork server preloads the program's modules and forks workers on request. A fork takes
+milliseconds, whereas a new interpreter takes a tenth of a second.
 
-Each has a socket for requests and one by which it lives: when this process closes that, or ends,
-whatever the reason, the kernel ends the other one.
+Each child has a request socket and a lifeline socket. When the parent closes the lifeline or exits
+for any reason, the kernel terminates the child.
 """
 
 from __future__ import annotations
@@ -27,7 +26,7 @@ from meshrt.multicore.pool import Batch
 from meshrt.multicore.protocol import FUNCTIONS_KEPT, HEADER, WorkerExited, frame
 from meshrt.multicore.serialization import NotPortable, encode
 
-# What the first process runs. The path of modules is that of this one, so it needs no `site`.
+# The code that the fork server runs. It inherits `sys.path`, so it does not need `site`.
 _COMMAND: Final = """\
 import sys
 sys.path[:] = {path!r}
@@ -37,8 +36,10 @@ main({descriptor}, {depth})
 
 
 class Connection:
-    """The sockets of another process; `far` and `life` are its ends, to be closed here when it has
-    them."""
+    """The request and lifeline sockets of a child OS process.
+
+    `far` and `life` are the child's ends. Call `hand_over` once the child has received them.
+    """
 
     def __init__(self) -> None:
         self.socket, self.far = socket.socketpair()
@@ -46,12 +47,12 @@ class Connection:
         self._life, self.life = socket.socketpair()
 
     def hand_over(self) -> None:
-        """The other process has its ends."""
+        """Close the parent's copies of the child's sockets."""
         self.far.close()
         self.life.close()
 
     def close(self) -> None:
-        """End the other process."""
+        """Close all sockets, which terminates the child."""
         self._life.close()
         self.socket.close()
         self.hand_over()
@@ -68,7 +69,7 @@ class Connection:
                 raise WorkerExited from None
 
     async def receive(self) -> Any:
-        """The next message. Raises `WorkerExited`."""
+        """Return the next message. Raises `WorkerExited`."""
         size = int.from_bytes(await self._read(HEADER), "little")
         return marshal.loads(await self._read(size))
 
@@ -90,12 +91,12 @@ class Connection:
 
 
 class ForkServer:
-    """The process that divides itself."""
+    """The parent's handle for the fork server."""
 
     def __init__(self) -> None:
         self._connection = connection = Connection()
         descriptor = connection.far.fileno()
-        # Whoever imports this package by other means than the path has told only this process how.
+        # This package may have been found by an import hook, which the child does not inherit.
         path = [*sys.path, os.path.dirname(meshrt.__path__[0])]
         command = _COMMAND.format(path=path, descriptor=descriptor, depth=sys.getrecursionlimit())
         self._process = subprocess.Popen(
@@ -104,18 +105,18 @@ class ForkServer:
             stdin=connection.life.fileno(),
             stdout=subprocess.DEVNULL,
             pass_fds=[descriptor],
-            # Ctrl-C in a terminal is for this process only.
+            # Use a separate process group, so that Ctrl-C reaches only the parent.
             process_group=0,
         )
         connection.hand_over()
 
     async def load(self) -> None:
-        """Give it the program. Raises `WorkerExited`."""
+        """Send the program to the fork server and wait until it is ready. Raises `WorkerExited`."""
         await self._connection.send(_program())
         await self._connection.receive()
 
     def divide(self) -> Worker:
-        """A new worker. Raises `WorkerExited`."""
+        """Fork a new worker. Raises `WorkerExited`."""
         worker = Worker()
         ends = [worker.connection.far.fileno(), worker.connection.life.fileno()]
         try:
@@ -127,21 +128,21 @@ class ForkServer:
         return worker
 
     def end(self) -> None:
-        """Kill it. Its workers live on, as long as they are wanted."""
+        """Kill the fork server. Its workers continue until their own lifelines are closed."""
         self._connection.close()
         self._process.kill()
         self._process.wait()
 
 
 class Worker:
-    """A process that computes. `functions` are the keys of those that it has."""
+    """The parent's handle for a worker. `functions` has the keys in the worker's function cache."""
 
     def __init__(self) -> None:
         self.connection = Connection()
         self.functions: list[int] = []
 
     async def ask(self, batch: Batch) -> None:
-        """Send a piece. Raises `WorkerExited`."""
+        """Send a batch. Raises `WorkerExited`."""
         function = None
         if batch.key not in self.functions:
             function = batch.function
@@ -149,16 +150,16 @@ class Worker:
         await self.connection.send((batch.key, function, batch.calls))
 
     async def reply(self) -> Any:
-        """What it has to say to the piece. Raises `WorkerExited`."""
+        """Return the reply to the oldest batch in flight. Raises `WorkerExited`."""
         return await self.connection.receive()
 
     def end(self) -> None:
-        """Kill it."""
+        """Kill the worker."""
         self.connection.close()
 
 
 def _program() -> tuple[list[str], dict[str, CodeType], list[tuple[str, str, bytes]]]:
-    """What makes another interpreter a process of this program."""
+    """Return the arguments, code objects and top-level `let` values that the fork server needs."""
     codes: dict[str, CodeType] = {}
     lets: list[tuple[str, str, bytes]] = []
     for name, module in list(sys.modules.items()):
@@ -171,7 +172,7 @@ def _program() -> tuple[list[str], dict[str, CodeType], list[tuple[str, str, byt
         if make is None:
             continue
         for used in make.__code__.co_names:
-            # Those that the module defines by itself are left alone over there.
+            # The fork server ignores the names that importing the module already defines.
             if used in names:
                 with suppress(NotPortable):
                     lets.append((name, used, encode(names[used])))

@@ -1,7 +1,7 @@
-"""`Job.async` of functions that travel: by a worker when that is worth it.
+"""`Job.async` for portable functions, which run in a worker when that is faster.
 
-For the program nothing differs: a job is a process of its own, here, which waits for its worker.
-When it is killed the worker stops; when it fails, its report is written here.
+Offloading is transparent. A job is still a local process, which waits for its worker. Killing the
+job stops the worker, and a panic in the worker is reported locally.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 
 
 def start(owner: Process, function: Callable[..., Any]) -> Process:
-    """Start a job of `owner` that calls a function value: its pid."""
+    """Start a job for `owner` that calls `function`, and return its pid."""
     if not is_portable(function) or cost_estimate_of(function).is_brief():
         return job.start(owner, function)
     cores = program_cores()
@@ -38,10 +38,10 @@ def start(owner: Process, function: Callable[..., Any]) -> Process:
 
 @preemptible_in_callback
 def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
-    """What a job does whose function travels."""
+    """Run a job with a portable function, either in a worker or locally."""
     known = cost_estimate_of(function)
     if known.is_brief():
-        # That has turned out since the job was started.
+        # Measurements since the job was started show that it is short.
         return (yield from call(me, function))
     asked = known.seconds > LEAST and known.is_worth(cores, cores.jobs) and not cores.wants_probe()
     if asked:
@@ -67,7 +67,7 @@ _ONE: Final = Suspending(_run)
 
 
 class _Reply:
-    """What has become of a piece that a process waits for."""
+    """The pending reply to a batch that a process waits for."""
 
     __slots__ = ("asker", "has_come", "known", "value")
 
@@ -78,25 +78,27 @@ class _Reply:
         self.has_come = False
 
     def deliver(self, reply: Any) -> None:
-        """The piece is done, or is to be done here."""
+        """Store a worker's reply or a request to run locally, and resume the waiting process."""
         self.value = reply
         self.has_come = True
         if self.is_outcome:
-            # At once: thousands of such jobs may have their turns before the asker.
+            # Update the estimate now, because thousands of jobs may run before the waiting process.
             self.known.learn(reply[0], self.known.sending)
         self.asker.answer(self, None)
 
     @property
     def is_outcome(self) -> bool:
-        """Whether a worker has done it."""
+        """Whether a worker has completed the call."""
         return self.value is not None and self.value[1] is not None
 
 
 def _ask(
     me: Process, cores: Cores, known: CostEstimate, function: Callable[..., Any]
 ) -> Generator[Any, Any, tuple[Any, ...] | None]:
-    """The outcome of a call that a worker makes; None if it has to be made here, and `done_here`
-    called then."""
+    """Run `function` in a worker and return the outcome.
+
+    Returns None if it must run locally instead. The caller must then call `done_here` afterwards.
+    """
     from meshrt.multicore.serialization import NotPortable, decode, encode
 
     began = thread_time()

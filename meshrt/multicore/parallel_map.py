@@ -1,7 +1,7 @@
-"""`Job.map` and `Job.map_chunks`: on all cores when that is worth it.
+"""`Job.map` and `Job.map_chunks`, which use all cores when that is faster.
 
-The first items are done here, by a job each. Is there much left, then workers get the rest: long
-calls one by one, short ones many at a time.
+The first items run locally, one job each. If enough work remains, it is offloaded to workers. Long
+calls are sent individually, and short calls in batches.
 """
 
 from __future__ import annotations
@@ -22,33 +22,32 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.values import Err, Ok
 from meshrt.values.collections.list import List
 
-# Seconds that a piece with many calls should take, and what it should take at least.
+# The target duration and the minimum duration of a batch, in seconds.
 _BATCH: Final = 0.02
 _LEAST_BATCH: Final = 0.003
 
-# Seconds for which this process may be busy with one piece.
+# The maximum local CPU time for serializing one batch, in seconds.
 _SENDING: Final = 0.005
 
-# How many calls a piece has at most, as long as it is not known what sending them takes.
+# The maximum number of calls in a batch until the serialization cost has been measured.
 _FIRST_CALLS: Final = 500
 
-# How many chunks `Job.map_chunks` makes, whatever the number of cores: nothing depends on the
-# machine.
+# The number of chunks for `Job.map_chunks`. It is fixed, so that results do not depend on the
+# number of cores.
 _CHUNKS: Final = 64
 
 
 def map_jobs(
     me: Process, items: Iterable[Any], function: Callable[..., Any]
 ) -> Generator[Any, Any, List]:
-    """The outcomes of one job for each item, in order."""
+    """Run one job for each item, and return the results in order."""
     if not (is_portable(function) and program_cores().count):
         return (yield from job.map_jobs(me, items, function))
     return (yield from _Mapping(me, list(items), function).run())
 
 
 def map_chunks(me: Process, items: List, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
-    """`Ok` of the lists that the function gives for the chunks of `items`, joined; or the first
-    `Err`."""
+    """Call `function` on chunks of `items`. Return `Ok(concatenated lists)` or the first `Err`."""
     size = -(-len(items) // _CHUNKS) or 1
     chunks = [items.drop(at).take(size) for at in range(0, len(items), size)]
     joined: list[Any] = []
@@ -60,8 +59,13 @@ def map_chunks(me: Process, items: List, function: Callable[..., Any]) -> Genera
 
 
 class _Mapping:
-    """One `Job.map`. The items before `next` are done or under way: `batches` of them are done by
-    workers, or by jobs here in their place; `late` are jobs that take long, with their places."""
+    """The state of one `Job.map` call.
+
+    Attributes:
+        next: The index of the first item that has not been started.
+        batches: The batches in flight, in workers or in local fallback jobs.
+        late: The local jobs that exceeded their time slice, with their item indices.
+    """
 
     def __init__(self, me: Process, items: list[Any], function: Callable[..., Any]) -> None:
         self.me = me
@@ -76,7 +80,7 @@ class _Mapping:
         self.key = new_key()
 
     def run(self) -> Generator[Any, Any, List]:
-        """All outcomes."""
+        """Process all items and return the results."""
         while self.next < len(self.items):
             if self.is_worth_sharing():
                 yield from self.share()
@@ -87,11 +91,11 @@ class _Mapping:
         return List.adopt(self.outcomes)
 
     def is_worth_sharing(self) -> bool:
-        """Whether workers are to do what is left."""
+        """Return whether the remaining items should be offloaded."""
         return self.known.is_worth(self.cores, len(self.items) - self.next)
 
     def do_some(self) -> Generator[Any, Any, None]:
-        """Do the next items here, as many as should take no longer than a piece."""
+        """Run about one batch's worth of items locally, and update the cost estimate."""
         known = self.known
         size = min(int(_BATCH / known.here), job.MOST_AT_ONCE) if known.here else 1
         first = self.next
@@ -103,7 +107,7 @@ class _Mapping:
             if pid.role is None:
                 self.outcomes[at] = outcome
             else:
-                # It goes on, beside those that workers do.
+                # Let the job continue concurrently with the workers.
                 self.late.append((at, pid))
         seconds = thread_time() - began
         known.here = seconds / (last - first)
@@ -111,7 +115,7 @@ class _Mapping:
             self.cores.missed += seconds
 
     def share(self) -> Generator[Any, Any, None]:
-        """Hand out pieces as long as that is worth it, and wait for them."""
+        """Submit batches while offloading pays, and wait for all of them."""
         from meshrt.multicore.serialization import NotPortable, encode
 
         try:
@@ -128,7 +132,7 @@ class _Mapping:
                     and self.is_worth_sharing()
                 ):
                     self.submit(function)
-                    # It may take a while to write down so many calls.
+                    # Serializing a batch can be slow, so let other processes run.
                     yield self.me.yield_turn()
                 if not self.batches:
                     return
@@ -140,12 +144,12 @@ class _Mapping:
                 self.cores.withdraw(batch)
 
     def submit(self, function: bytes) -> None:
-        """Hand out the next piece."""
+        """Serialize and submit the next batch."""
         from meshrt.multicore.serialization import NotPortable, encode
 
         first, left = self.next, len(self.items) - self.next
         seconds = self.known.seconds
-        # Towards the end pieces become smaller, so that all workers are done at the same time.
+        # Batches shrink towards the end, so that all workers finish at about the same time.
         size = max(left // (2 * self.cores.count or 1), int(_LEAST_BATCH / seconds), 1)
         most = int(_SENDING / self.known.sending) if self.known.sending else _FIRST_CALLS
         last = first + min(size, max(1, int(_BATCH / seconds)), max(1, most), left)
@@ -167,7 +171,7 @@ class _Mapping:
         self.cores.submit(batch)
 
     def take(self, batch: Batch, first: int, last: int, sending: float, reply: Any) -> None:
-        """What a worker says to the items from `first` to `last`."""
+        """Handle the reply for the items from `first` up to, but excluding, `last`."""
         if reply is None or reply[1] is None:
             self.known.stays |= reply is not None
             self.do_here(batch, first, last)
@@ -182,7 +186,7 @@ class _Mapping:
         self.finish(batch)
 
     def do_here(self, batch: Batch, first: int, last: int) -> None:
-        """Let jobs here do what a worker was to do."""
+        """Run a batch in local jobs instead of in a worker."""
         process = job.start(self.me, _HERE, self.items[first:last], self.function)
         group = process.role
         assert isinstance(group, job.Job)
@@ -199,7 +203,7 @@ class _Mapping:
         process.at_exit(ended)
 
     def finish(self, batch: Batch) -> None:
-        """A piece is done."""
+        """Mark a batch as complete and resume the calling process."""
         self.batches.discard(batch)
         self.me.answer(self, None)
 

@@ -1,10 +1,9 @@
-"""Which piece of work is done by which process: rules without clock, sockets and processes.
+"""The scheduling policy for batches, without I/O or a clock.
 
-Pieces are done in the order in which they come, by workers as they become free. This process only
-watches over them, so that its actors keep their turns; but there must always be some progress. So a
-piece is done here, beside the actors, as long as workers are missing; and when for `PATIENCE`
-seconds no worker has taken a piece or finished one, because the jobs of others take very long. Each
-time that this has lasted twice as long there may be one more.
+Workers take batches in FIFO order. The main OS process normally runs none, so that its actors stay
+responsive. To guarantee progress, it runs a batch locally in two cases: while no workers are
+available, and when no worker has taken or finished a batch for `STALL_TIMEOUT` seconds because
+other jobs are very long. Each time the length of the stall doubles, one more batch may run locally.
 """
 
 from __future__ import annotations
@@ -15,7 +14,7 @@ from itertools import count
 from math import log2
 from typing import Any, Final
 
-# Seconds without news of workers until a piece is done here.
+# Seconds without progress in any worker before a batch runs locally.
 PATIENCE: Final = 1.0
 
 
@@ -23,14 +22,21 @@ _keys = count(1)
 
 
 def new_key() -> int:
-    """A key for a function that is written down."""
+    """Return a unique cache key for a serialized function."""
     return next(_keys)
 
 
 class Batch:
-    """Calls of one function. `function` is written down, as `key`; `calls` are the arguments of
-    each. `deliver(reply)` gets `(seconds, outcomes)`, or None: whoever asked has to do it here, and
-    to call `Pool.done_here` in the end. `brief`: it should not take long."""
+    """A group of calls to one function.
+
+    Attributes:
+        key: The key of the function in the workers' caches.
+        function: The serialized function.
+        calls: The serialized arguments of each call.
+        deliver: The callback that receives `(seconds, outcomes)`. If it receives None, the
+            submitter must run the batch locally and then call `Pool.done_here`.
+        brief: Whether the batch is expected to finish quickly.
+    """
 
     __slots__ = ("abandoned", "brief", "calls", "deliver", "function", "key")
 
@@ -52,8 +58,14 @@ class Batch:
 
 
 class Pool:
-    """`workers` are ready, and one more is `starting`; `here` pieces are done by this process;
-    `waiting` has those that nobody has begun."""
+    """The queue of batches and the state of the workers.
+
+    Attributes:
+        waiting: The batches that have not been started.
+        workers: The number of available workers.
+        starting: Whether the workers are still starting.
+        here: The number of batches that are running locally.
+    """
 
     def __init__(self) -> None:
         self.waiting: deque[Batch] = deque()
@@ -63,31 +75,31 @@ class Pool:
         self._heard = 0.0
 
     def submit(self, batch: Batch, now: float) -> None:
-        """Add a piece to the waiting ones."""
+        """Append a batch to the queue."""
         if not self.waiting:
             self._heard = now
         self.waiting.append(batch)
 
     def take(self, now: float) -> Batch | None:
-        """The next piece, for a worker that is free."""
+        """Return the next batch for an idle worker, or None if the queue is empty."""
         self._heard = now
         return self.waiting.popleft() if self.waiting else None
 
     def heard(self, now: float) -> None:
-        """A worker has finished a piece."""
+        """Record that a worker has finished a batch."""
         self._heard = now
 
     def restore_skipped(self, batches: Iterable[Batch]) -> None:
-        """A worker that had these has ended before it has begun them."""
+        """Requeue the batches that a worker had not started when it exited."""
         self.waiting.extendleft(batch for batch in batches if not batch.abandoned)
 
     @property
     def has_plenty(self) -> bool:
-        """Whether there is something for every worker that may be free next."""
+        """Whether the queue has at least one batch for each worker."""
         return len(self.waiting) >= self.workers
 
     def withdraw(self, batch: Batch) -> bool:
-        """Nobody wants the piece any more: whether it was still waiting."""
+        """Cancel a batch, and return whether it was still in the queue."""
         batch.abandoned = True
         try:
             self.waiting.remove(batch)
@@ -96,18 +108,18 @@ class Pool:
         return True
 
     def take_here(self, now: float) -> Batch | None:
-        """The next piece if it is to be done here."""
+        """Return the next batch if it should run locally, and otherwise None."""
         if not self.waiting or self.here >= self._most_here(now):
             return None
         self.here += 1
         return self.waiting.popleft()
 
     def done_here(self) -> None:
-        """One of those is done."""
+        """Record that a local batch has finished."""
         self.here -= 1
 
     def next_look(self) -> float | None:
-        """When `take_here` may have one next; None as long as nothing waits."""
+        """Return the time at which to call `take_here` again, or None if the queue is empty."""
         if not self.waiting:
             return None
         return self._heard + PATIENCE * (1 << self.here) - self._ahead()

@@ -1,4 +1,4 @@
-"""Which function values do the same in another process: the compiler has marked their code."""
+"""Run-time lookup of the functions that the compiler has marked as portable to a worker."""
 
 from __future__ import annotations
 
@@ -8,16 +8,16 @@ from typing import Any, Final
 
 from meshrt.process.core.suspending import Suspending
 
-# The flag of the code of a function inside another one.
+# `inspect.CO_NESTED`: the code flag of a nested function.
 _NESTED: Final = 0x10
 
-# By the identity of the code, which is kept: equal code of two modules may call different
-# functions.
+# Keyed by identity, because equal code in two modules may call different functions. Each entry
+# references the code object, so that its ID is not reused.
 _known: dict[int, tuple[CodeType, bool]] = {}
 
 
 def is_portable(function: Callable[..., Any]) -> bool:
-    """Whether a function value does the same in another process of the program."""
+    """Return whether a function value behaves the same in a worker OS process."""
     if function.__class__ is Suspending:
         function = function.generator
     if function.__class__ is not FunctionType:

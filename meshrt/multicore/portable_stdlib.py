@@ -1,4 +1,4 @@
-"""Which functions of the library do the same in another process of the operating system."""
+"""The standard library functions that are portable, which means safe to run in a worker."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from meshrt.library import LibraryFunction
 
-# The Mesh modules that compute, or look at files, the environment, the time and chance.
-# `Random.seed` is among them because it holds for the calling Mesh process only.
+# The modules that compute, or that access files, the environment, the clock or random numbers.
+# `Random.seed` is portable because it affects only the calling Mesh process.
 PORTABLE_MODULES = frozenset(
     {
         *("Add", "Base64", "Bytes", "Changeset", "Crypto", "Csv", "DateTime", "Debug", "Decimal"),
@@ -18,7 +18,7 @@ PORTABLE_MODULES = frozenset(
     }
 )
 
-# Those that belong to this process: it prints, waits, has connections, or ends.
+# The modules that depend on the main OS process: they print, wait, use connections or exit.
 LOCAL_MODULES = frozenset(
     {
         *(
@@ -50,13 +50,12 @@ LOCAL_MODULES = frozenset(
     }
 )
 
-# Functions without a module that compute.
+# The portable functions of the prelude.
 _PRELUDE = frozenset({"panic", "compare", "map", "filter", "reduce", "head", "tail"})
 
 
 def is_portable_stdlib_function(function: LibraryFunction) -> bool:
-    """Whether a call gives and does the same in another process, and no harm if it is made
-    twice."""
+    """Return whether a call behaves the same in a worker, and is safe to repeat."""
     if function.suspends or function.process or (function.parks and not function.reads):
         return False
     module, _, name = function.name.rpartition(".")

@@ -1,13 +1,14 @@
-"""What a program and its workers say to each other, in frames of a length and marshalled data.
+"""The wire protocol between a program and its workers: length-prefixed `marshal` data.
 
-    first     (arguments of the program, code by module, top-level `let`s); True when the worker is
-              ready
-    request   (key, function or None, calls): the function is sent the first time; `calls` are the
-              arguments of each call
-    reply     (seconds, outcomes): None for outcomes if the function cannot be run there
+Messages:
+    setup: `(program arguments, code by module, top-level lets)`. The fork server replies with True
+        when it is ready.
+    request: `(key, function, calls)`. `function` is None if the worker has cached it. `calls` has
+        the arguments of each call.
+    reply: `(seconds, outcomes)`. `outcomes` is None if the function cannot run in the worker.
 
-`function`, `calls` and `outcomes` are bytes that `serialization` writes. An outcome is `(value,)`,
-or of a call that failed what `meshrt.crash_report.WorkerPanic` takes.
+`function`, `calls` and `outcomes` are bytes from `serialization.encode`. An outcome is `(value,)`,
+or, after a panic, the arguments for `meshrt.crash_report.WorkerPanic`.
 """
 
 from __future__ import annotations
@@ -16,14 +17,14 @@ import marshal
 from typing import Any, Final
 
 HEADER: Final = 8
-"""Bytes before a message, which say how long it is (little-endian)."""
+"""The size of the little-endian length prefix, in bytes."""
 
 FUNCTIONS_KEPT: Final = 16
-"""How many functions a worker keeps: those that it was sent last."""
+"""The capacity of a worker's function cache, which evicts the oldest entry first."""
 
 
 class WorkerExited(Exception):
-    """The other process has ended; `wanted`: it was to."""
+    """The exit of a worker or the fork server. `wanted` is true if the exit was intentional."""
 
     def __init__(self, *, wanted: bool = False) -> None:
         super().__init__()
@@ -31,6 +32,6 @@ class WorkerExited(Exception):
 
 
 def frame(message: Any) -> bytes:
-    """The bytes of a message, with its header."""
+    """Encode a message with its length prefix."""
     data = marshal.dumps(message)
     return len(data).to_bytes(HEADER, "little") + data

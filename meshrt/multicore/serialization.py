@@ -1,10 +1,9 @@
-"""What can go to another process of the same program: values, and functions that the compiler has
-marked as travelling.
+"""Serialization of values and portable functions for worker OS processes.
 
-Python's pickle does it, in C, since both ends are the same program and trust each other. Functions
-go as their code with what they capture. What belongs to a process (a pid, a connection, an
-iterator) does not travel; nor does what takes too long to write down, for nothing else happens here
-meanwhile.
+It uses the C implementation of pickle, which is safe because both sides are the same program. A
+closure is serialized as its code and its captured values. Values that are tied to an OS process,
+such as pids, connections and iterators, are rejected. So are values that take too long to
+serialize, because serialization blocks the scheduler.
 """
 
 from __future__ import annotations
@@ -29,16 +28,16 @@ from meshrt.values.collections.range import Range
 from meshrt.values.collections.set import Set
 from meshrt.values.decimal import Decimal, decimal_of
 
-# Seconds that it may take to write something down here.
+# The default CPU time limit for serializing a value, in seconds.
 _PATIENCE: Final = 0.02
 
 
 class NotPortable(Exception):
-    """Something cannot go to another process."""
+    """A value or function that cannot be sent to another OS process."""
 
 
 class _DeadlineBuffer:
-    """What a pickler writes on. Raises `NotPortable` when the time is up."""
+    """The output buffer of a pickler. Raises `NotPortable` once its CPU time limit is exceeded."""
 
     __slots__ = ("due", "parts")
 
@@ -61,8 +60,10 @@ class _Pickler(pickle.Pickler):
 
 
 def encode(value: object, patience: float = _PATIENCE) -> bytes:
-    """The bytes of a value. Raises `NotPortable`, also when that takes longer than `patience`, in
-    seconds."""
+    """Serialize a value.
+
+    Raises `NotPortable` if that is impossible or takes more than `timeout` seconds of CPU time.
+    """
     sheet = _DeadlineBuffer(patience)
     try:
         _Pickler(sheet, pickle.HIGHEST_PROTOCOL).dump(value)
@@ -71,12 +72,12 @@ def encode(value: object, patience: float = _PATIENCE) -> bytes:
     return b"".join(sheet.parts)
 
 
-# Made by `encode`, at the other end of a connection between two processes of one program.
+# Unpickling is safe here, because the input comes from `encode` in the same program.
 decode: Final = pickle.loads
 
 
 def _reducer(value: Any) -> Callable[[Any], Any]:
-    # The Strings of `sql_strings` give `str` as their `__class__`.
+    # Use `type`, because the Strings of `sql_strings` report `str` as their `__class__`.
     cls = type(value)
     if isinstance(value, Struct | Variant):
         reduce = _REDUCERS[cls] = _composite(cls)
@@ -94,7 +95,7 @@ def _composite(cls: type[Struct] | type[Variant]) -> Callable[[Any], Any]:
 
 
 def _as_usual(_value: object) -> Any:
-    # By its name, or as its class says.
+    # Fall back to pickle's default: by name, or through `__reduce__`.
     return NotImplemented
 
 
@@ -116,7 +117,7 @@ def _function(function: FunctionType) -> Any:
     if written is None:
         written = _written[id(code)] = code, marshal.dumps(code)
     cells = function.__closure__
-    # What it captures may refer to the function itself, so it is filled in afterwards.
+    # Captured values may refer to the function itself, so they are restored after its creation.
     made = written[1], module, 0 if cells is None else len(cells)
     captured = [cell.cell_contents for cell in cells or ()]
     state = captured, function.__defaults__, function.__kwdefaults__
@@ -124,7 +125,7 @@ def _function(function: FunctionType) -> Any:
 
 
 def _is_portable_stdlib(function: FunctionType) -> bool:
-    """Whether a function of the runtime does: of the library, or a writer or reader of values."""
+    """Return whether a runtime function is a portable library function or a value codec."""
     if function.__module__.startswith(("meshrt.json.", "meshrt.values.")):
         return True
     return any(
@@ -133,7 +134,7 @@ def _is_portable_stdlib(function: FunctionType) -> bool:
     )
 
 
-# By the identity of the code, since equal code may be of different files.
+# Keyed by identity, because equal code objects may come from different files.
 _written: dict[int, tuple[CodeType, bytes]] = {}
 _read: dict[bytes, CodeType] = {}
 
@@ -143,7 +144,7 @@ def _global_function(module: str, name: str) -> Any:
 
 
 def _new_function(written: bytes, module: str, cells: int) -> FunctionType:
-    # The same code each time, which the interpreter has specialised.
+    # Reuse the code object, so that the interpreter's specialization of it is preserved.
     code = _read.get(written)
     if code is None:
         code = _read[written] = marshal.loads(written)

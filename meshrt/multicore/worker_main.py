@@ -1,9 +1,9 @@
 """The main loops of the fork server and the workers. `fork_server` starts these OS processes.
 
-The first loads the program's modules and the values of its top-level `let`s, but no scheduler:
-functions that travel never wait. Each time that it is sent two sockets it divides itself. What
-comes of that takes requests from one of them, one after the other. The other one is what it lives
-by: the kernel sends SIGIO when its far end is closed, whatever the process is doing.
+The fork server loads the program's modules and the values of its top-level `let`s. It runs no
+scheduler, because portable functions never wait. Each time it receives two sockets, it forks a
+worker. The worker serves requests from the first socket sequentially. The second socket is its
+lifeline: when the parent's end closes, the kernel sends SIGIO, which terminates even a busy worker.
 """
 
 from __future__ import annotations
@@ -32,23 +32,25 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.system.gc_tuning import set_collector
 from meshrt.system.recursion_limit import allow_recursion
 
-# Seconds that it may take to write down what calls give. To read it takes as long, over there.
+# The CPU time limit for serializing results, in seconds. The parent needs as long to decode them.
 _PATIENCE: Final = 0.1
 
 
 class NeedsScheduler(BaseException):
-    """A function does what can only be done in its own process."""
+    """Raised when a function does something that is only possible in the main OS process."""
 
 
 class _NoDispatcher:
-    """In place of the dispatcher: who waits here waits for ever."""
+    """A stub for the dispatcher. It raises, because a process that parked here would never
+    resume.
+    """
 
     def switch(self, _why: object) -> NoReturn:
         raise NeedsScheduler
 
 
 def _read(connection: socket.socket) -> Any:
-    """The next message; the worker ends if there is none."""
+    """Return the next message, or exit at EOF."""
     size = int.from_bytes(_exactly(connection, HEADER), "little")
     return marshal.loads(_exactly(connection, size))
 
@@ -65,17 +67,17 @@ def _exactly(connection: socket.socket, count: int) -> bytearray:
 
 
 def main(descriptor: int, depth: int) -> None:
-    """The first process: `descriptor` is its socket, and its standard input what it lives by."""
-    # Ctrl-C is for the program, which ends this process.
+    """Run the fork server. `descriptor` is its request socket, and stdin is its lifeline."""
+    # The parent handles Ctrl-C and terminates this OS process.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    # The kernel forgets the processes that come of this one.
+    # Let the kernel reap the workers automatically.
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     exit_with_parent(0)
     connection = socket.socket(fileno=descriptor)
     set_collector()
     allow_recursion(depth)
     _load(*_read(connection))
-    # What is there now is shared by all, as long as nothing writes to it.
+    # Freeze the heap, so that garbage collection does not dirty the copy-on-write pages.
     gc.collect()
     gc.freeze()
     connection.sendall(frame(True))
@@ -92,7 +94,7 @@ def main(descriptor: int, depth: int) -> None:
 
 
 def work(descriptor: int, life: int) -> NoReturn:
-    """A worker: answer requests for ever."""
+    """Run a worker, which serves requests until it is terminated."""
     exit_with_parent(life)
     connection = socket.socket(fileno=descriptor)
     functions: OrderedDict[int, Callable[..., Any]] = OrderedDict()
@@ -102,9 +104,9 @@ def work(descriptor: int, life: int) -> NoReturn:
 
 
 def exit_with_parent(life: int) -> None:
-    """End at once when the other end of the socket `life` is closed."""
-    # Outside of Linux the kernel ends nobody for it; then Python does, between two steps of its
-    # code.
+    """Arrange to exit immediately when the other end of the socket `life` is closed."""
+    # Only Linux terminates on SIGIO by default. Elsewhere, a Python handler exits between two
+    # bytecode instructions.
     ends = sys.platform == "linux"
     signal.signal(signal.SIGIO, signal.SIG_DFL if ends else lambda *_: os._exit(0))
     fcntl.fcntl(life, fcntl.F_SETOWN, os.getpid())
@@ -119,7 +121,7 @@ def exit_with_parent(life: int) -> None:
 
 
 def _load(arguments: list[str], codes: dict[str, Any], lets: list[tuple[str, str, bytes]]) -> None:
-    """Become a process of the program."""
+    """Load the program's arguments, modules and top-level `let` values."""
     sys.argv = arguments
     install(codes)
     for module in codes:
@@ -133,7 +135,7 @@ def _load(arguments: list[str], codes: dict[str, Any], lets: list[tuple[str, str
 def answer(
     functions: OrderedDict[int, Callable[..., Any]], key: int, function: bytes | None, calls: bytes
 ) -> tuple[float, bytes | None]:
-    """What is replied to a request; `functions` are those sent before."""
+    """Run a request and return its reply. `functions` is the worker's function cache."""
     try:
         if function is not None:
             functions[key] = decode(function)
@@ -146,13 +148,13 @@ def answer(
         seconds = thread_time() - start
         return seconds, encode(outcomes, _PATIENCE)
     except (NeedsScheduler, Exception):
-        # Not by the function itself: it, what it needs or what it gives is of no use here.
+        # This is not a panic: the function, its arguments or its result is not portable.
         return 0.0, None
 
 
 def _outcome(function: Callable[..., Any], arguments: tuple[Any, ...]) -> tuple[Any, ...]:
-    """`(value,)`, or what `crash_report.WorkerPanic` takes."""
-    # A process of its own, as a job has: `Random.seed`, say, holds for it alone.
+    """Call `function`. Return `(value,)`, or the arguments for `WorkerPanic` after a panic."""
+    # Like a job, each call gets its own process, which isolates state such as `Random.seed`.
     scheduler.running = me = Process(1, None)
     try:
         if function.__class__ is Suspending:
@@ -163,7 +165,7 @@ def _outcome(function: Callable[..., Any], arguments: tuple[Any, ...]) -> tuple[
             result = function(*arguments)
         return (result,)
     except NameError:
-        # A top-level `let` that could not be sent.
+        # The function uses a top-level `let` that could not be serialized.
         raise NeedsScheduler from None
     except Exception as failure:
         return export_panic(failure)
@@ -173,7 +175,7 @@ def _outcome(function: Callable[..., Any], arguments: tuple[Any, ...]) -> tuple[
 
 
 def _run(steps: Any) -> Any:
-    """What a generator returns that never yields."""
+    """Run a generator to completion. Raises `NeedsScheduler` if it yields."""
     try:
         steps.send(None)
     except StopIteration as end:

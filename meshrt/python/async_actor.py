@@ -1,4 +1,4 @@
-"""What an async function of Python's sees of the process that runs it."""
+"""`send` and `receive` for async Python functions that run as Mesh processes."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ PROCESS: Final[ContextVar[Process]] = ContextVar("mesh process")
 
 
 class _Inbox(deque[Any]):
-    """A mailbox that wakes the Trio task that waits for it."""
+    """A mailbox that wakes the Trio task that is waiting for a message."""
 
     task: trio.lowlevel.Task | None = None
 
@@ -35,14 +35,16 @@ class _Inbox(deque[Any]):
     def _wake(self) -> None:
         task, self.task = self.task, None
         if task is not None:
-            # As long as it waits for nothing but messages it does not keep the program alive.
+            # The task did not count as a pending operation while it only waited for messages.
             scheduler.operations += 1
             reschedule(task)
 
 
 async def receive() -> Any:
-    """The next message for the process whose code this is, as Python has such values. Processes in
-    it are objects to `send` to."""
+    """Wait for the next message of the current process, and return it as a Python value.
+
+    Pids in the message become handles that can be passed to `send`.
+    """
     process = PROCESS.get()
     inbox = process.mailbox
     if inbox.__class__ is not _Inbox:
@@ -62,6 +64,9 @@ async def receive() -> Any:
 
 
 def send(pid: PidHandle | Pid, message: Any) -> None:
-    """Put a message into the mailbox of a process, from any thread that runs the program's
-    processes or has been given the process by them."""
+    """Send a message to a process.
+
+    Call this from the scheduler's thread, or from any thread that has received the pid from Mesh
+    code.
+    """
     (pid if isinstance(pid, PidHandle) else PidHandle(to_pid(pid))).send(message)

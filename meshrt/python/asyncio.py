@@ -1,5 +1,8 @@
-"""Async functions of libraries for asyncio. There is one loop for the whole program, in a thread of
-its own, so that what a library keeps between calls, such as connections, stays usable."""
+"""Calls to asyncio-based Python libraries.
+
+The whole program shares one event loop in a dedicated thread. State that a library retains between
+calls, such as connections, therefore stays usable.
+"""
 
 from __future__ import annotations
 
@@ -16,15 +19,14 @@ from trio.lowlevel import Abort, current_task, current_trio_token, reschedule, w
 from meshrt.process.core.process import Process
 from meshrt.python.errors import carried
 
-# Seconds that a task has to clean up after its process was told to end; then nobody waits for it
-# any more.
+# The time that a cancelled task has to clean up before it is abandoned, in seconds.
 _GRACE: Final = 0.25
 
 _loop: asyncio.AbstractEventLoop | None = None
 
 
 def loop() -> asyncio.AbstractEventLoop:
-    """The program's loop, which runs."""
+    """Return the program's asyncio loop, starting it on first use."""
     global _loop
     if _loop is None:
         _loop = asyncio.new_event_loop()
@@ -34,18 +36,18 @@ def loop() -> asyncio.AbstractEventLoop:
 
 def _run(loop: asyncio.AbstractEventLoop) -> None:
     while True:
-        # A task that ends with one of these ends the loop as well; who waits for it has been told.
+        # These exceptions also stop the loop. The task's caller has been notified, so restart it.
         with suppress(SystemExit, KeyboardInterrupt):
             loop.run_forever()
 
 
 def by_asyncio(me: Process, call: Callable[[], Awaitable[Any]]) -> Generator[Any, Any, Any]:
-    """What `await call()` gives, in that loop. An exit signal cancels the task."""
+    """Return the result of `await call()` in the asyncio loop. An exit signal cancels the task."""
     return me.trio(_Call(call).wait)
 
 
 class _Call:
-    """One call, between the Trio task that waits for it and its own task."""
+    """A bridge between an asyncio task and the Trio task that waits for it."""
 
     def __init__(self, call: Callable[[], Awaitable[Any]]) -> None:
         self.call = call
@@ -53,7 +55,7 @@ class _Call:
         self.is_over = False
 
     async def wait(self) -> Any:
-        """In Trio: the result."""
+        """Start the asyncio task and wait for its result. Runs in Trio."""
         self.waiting = current_task()
         self.token = current_trio_token()
         self.loop = loop()
@@ -61,18 +63,18 @@ class _Call:
         return await wait_task_rescheduled(self.abort)
 
     def abort(self, raise_cancel: Callable[[], Any]) -> Abort:
-        """In Trio: the process is to end."""
+        """Forward a cancellation to the asyncio task. Runs in Trio."""
         self.cancelled = raise_cancel
         self.loop.call_soon_threadsafe(self.cancel)
         return Abort.FAILED
 
     def resume(self, result: Outcome[Any]) -> None:
-        """In Trio: end the wait, unless it has ended."""
+        """Wake the waiting task, unless that has already happened. Runs in Trio."""
         if not self.is_over:
             self.is_over = True
             reschedule(self.waiting, capture(self.cancelled) if self.cancelled else result)
 
-    # -- in the thread of the loop
+    # These methods run in the asyncio thread.
 
     def start(self) -> None:
         self.task = self.loop.create_task(self.run())
@@ -91,10 +93,10 @@ class _Call:
         self.loop.call_later(_GRACE, self.tell, self.task)
 
     def tell(self, task: asyncio.Task[Outcome[Any]]) -> None:
-        """The task is done, or nobody waits for it any longer."""
+        """Pass the result to Trio when the task finishes or its grace period expires."""
         result: Outcome[Any] = Error(RuntimeError("the asyncio task was cancelled"))
         if task.done() and not task.cancelled():
             result = task.result()
-        # Unless the program has ended.
+        # The program may already have exited.
         with suppress(trio.RunFinishedError):
             self.token.run_sync_soon(self.resume, result)

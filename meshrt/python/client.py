@@ -1,4 +1,4 @@
-"""Services as Python code sees them."""
+"""Python clients for Mesh services."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from meshrt.python.pid_handle import PidHandle, to_pid
 
 
 class Client:
-    """A service, for Python code. `pid` is its process."""
+    """The base class of the Python client for a service. `pid` is the service's process."""
 
     __slots__ = ("pid",)
 

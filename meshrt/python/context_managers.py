@@ -1,9 +1,9 @@
-"""Context managers of Python code that is called in place.
+"""Python context managers that run inline, in the scheduler's thread.
 
     @python("open(path)", :with) fn reading<T>(path :: String, body :: Fun(File) -> T) -> T
 
-A manager may suppress an exception; a panic goes on all the same, for there is no value to go on
-with.
+A panic propagates even if the manager suppresses the exception, because the call has no value to
+return.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 def managed_here(
     manager: AbstractContextManager[Any], convert: Callable[[Any], Any], body: Callable[[Any], Any]
 ) -> Any:
-    """What `body` gives for what the manager gives, which is converted for it."""
+    """Enter `manager`, and return the result of calling `body` with its converted value."""
     failure: Exception | None = None
     with manager as value:
         try:

@@ -1,4 +1,4 @@
-"""Values of a program whose types nobody has declared, as Python code has such values, and back."""
+"""Conversion between Mesh and Python values when no type is declared."""
 
 from __future__ import annotations
 
@@ -13,8 +13,10 @@ if TYPE_CHECKING:
 
 
 def plain(value: Any, address: Callable[[Pid], Any] | None = None) -> Any:
-    """A value with lists, dicts, sets and None in place of Mesh's own, at any depth outside of
-    structs. `address` makes of processes what Python code gets."""
+    """Recursively convert Mesh collections, atoms and options to native Python values.
+
+    Structs are left unchanged. `address`, if given, converts each pid.
+    """
     cls = value.__class__
     if cls is List:
         return [plain(item, address) for item in value]
@@ -34,8 +36,7 @@ def plain(value: Any, address: Callable[[Pid], Any] | None = None) -> Any:
 
 
 def owned(value: Any) -> Any:
-    """What a process gets for a value of Python's: lists, maps and sets of the program in place of
-    Python's. None is `()`."""
+    """Recursively convert Python lists, dicts and sets to Mesh collections. None becomes `()`."""
     cls = value.__class__
     if hasattr(cls, "mesh_address"):
         return value.pid

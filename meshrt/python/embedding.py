@@ -24,7 +24,7 @@ from meshrt.process.scheduling.thread_preemption import Ticker
 
 R = TypeVar("R")
 
-# What keeps processes alive while nobody in the Python program waits for one.
+# The name of the hold that prevents the scheduler from exiting while it is idle.
 _HOLD = "python"
 
 _starting = threading.Lock()
@@ -32,7 +32,7 @@ _thread: threading.Thread | None = None
 _started: Future[TrioToken] = Future()
 _ticker: Ticker | None = None
 
-# Whether this program is the copy of one with processes, without the thread that ran them.
+# Whether this is a forked child of a program whose scheduler thread did not survive the fork.
 _forked = False
 
 
@@ -55,7 +55,7 @@ def _refuse_in_fork() -> None:
 
 
 def ensure() -> TrioToken:
-    """Return the token of the loop that runs processes. Start it in a thread if there is none."""
+    """Return the scheduler's Trio token, starting the scheduler in a thread if necessary."""
     global _started, _thread
     _refuse_in_fork()
     token = scheduler.token
@@ -90,15 +90,17 @@ def _run(started: Future[TrioToken]) -> None:
 def enable_preemption() -> None:
     """Preempt processes in the background thread for the rest of the run.
 
-    Until then, a process that computes keeps every request from reaching the scheduler."""
+    Without this, a CPU-bound process prevents all requests from reaching the scheduler.
+    """
     if _ticker is not None:
         _ticker.start()
 
 
 def stop() -> None:
-    """Stop the processes in the background thread, if there is one, and wait for them to exit.
+    """Stop the processes in the background thread, if it is running, and wait for them to exit.
 
-    Their `terminate` clauses run. A process that is computing is interrupted."""
+    Their `terminate` clauses run. A process that is computing is interrupted.
+    """
     global _thread
     thread = _thread
     if thread is None:
@@ -112,8 +114,7 @@ def stop() -> None:
 
 
 def _end() -> None:
-    """Let the program of the processes end as after `main`. What they have been sent comes
-    first."""
+    """Request a graceful shutdown, after the messages that were already sent are delivered."""
     if scheduler.token is not None:
         with suppress(trio.RunFinishedError):
             scheduler.token.run_sync_soon(scheduler.post, lambda: scheduler.hooks.end(0))
@@ -121,7 +122,7 @@ def _end() -> None:
 
 @contextmanager
 def running() -> Iterator[None]:
-    """Processes run while the block does, in a thread of their own."""
+    """Run the scheduler in a background thread for the duration of a `with` block."""
     ensure()
     try:
         yield
@@ -130,18 +131,19 @@ def running() -> Iterator[None]:
 
 
 def not_in_their_thread() -> None:
-    """Raise RuntimeError where waiting for a process would last for ever."""
+    """Raise RuntimeError in the scheduler's thread, where a blocking wait would deadlock."""
     if scheduler.token is not None and threading.get_ident() == scheduler.thread:
         raise RuntimeError("this thread runs the Mesh processes and cannot wait for them")
 
 
 def run(function: Callable[..., R], *arguments: Any, stop: Callable[[], object] | None = None) -> R:
-    """Run processes in this thread, which is to be the main one, and `function(*arguments)` in
-    another. When that has returned the processes end, and then `run` gives its result, or raises
-    what it has raised.
+    """Run the scheduler in the main thread, and `function(*arguments)` in another thread.
 
-    Ctrl-C and SIGTERM end the processes and then the program, with status 130 or 143. With `stop`
-    they call that first, in a thread of its own, and `function` has 10 seconds to return.
+    Call this from the main thread. When `function` finishes, the processes are stopped. `run` then
+    returns the function's result or raises its exception.
+
+    Ctrl-C and SIGTERM stop the processes and exit with status 130 or 143. If `stop` is given, it is
+    called first, in a separate thread, and `function` has 10 seconds to return.
     """
     _refuse_in_fork()
     if scheduler.token is not None:
@@ -168,7 +170,7 @@ def run(function: Callable[..., R], *arguments: Any, stop: Callable[[], object] 
 
 
 def _finishing(stop: Callable[[], object], result: Future[Any]) -> Callable[[], Awaitable[object]]:
-    """What is awaited before processes are told to end."""
+    """Return a shutdown hook that calls `stop` and waits for `result`."""
 
     def finish() -> None:
         if not result.done():

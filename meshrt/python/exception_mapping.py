@@ -1,4 +1,4 @@
-"""What an exception of Python becomes: a panic at the line of the call, or an `Err`."""
+"""Mapping between Python exceptions and Mesh panics or `Err` values."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 HOSTED: list[None] = []
-"""Has an item once a Python program has imported a Mesh package."""
+"""A mutable flag that is non-empty once a Python program has imported a Mesh package."""
 
 
 def text_of(failure: BaseException) -> str:
-    """`TYPE: MESSAGE`; of a value that is not what was declared the message alone."""
+    """Format an exception as `TYPE: MESSAGE`. For a `Mismatch`, return only the message."""
     message = str(failure)
     if isinstance(failure, Mismatch):
         return message
@@ -49,7 +49,7 @@ def _code_of(handler: Any) -> object:
 
 
 def _let_through(failure: BaseException) -> None:
-    """Raise `failure` if it stops the process or the program, and so is no failure of the call."""
+    """Re-raise `failure` if it terminates the process or the program instead of only the call."""
     if _is_from_signal_handler(failure):
         raise failure
     if isinstance(failure, Exception):
@@ -61,7 +61,7 @@ def _let_through(failure: BaseException) -> None:
 
 
 def panic_of(failure: BaseException, function: str) -> Panic:
-    """The panic of a call of `function`. One of the program's own goes through as it is."""
+    """Return the panic for an exception from `function`. A Mesh panic is returned unchanged."""
     _let_through(failure)
     if isinstance(failure, WrappedException):
         failure = failure.args[0]
@@ -73,8 +73,12 @@ def panic_of(failure: BaseException, function: str) -> Panic:
 
 
 def error_of(failure: BaseException, function: str, caught: type | None = None) -> Err:
-    """The `Err` with the text of an exception, or with itself if it is one of `caught`. Raises the
-    panic of the call for any other, and for one of the program's own."""
+    """Convert an exception from `function` to an `Err`.
+
+    Without `caught`, the `Err` contains the exception's message. With `caught`, it contains the
+    exception itself, and an exception of another type becomes a panic. A Mesh panic is always
+    re-raised.
+    """
     _let_through(failure)
     if isinstance(failure, WrappedException):
         failure = failure.args[0]
@@ -95,13 +99,12 @@ def raised(failure: Exception) -> Exception:
 
 
 def rejected(error: object) -> NoReturn:
-    """Raise what Python code gets for an `Err`."""
+    """Raise the `MeshError` that represents `Err(error)` in Python."""
     raise MeshError(error)
 
 
 def called(convert: Callable[[Any], Any], function: Callable[..., Any], *arguments: Any) -> Any:
-    """What `convert(function(*arguments))` gives, where Python code has given the function to one
-    of the program. An exception is a panic there."""
+    """Call a Python callback from Mesh and convert its result. An exception becomes a panic."""
     try:
         return convert(function(*arguments))
     except Exception as failure:
@@ -109,13 +112,12 @@ def called(convert: Callable[[Any], Any], function: Callable[..., Any], *argumen
 
 
 def name_of(function: Callable[..., Any]) -> str:
-    """What a function of Python's is called in a panic."""
+    """Return the name of a Python function for a panic message."""
     return getattr(function, "__name__", "function")
 
 
 def in_place(convert: Callable[[Any], Any], function: Callable[..., Any], *arguments: Any) -> Any:
-    """What `convert(function(*arguments))` gives, where the program has given the function to
-    Python code."""
+    """Call a Mesh function from Python and convert its result. A panic becomes `MeshPanic`."""
     try:
         return convert(function(*arguments))
     except Exception as failure:
@@ -132,8 +134,10 @@ def own_panic(failure: Exception) -> Exception:
 
 
 def callback(function: Callable[..., Any]) -> Callable[..., Any]:
-    """A function of the program for Python code that is called in place. It cannot wait: then
-    Python code would be left in the middle."""
+    """Wrap a Mesh function as a callback for Python code that runs inline.
+
+    The callback cannot block, because that would suspend the Python code partway through.
+    """
 
     def call(*arguments: Any) -> Any:
         CALLS_IN_PLACE.append(None)
@@ -148,8 +152,10 @@ def callback(function: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def pulled(iterator: Iterator[Any], function: str) -> Iterator[Any]:
-    """What an iterator of Python's gives, each when it is asked for. An exception is a panic of
-    `function`, which gave the iterator."""
+    """Yield the items of a Python iterator lazily.
+
+    An exception becomes a panic that names `function`, which returned the iterator.
+    """
     try:
         yield from iterator
     except Exception as failure:

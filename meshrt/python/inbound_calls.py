@@ -1,7 +1,7 @@
-"""Calls of Mesh functions that need a process, from Python code in other threads.
+"""Calls from Python threads to Mesh functions that need a process.
 
-Each call has a process of its own, which runs the function and converts what comes of it: only the
-thread of the processes may read what they share.
+Each call runs in a new process. That process also converts the result, because only the scheduler's
+thread may read shared Mesh values.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ def _preempt_if_cancelled(future: Future[Any]) -> None:
 
 
 def _begin(future: Future[Any], *task: Any) -> None:
-    """Spawn the process for a call. This runs in the thread of the processes."""
+    """Spawn the process for a call. This runs in the scheduler's thread."""
     if future.cancelled():
         return
     if scheduler.ending:
@@ -90,13 +90,13 @@ def _work(
 
 
 def _finish(future: Future[Any], failure: BaseException) -> None:
-    # Unless nobody waits any more.
+    # The caller may have cancelled the future.
     with suppress(InvalidStateError):
         future.set_exception(failure)
 
 
 def in_process(convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any) -> R:
-    """As `submit`; waits for the result."""
+    """Submit a call like `submit`, and block until its result is available."""
     not_in_their_thread()
     future = submit(convert, function, *arguments)
     try:
@@ -109,13 +109,12 @@ def in_process(convert: Callable[[Any], R], function: Callable[..., Any], *argum
 async def in_process_async(
     convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any
 ) -> R:
-    """As `submit`; awaits the result, in asyncio or in Trio."""
+    """Submit a call like `submit`, and await its result in asyncio or Trio."""
     return await awaited(submit(convert, function, *arguments))
 
 
 async def awaited(future: Future[R]) -> R:
-    """The result of a future that another thread will set, for code that runs on asyncio or on
-    Trio. Who stops waiting cancels it."""
+    """Await a concurrent future in asyncio or Trio. Cancelling the wait cancels the future."""
     if current_async_library() == "asyncio":
         import asyncio
 

@@ -1,4 +1,4 @@
-"""Processes whose messages Python code takes, and processes that run Python code."""
+"""Mailboxes that Python code reads, and processes that run async Python functions."""
 
 from __future__ import annotations
 
@@ -27,8 +27,10 @@ from meshrt.python.trio import by_trio
 
 
 class Inbox:
-    """A process whose messages Python code takes, in any thread. It ends with this object. `pid` is
-    for those who are to send to it."""
+    """A mailbox that Python code can read from any thread.
+
+    Senders address it by `pid`. Its process exits when this object is garbage-collected.
+    """
 
     def __init__(self) -> None:
         self._post = _Post()
@@ -60,7 +62,7 @@ class Inbox:
 
 
 class _Post:
-    """The messages that nobody has taken, or those who wait for one."""
+    """A thread-safe queue of unread messages and of the readers that wait for them."""
 
     def __init__(self) -> None:
         self.lock = threading.Lock()
@@ -91,7 +93,7 @@ class _Post:
             self.messages.insert(0 if first else len(self.messages), message)
 
     def collect(self, me: Process) -> Generator[Any, Any, None]:
-        """What the process does."""
+        """Run the inbox's process, which moves each message into this queue."""
         while True:
             if me.mailbox:
                 message = me.mailbox.popleft()
@@ -109,8 +111,10 @@ def _end(process: Pid) -> None:
 
 
 def start(function: Callable[..., Awaitable[Any]], *arguments: Any) -> PidHandle:
-    """Start a process that runs an async function of Python, on Trio. There `receive()` gives it
-    its messages. An exception is its exit reason."""
+    """Start a process that runs an async Python function on Trio, and return its pid.
+
+    The function reads its messages with `receive()`. An exception becomes the exit reason.
+    """
 
     def entry(me: Process) -> Generator[Any, Any, Any]:
         try:

@@ -1,7 +1,7 @@
-"""What dotted names of Python mean.
+"""Resolution of dotted Python names.
 
-Modules of the project are found, too: its directory is on the module path, behind the standard
-library and before installed packages. So a file called `random.py` replaces nothing.
+The project's own modules are found too. Its directory is on the module path after the standard
+library and before installed packages, so a file called `random.py` shadows nothing.
 """
 
 from __future__ import annotations
@@ -22,10 +22,10 @@ if TYPE_CHECKING:
 
 
 def package(dotted: str) -> Any:
-    """The module, class or other object of that name: its first part is a module, and each further
-    one an attribute or, failing that, a submodule. For emitted modules.
+    """Return the object with the given dotted name. Compiled modules call this.
 
-    Raises Panic if there is none.
+    The first component is a module. Each further component is an attribute or, failing that, a
+    submodule. Panics if the name cannot be resolved.
     """
     first, *rest = dotted.split(".")
     _find_project(sys._getframe(1).f_globals, first)

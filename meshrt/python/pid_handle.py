@@ -1,4 +1,4 @@
-"""Pids for Python code: `address.send(message)`, from any thread."""
+"""Thread-safe pid handles for Python code."""
 
 from __future__ import annotations
 
@@ -16,8 +16,11 @@ from meshrt.python.dynamic_convert import owned
 
 
 class PidHandle:
-    """A process, for Python code that has something to tell it. `convert` makes a message of what
-    it is given, and raises `Mismatch` if the process does not take that."""
+    """A handle through which Python code sends messages to a process.
+
+    `convert` turns a Python value into a message, and raises `Mismatch` if the value does not have
+    the process's message type.
+    """
 
     __slots__ = ("_convert", "_token", "pid")
 
@@ -29,8 +32,7 @@ class PidHandle:
         self._token = scheduler.token
 
     def send(self, message: Any) -> None:
-        """Put a message into the mailbox. From any thread, at any time; nothing happens if the
-        process has ended."""
+        """Send a message from any thread. Does nothing if the process has exited."""
         own = self._convert(message)
         if threading.get_ident() == scheduler.thread:
             scheduler.hooks.in_turn(self.pid.send, own)
@@ -51,7 +53,7 @@ class PidHandle:
 
 
 def to_pid(value: Any) -> Pid:
-    """The process that Python code names."""
+    """Convert a pid or a `PidHandle` to a pid. Raises `Mismatch` for any other value."""
     if isinstance(value, Pid):
         return value
     return value.pid if value.__class__ is PidHandle else wrong(value, "Pid")

@@ -1,5 +1,8 @@
-"""Structs and variants in pydantic, and so in web frameworks that use it. They are written as Mesh
-writes them as JSON: a struct as an object, a variant as `{"fields": […], "tag": "Several"}`."""
+"""pydantic support for structs and variants, as used by web frameworks.
+
+The format matches Mesh's JSON encoding: a struct is an object, and a variant is `{"fields": […],
+"tag": "Several"}`.
+"""
 
 from __future__ import annotations
 
@@ -12,20 +15,23 @@ from pydantic_core import PydanticSerializationUnexpectedValue, core_schema
 from meshrt.python.errors import Mismatch
 from meshrt.values import Variant
 
-# The classes whose schemas are being made: one of them may hold others of its kind.
+# The classes whose schemas are being built, for detecting recursive types.
 _around: ContextVar[frozenset[Any]] = ContextVar(
     "classes in pydantic's schema", default=frozenset()
 )
 
 
 def _concrete(hint: Any) -> Any:
-    # Any set may be given. What pydantic makes of such a hint it would not write without a warning.
+    # Replace the abstract `Set` with `set`. Otherwise pydantic warns during serialization.
     return set[get_args(hint)[0]] if get_origin(hint) is Set else hint  # type: ignore[misc]
 
 
 def schema_of(cls: Any, handler: Callable[[Any], Any]) -> Any:
-    """The schema of a class that stands for one of the program. It takes an instance, or what one
-    is written as; `handler` gives the schema for a type hint."""
+    """Return the pydantic core schema for a Python-facing Mesh class.
+
+    The schema accepts an instance or its serialized form. `handler` returns the schema for a type
+    hint.
+    """
     if cls.mesh_parts is None:
         return core_schema.is_instance_schema(cls)
     ref = f"{cls.__module__}.{cls.__qualname__}"
@@ -59,12 +65,12 @@ def schema_of(cls: Any, handler: Callable[[Any], Any]) -> Any:
         try:
             return cls(*(found["fields"] if is_variant else map(found.__getitem__, parts)))
         except Mismatch as failure:
-            # What pydantic reports as the mistake of who has sent it.
+            # pydantic reports a ValueError as a validation error.
             raise ValueError(str(failure)) from None
 
     def write(value: Any) -> Any:
         if not isinstance(value, cls):
-            # It may be another variant of the type.
+            # Let pydantic try the other variants of the type.
             raise PydanticSerializationUnexpectedValue(f"expected {name}")
         found = cls.mesh_parts(value)
         return (

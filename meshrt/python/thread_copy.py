@@ -1,7 +1,7 @@
-"""Values that go from one thread to another.
+"""Copying of values that cross a thread boundary.
 
-Versions of a collection share parts that change, and nothing guards these against other threads. So
-a struct with a collection in it is copied where it crosses; all else is as it was.
+Versions of a persistent collection share mutable internals, which are not thread-safe. A struct
+that contains a collection is therefore copied. Other values are shared unchanged.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from meshrt.values import List, Map, Set, Struct, Variant
 
 
 def copy_for_thread(value: Any) -> Any:
-    """An equal value that shares no collection with the given one."""
+    """Return an equal value that shares no collection with `value`."""
     cls = value.__class__
     if cls is List:
         return List.adopt([copy_for_thread(item) for item in value])

@@ -1,5 +1,7 @@
-"""Context managers while other processes go on: they are entered and left by the process's thread,
-and the program's function runs in the process between the two."""
+"""Python context managers that do not block other processes.
+
+`__enter__` and `__exit__` run in the process's pinned thread, and the body runs in the process.
+"""
 
 from __future__ import annotations
 
@@ -26,8 +28,7 @@ def managed(
     convert: Callable[[Any], Any],
     body: Callable[[Any], Any],
 ) -> Generator[Any, Any, Any]:
-    """What `body` gives for what the manager that `make` gives is entered with, converted for
-    it."""
+    """Enter the manager from `make()`, and return the result of `body` for its converted value."""
 
     entered: list[AbstractContextManager[Any]] = []
 
@@ -55,7 +56,7 @@ def managed(
             raise failure from None
         yield from in_thread(me, _site, lambda: leave(None))
     except ExitSignal as signal:
-        # The process ends and waits for nothing any more, not even for what the thread is doing.
+        # An exiting process cannot wait, so queue `__exit__` after the thread's current call.
         reason = signal
         worker.calls.put(lambda: capture(leave, reason))
         raise

@@ -1,4 +1,4 @@
-"""Reads bracketed character classes: `[a-z&&[^aeiou]]`, `[[:alpha:]_]`, `[\\w--\\d]`."""
+"""Parser for bracketed character classes: `[a-z&&[^aeiou]]`, `[[:alpha:]_]`, `[\\w--\\d]`."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _MAX_PROPERTIES = 250
 
 
 def read_class(reader: PatternReader, start: int, depth: int = 1) -> tuple[CharSet, bool]:
-    """The class whose opening bracket, at `start`, has been read; and whether it is negated."""
+    """Parse a class after its opening bracket at `start`. Return it and whether it is negated."""
     if depth > 100:
         reader.fail("character classes are nested too deeply", start, start + 1)
     reader.skip_blanks()
@@ -41,8 +41,10 @@ def read_class(reader: PatternReader, start: int, depth: int = 1) -> tuple[CharS
 
 
 def _operand(reader: PatternReader, start: int, depth: int, first: bool) -> CharSet:
-    """The union of items up to an operator or the closing bracket. A bracket or hyphens at the
-    very beginning of a class stand for themselves."""
+    """Parse the union of the items up to a set operator or the closing bracket.
+
+    A closing bracket or hyphens at the very beginning of a class are literals.
+    """
     items: list[CharSet] = []
     while first and reader.accept("-"):
         items.append(CharSet(single("-")))
@@ -72,7 +74,7 @@ def _item(reader: PatternReader, depth: int) -> CharSet:
     first = _character(reader)
     reader.skip_blanks()
     hyphen = reader.at
-    # A hyphen before the closing bracket, or in an operator, is no range.
+    # A hyphen before the closing bracket, or in the operator `--`, does not start a range.
     is_range = reader.accept("-")
     reader.skip_blanks()
     if not is_range or reader.peek() in ("]", "-"):
@@ -91,7 +93,7 @@ def _item(reader: PatternReader, depth: int) -> CharSet:
 
 
 def _character(reader: PatternReader) -> str | CharSet:
-    """One character, or what an escape stands for."""
+    """Parse a literal character or an escape sequence."""
     start = reader.at
     character = reader.peek()
     reader.at += 1
@@ -107,7 +109,7 @@ def _character(reader: PatternReader) -> str | CharSet:
 
 
 def _posix(reader: PatternReader) -> CharSet | None:
-    """The rest of `[:name:]`; None of anything else."""
+    """Parse `[:name:]` after its opening bracket. Return None if it is not a POSIX class."""
     end = reader.text.find(":]", reader.at, reader.at + len(":^xdigit:]"))
     if reader.peek() != ":" or end < 0:
         return None

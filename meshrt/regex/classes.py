@@ -1,9 +1,11 @@
-"""Sets of characters, as the insides of RE2's brackets.
+"""Character classes, represented as the contents of an RE2 bracket expression.
 
-A set has two forms: one for texts of ASCII only, where `\\w`, `\\d` and `\\s` can be the small
-sets that RE2 matches fastest, and one for all texts. What RE2 cannot write (a complement
-inside a class, an intersection) becomes a list of ranges; RE2 itself tells what a set holds,
-asked once for each set, so that both halves agree.
+Each class has two forms. The ASCII form is for ASCII input, where `\\w`, `\\d` and `\\s` can be the
+small classes that RE2 matches fastest. The Unicode form is for all input.
+
+Operations that RE2 cannot express, such as nested complements and intersections, are computed on
+lists of ranges. The members of a class are obtained from RE2 and cached, so that this module and
+RE2 always agree.
 """
 
 from __future__ import annotations
@@ -54,7 +56,7 @@ _LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 
 class CharSet:
-    """A set of characters: `ascii` and `unicode` are what stands in RE2's brackets."""
+    """A set of characters. `ascii` and `unicode` are the contents of RE2 bracket expressions."""
 
     __slots__ = ("ascii", "unicode")
 
@@ -80,7 +82,7 @@ POSIX = frozenset(
 
 
 def single(character: str) -> str:
-    """One character, as RE2 takes it in brackets and outside."""
+    """Escape a character for RE2. The result is valid inside and outside of brackets."""
     if character.isascii() and (character.isalnum() or character == "_"):
         return character
     return f"\\x{{{ord(character):X}}}"
@@ -105,13 +107,12 @@ def with_ascii_cases(chars: CharSet) -> CharSet:
 
 
 def complement(chars: CharSet, fold: bool = False) -> CharSet:
-    """All other characters, in a form that stands inside brackets. With `fold`, a set holds
-    the other cases of its characters too."""
+    """Return the complement of a set. With `fold`, case folding is applied first."""
     return _by_ranges([chars], fold, lambda ranges: _complement(ranges[0]))
 
 
 def combine(operator: str, left: CharSet, right: CharSet, fold: bool) -> CharSet:
-    """`left && right`, `left -- right` or `left ~~ right`."""
+    """Return the intersection (`&&`), difference (`--`) or symmetric difference (`~~`)."""
 
     def compute(ranges: list[Ranges]) -> Ranges:
         a, b = ranges
@@ -194,7 +195,7 @@ def _cased(name: str) -> CharSet:
     return CharSet(letters + _written(known))
 
 
-# The properties that RE2 has been found to know: no more than there are.
+# A cache of the properties that RE2 supports. Only valid names are added, so it is bounded.
 _properties: set[str] = set()
 
 
@@ -211,16 +212,16 @@ def _known(name: str) -> bool:
     return True
 
 
-# ---------------------------------------------------------------- ranges
+# ---------------------------------------------------------------- Code point ranges
 
 _everything = b""
 _found: dict[tuple[str, bool], Ranges] = {}
-# Programs may be given any number of patterns by others.
+# Bound the cache, because a program may compile any number of untrusted patterns.
 _MOST_FOUND = 256
 
 
 def _ranges(inside: str, fold: bool) -> Ranges:
-    """The characters of a set, as RE2 matches it, in order."""
+    """Return the sorted code point ranges that RE2 matches for a class."""
     known = _found.get((inside, fold))
     if known is not None:
         return known
@@ -236,7 +237,7 @@ def _ranges(inside: str, fold: bool) -> Ranges:
             start, at = spans[0]
             text = _everything[start:at].decode()
             first, last = ord(text[0]), ord(text[-1])
-            # Only neighbours in the text are neighbours: nothing lies between U+D7FF and U+E000.
+            # The input has no surrogates, so a range may span the gap from U+D7FF to U+E000.
             found.append((first, last))
     if len(_found) >= _MOST_FOUND:
         _found.clear()

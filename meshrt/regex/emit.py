@@ -1,4 +1,4 @@
-"""Writes a pattern in RE2's syntax."""
+"""Translation of a regex AST to RE2 syntax."""
 
 from __future__ import annotations
 
@@ -16,25 +16,27 @@ _ASSERTIONS = {
     "ascii word": r"\b",
     "not ascii word": r"\B",
 }
-# RE2 takes no larger count; a longer repetition is written as several.
+# RE2's maximum repetition count. A longer repetition is split into several.
 _COUNT = 1000
-# No text longer than this has a compiled form that is not too large.
+# RE2 syntax longer than this always exceeds the size limit when it is compiled.
 _LONGEST = 10 << 20
 _COUNT_ENDS = ("*", "+", "?", "}")
 
 
 class TooLarge(ValueError):
-    """A pattern whose compiled form has no reasonable size."""
+    """A pattern whose compiled form would exceed the size limit."""
 
 
 def emit(pattern: Pattern, *, unicode: bool) -> str:
-    """The pattern for RE2: for texts beyond ASCII, or the quicker one for the others. Raises
-    TooLarge."""
+    """Return the pattern in RE2 syntax. Raises `TooLarge`.
+
+    Without `unicode`, the result is faster but is correct only for ASCII input.
+    """
     return _emit(pattern.root, unicode)
 
 
 def char_class(node: Chars, unicode: bool) -> str:
-    """One character, as RE2 takes it."""
+    """Return the RE2 syntax for a node that matches one character."""
     if node.text:
         return node.set.ascii
     inside = node.set.unicode if unicode else node.set.ascii
@@ -60,7 +62,7 @@ def _emit(node: Node, unicode: bool) -> str:
 
 
 def _concatenated(node: Concat, unicode: bool) -> str:
-    """The parts one after another, neighbours with one flag together."""
+    """Emit a concatenation, grouping adjacent case-insensitive characters under one flag."""
     texts: list[str] = []
     folded: list[str] = []
     for part in node.parts:
@@ -77,8 +79,10 @@ def _concatenated(node: Concat, unicode: bool) -> str:
 
 
 def _joined(texts: list[str]) -> str:
-    """Texts one after another, with nothing, `(?:)`, behind each that may end in a count: RE2
-    makes one repetition of neighbours such as `a?a?`, and takes quadratic time over a long one.
+    """Concatenate RE2 fragments, adding an empty group `(?:)` after each possible quantifier.
+
+    RE2 would otherwise merge adjacent repetitions such as `a?a?`, which takes quadratic time for a
+    long sequence.
     """
     for at in range(len(texts) - 1):
         if texts[at].endswith(_COUNT_ENDS):
@@ -94,7 +98,7 @@ def _repeated(node: Repeat, body: str) -> str:
 
 
 def _quantifiers(node: Repeat) -> list[str]:
-    """What stands behind the body, for each time that it is written."""
+    """Return the quantifier for each emitted copy of the repetition's body."""
     lazy = "" if node.greedy else "?"
     least, most = node.least, node.most
     if most is None and least <= 1:
@@ -113,14 +117,16 @@ def _quantifiers(node: Repeat) -> list[str]:
 
 
 def _chunks(count: int) -> list[int]:
-    """`count` as a sum of counts that RE2 takes."""
+    """Split `count` into counts that RE2 accepts."""
     return [_COUNT] * (count // _COUNT) + ([count % _COUNT] if count % _COUNT else [])
 
 
 def numbering(pattern: Pattern) -> list[int] | None:
-    """The numbers of the groups that the emitted pattern has, in its order: a group is there
-    several times if it is in a repetition that is written as several. None where every group is
-    there once."""
+    """Return the original number of each capture group in the emitted pattern, in order.
+
+    A group occurs several times if it is inside a repetition that was split. Returns None if every
+    group occurs once.
+    """
     numbers: list[int] = []
     _number(pattern.root, numbers)
     return numbers if len(numbers) != pattern.groups else None

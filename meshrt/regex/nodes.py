@@ -1,4 +1,4 @@
-"""What a pattern consists of, once it has been read. Flags are part of the nodes."""
+"""The regex AST. Flags are already resolved into the nodes."""
 
 from __future__ import annotations
 
@@ -12,8 +12,10 @@ class Node:
 
 
 class Chars(Node):
-    """One character: of a set, or of none of it. `fold` accepts the other case as well. A
-    literal character is given as `text`, too."""
+    """A node that matches one character in `set`, or outside of it if `negated`.
+
+    `fold` enables case-insensitive matching. For a literal, `text` is the character.
+    """
 
     __slots__ = ("fold", "negated", "set", "text")
 
@@ -39,7 +41,7 @@ class Alternate(Node):
 
 
 class Repeat(Node):
-    """`most` is None where there is no limit."""
+    """A repetition of `body`. `max_count` is None if it is unbounded."""
 
     __slots__ = ("body", "greedy", "least", "most")
 
@@ -51,7 +53,7 @@ class Repeat(Node):
 
 
 class Group(Node):
-    """A group that captures; the first is number 1."""
+    """A capture group. Groups are numbered from 1."""
 
     __slots__ = ("body", "number")
 
@@ -61,8 +63,11 @@ class Group(Node):
 
 
 class Assertion(Node):
-    """A place between characters: `kind` is `start`, `end`, `line start`, `line end`, `word`,
-    `not word`, `ascii word` or `not ascii word`."""
+    """A zero-width assertion.
+
+    `kind` is `start`, `end`, `line start`, `line end`, `word`, `not word`, `ascii word` or `not
+    ascii word`.
+    """
 
     __slots__ = ("kind",)
 
@@ -71,7 +76,7 @@ class Assertion(Node):
 
 
 class Pattern:
-    """A pattern that has been read. `names` are the names of its groups."""
+    """A parsed pattern. `names` maps the names of capture groups to their numbers."""
 
     __slots__ = ("groups", "names", "root", "unicode_boundary")
 

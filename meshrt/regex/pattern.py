@@ -1,4 +1,4 @@
-"""`Regex`, the values of type Regex: what a program can do with a pattern."""
+"""The `Regex` type: matching, replacing and splitting, and the choice of engine."""
 
 from __future__ import annotations
 
@@ -27,26 +27,25 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 
-# More positions than this make a program of more than 10 MB; and RE2 complains of such patterns on
-# standard error.
+# A pattern with more positions compiles to over 10 MB, and RE2 would log a warning to stderr.
 _MOST_POSITIONS = 400_000
 
 # RE2 holds the GIL while it compiles, for 1 to 2 µs per instruction, so a thread would not help.
 # A pattern with more instructions runs on the Pike VM, which can be preempted.
 _MAX_RE2_INSTRUCTIONS = 100_000
 
-# Searches that may look at more positions, at 25 ns each, are made aside.
+# A search that may visit more positions than this, at 25 ns each, runs in a thread.
 _QUICKLY_SEARCHED = 4_000_000
 
-# After so many searches it pays to load `re`, for a pattern of at most so many characters. A long
-# text counts once more for each line that it might have.
+# After `_OFTEN` searches, it pays to load `re` for a pattern of at most `_SHORT` characters. A long
+# input counts as one more search for every `_LINE` characters.
 _OFTEN = 500
 _SHORT = 200
 _LINE = 64
 
 
 class RegexTooLarge(ValueError):
-    """A pattern whose compiled form is larger than is sensible."""
+    """A pattern whose compiled form exceeds 10 MB."""
 
     def __init__(self, source: str) -> None:
         super().__init__(
@@ -55,9 +54,11 @@ class RegexTooLarge(ValueError):
 
 
 class Regex:
-    """A pattern with its flags (of `ims`); equal to every other one that has the same. It is
-    compiled when it is first used: its methods raise RegexSyntaxError or RegexTooLarge unless
-    `check` has found it valid."""
+    """A pattern and its flags, a subset of `ims`. Equality compares the source and the flags.
+
+    The pattern is compiled on first use, so its methods may raise `RegexSyntaxError` or
+    `RegexTooLarge` unless `check` has succeeded.
+    """
 
     __slots__ = ("_for_lines", "_forms", "_longest_line", "_simple", "_uses", "flags", "source")
 
@@ -75,7 +76,7 @@ class Regex:
         return (Regex, (self.source, self.flags))
 
     def check(self) -> Regex:
-        """This pattern, if it is valid. Raises RegexSyntaxError, RegexTooLarge."""
+        """Validate the pattern and return it. Raises `RegexSyntaxError` or `RegexTooLarge`."""
         try:
             forms = self._compiled()
             if forms.needs_pike_vm:
@@ -100,8 +101,11 @@ class Regex:
 
     @parks
     def _count(self, text: str, *, for_all: bool = False) -> bool:
-        """Note a search that `re` was not ready for: whether it is now, for this text. One
-        `for_all` matches saves a call of RE2 for each, and so is worth a look at the text."""
+        """Count a search, and return whether the `re` fast path can now handle `text`.
+
+        A search `for_all` matches saves one RE2 call per match, which justifies scanning a long
+        input to check whether it is safe for `re`.
+        """
         before = self._uses
         self._uses += 1 + len(text) // _LINE
         if before < _OFTEN <= self._uses and len(self.source) <= _SHORT:
@@ -119,8 +123,10 @@ class Regex:
 
     @parks
     def _search(self, how: Callable[..., T], text: str, *more: str) -> T:
-        """What `how(text, *more)` finds in the text. RE2 takes time in proportion to the text and,
-        at the worst, to the size of the pattern too; when both are large that is long."""
+        """Return `how(text, *more)`, computed in a thread if it may be slow.
+
+        RE2's worst-case time is proportional to the input length times the pattern size.
+        """
         forms = self._compiled()
         # The Pike VM can be preempted, and needs no thread.
         if forms.positions * len(text) <= _QUICKLY_SEARCHED or forms.uses_pike_vm(text):
@@ -128,23 +134,23 @@ class Regex:
         result: T = OFFLOAD.call(how, text, *more)
         return result
 
-    # -- what programs do
+    # Operations.
 
     def is_match(self, text: str) -> bool:
-        """Whether the pattern matches anywhere in the text."""
+        """Return whether the pattern matches anywhere in `text`."""
         if (len(text) <= self._longest_line or self._count(text)) and text.isascii():
             return self._for_lines.search(text) is not None
         return self._search(self._is_match, text)
 
     def captures(self, text: str) -> list[str] | None:
-        """The leftmost match and its groups, empty where a group took no part."""
+        """Return the leftmost match and its groups, or None. Unmatched groups are empty."""
         if (len(text) <= self._longest_line or self._count(text)) and text.isascii():
             found = self._for_lines.search(text)
             return None if found is None else [found[0], *found.groups("")]
         return self._search(self._captures, text)
 
     def find_all(self, text: str) -> list[str]:
-        """Every match."""
+        """Return all non-overlapping matches."""
         if (len(text) <= self._longest_line or self._count(text, for_all=True)) and text.isascii():
             if not self._for_lines.groups:
                 return self._for_lines.findall(text)
@@ -152,10 +158,10 @@ class Regex:
         return self._search(self._find_all, text)
 
     def parts(self, text: str) -> tuple[list[str], list[list[str]]]:
-        """What stands before, between and behind the matches, and every match with its groups."""
+        """Return the substrings around the matches, and each match with its groups."""
         if len(text) > self._longest_line:
             self._count(text)
-        # Nearer to that length `re` may backtrack for longer than the calls of RE2 take.
+        # Closer to the length limit, backtracking in `re` may cost more than the RE2 calls.
         if 4 * len(text) <= self._longest_line and text.isascii():
             between, found, last = [], [], 0
             for each in self._for_lines.finditer(text):
@@ -166,7 +172,7 @@ class Regex:
         return self._search(self._parts, text)
 
     def replace(self, text: str, template: str) -> str:
-        """The text with every match replaced by the template's value."""
+        """Return `text` with every match replaced by the expansion of `template`."""
         is_plain = "$" not in template and "\\" not in template
         is_line = len(text) <= self._longest_line or self._count(text, for_all=True)
         if is_line and text.isascii() and is_plain:
@@ -174,7 +180,7 @@ class Regex:
         return self._search(self._replace, text, template)
 
     def split(self, text: str) -> list[str]:
-        """The pieces between the matches."""
+        """Return the substrings between the matches."""
         if (len(text) <= self._longest_line or self._count(text, for_all=True)) and text.isascii():
             return self._for_lines.split(text)[:: self._for_lines.groups + 1]
         return self._search(self._split, text)
@@ -231,7 +237,7 @@ class Regex:
         pieces.append(subject.slice(last, subject.size))
         return pieces
 
-    # -- as a value
+    # Equality and display.
 
     def __eq__(self, other: object) -> bool:
         return (
@@ -292,11 +298,11 @@ class _Forms:
         return self._pike_vm
 
 
-# ---------------------------------------------------------------- texts being searched
+# ---------------------------------------------------------------- Search subjects
 
 
 class AsciiSubject:
-    """A text of ASCII: a position is the same in characters and in bytes."""
+    """An ASCII input for RE2, in which character and byte offsets are equal."""
 
     __slots__ = ("_compiled", "_data", "_numbers", "size", "text")
 
@@ -316,12 +322,12 @@ class AsciiSubject:
         return self.text[start:stop]
 
     def after(self, at: int) -> int:
-        """The position behind the character at `at`."""
+        """Return the offset after the character at `at`."""
         return at + 1
 
 
 class BytesSubject:
-    """A text whose positions count bytes."""
+    """A non-ASCII input for RE2, with offsets in UTF-8 bytes."""
 
     __slots__ = ("_compiled", "_data", "_numbers", "size")
 
@@ -346,7 +352,7 @@ class BytesSubject:
 
 
 class TextSubject:
-    """A text whose positions count characters, searched by a machine."""
+    """An input for the Pike VM, with offsets in characters."""
 
     __slots__ = ("_pike_vm", "_text", "size")
 
@@ -373,8 +379,7 @@ def _texts(subject: Subject, spans: list[Span]) -> list[str]:
 
 
 def _by_number(spans: list[Span] | None, numbers: list[int]) -> list[Span] | None:
-    """The spans of a pattern in which groups are written several times: of each group, the
-    last that took part."""
+    """Map the spans of duplicated groups to the original groups. The last matched copy wins."""
     if spans is None:
         return None
     found = [spans[0], *[(-1, -1)] * max(numbers)]
@@ -385,7 +390,7 @@ def _by_number(spans: list[Span] | None, numbers: list[int]) -> list[Span] | Non
 
 
 def _matches(subject: Subject) -> Iterator[list[Span]]:
-    """All matches from left to right. An empty one directly behind another does not count."""
+    """Yield all matches from left to right, skipping an empty match right after another match."""
     at = 0
     last = -1
     while at <= subject.size:

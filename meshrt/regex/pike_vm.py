@@ -1,12 +1,12 @@
 """The Pike VM, for Unicode word boundaries and for patterns that RE2 compiles too slowly.
 
-It is the simulation of a nondeterministic automaton by a list of threads in order of
-preference (K. Thompson, "Regular expression search algorithm", CACM 11(6), 1968; R. Pike's
-form with captures, described in R. Cox, "Regular expression matching: the virtual machine
-approach", 2009): each character is looked at once, each instruction visited at most once for
-it, so time is at most the product of both lengths.
+It simulates an NFA with a list of threads in priority order (K. Thompson, "Regular expression
+search algorithm", CACM 11(6), 1968; R. Pike's form with captures, described in R. Cox, "Regular
+expression matching: the virtual machine approach", 2009). Each input character is read once, and
+each instruction is visited at most once per character. The time is therefore bounded by the product
+of the input length and the program length.
 
-Which characters a class holds is asked of RE2, character by character, and remembered.
+Class membership is queried from RE2 one character at a time, and cached.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ CHARACTER, SPLIT, JUMP, SAVE, CHECK, MATCH = range(6)
 
 
 class Members:
-    """The characters of a class."""
+    """A cached membership test for a character class."""
 
     __slots__ = ("_class", "_known")
 
@@ -60,7 +60,7 @@ def _is_word(character: str) -> bool:
 
 
 class PikeVM:
-    """A program for one pattern. Raises TooLarge."""
+    """A pattern compiled to VM instructions. The constructor raises `TooLarge`."""
 
     def __init__(self, pattern: Pattern) -> None:
         self._code: list[tuple[int, Any, Any]] = []
@@ -69,7 +69,7 @@ class PikeVM:
         self._compile(pattern.root)
         self._add(MATCH)
 
-    # -- compiling
+    # Compilation.
 
     def _add(self, operation: int, first: Any = None, second: Any = None) -> int:
         if len(self._code) >= _LARGEST:
@@ -112,7 +112,7 @@ class PikeVM:
     def _repeat(self, node: Repeat) -> None:
         code = self._code
         if node.most is None:
-            # x* as (x+)?, which keeps the preferences right where x matches nothing.
+            # Compile x* as (x+)?, which preserves the priorities when x matches the empty string.
             skip = self._add(SPLIT) if not node.least else None
             for _ in range(node.least - 1):
                 self._compile(node.body)
@@ -135,18 +135,20 @@ class PikeVM:
     def _choose(self, at: int, into: int, past: int, greedy: bool) -> None:
         self._code[at] = (SPLIT, into, past) if greedy else (SPLIT, past, into)
 
-    # -- running
+    # Execution.
 
     def search(self, text: str, start: int) -> list[tuple[int, int]] | None:
-        """The spans of the leftmost match from `start` on and of its groups; (-1, -1) for a
-        group that took no part."""
+        """Return the spans of the leftmost match at or after `start` and of its groups, or None.
+
+        An unmatched group has the span (-1, -1).
+        """
         code = self._code
         empty: Slots = (-1,) * self._slots
         threads: list[tuple[int, Slots]] = []
         found: Slots | None = None
         for at in range(start, len(text) + 1):
             if found is None:
-                # A match may begin here, with less preference than those under way.
+                # Start a new thread here, with a lower priority than the running threads.
                 self._follow(0, (at, *empty[1:]), text, at, threads, {pc for pc, _ in threads})
             elif not threads:
                 break
@@ -157,7 +159,7 @@ class PikeVM:
                 operation, members, _ = code[pc]
                 if operation == MATCH:
                     found = (slots[0], at, *slots[2:])
-                    break  # the threads behind have less preference
+                    break  # The remaining threads have a lower priority.
                 if character and character in members:
                     self._follow(pc + 1, slots, text, at + 1, following, visited)
             threads = following
@@ -174,7 +176,7 @@ class PikeVM:
         threads: list[tuple[int, Slots]],
         visited: set[int],
     ) -> None:
-        """Add the threads that `pc` leads to without reading a character."""
+        """Add the threads that are reachable from `pc` without consuming input."""
         code = self._code
         stack = [(pc, slots)]
         while stack:
@@ -198,7 +200,7 @@ class PikeVM:
 
 
 def _holds(kind: str, text: str, at: int) -> bool:
-    """Whether an assertion holds before the character at `at`."""
+    """Return whether an assertion holds before the character at `at`."""
     if kind == "start":
         return at == 0
     if kind == "end":

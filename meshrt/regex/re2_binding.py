@@ -1,4 +1,4 @@
-"""RE2, through its Python binding: the one place that imports it, when it is first used."""
+"""The only module that imports RE2's Python binding, which it loads on first use."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-# What Rust's engine allows a compiled pattern.
+# The size limit of a compiled pattern in bytes, the same as in Rust's `regex` crate.
 _LARGEST = 10 << 20
 
 _re2: Any = None
@@ -26,11 +26,11 @@ _unanchored: Any = None
 
 
 class EngineError(ValueError):
-    """RE2 does not take a pattern."""
+    """A pattern that RE2 rejects."""
 
 
 def compile_pattern(pattern: str) -> Compiled:
-    """A pattern of RE2's syntax. Raises EngineError."""
+    """Compile a pattern in RE2 syntax. Raises `EngineError`."""
     global _re2, _unanchored
     if _re2 is None:
         from re2 import _re2 as binding
@@ -46,7 +46,9 @@ def compile_pattern(pattern: str) -> Compiled:
 
 
 def search(compiled: Compiled, text: bytes, start: int) -> list[Span] | None:
-    """The spans, in bytes, of the leftmost match from `start` on and of its groups; (-1, -1)
-    for a group that took no part."""
+    """Return the byte spans of the leftmost match at or after `start` and of its groups, or None.
+
+    An unmatched group has the span (-1, -1).
+    """
     spans = compiled.Match(_unanchored, text, start, len(text))
     return None if spans[0][0] < 0 else spans

@@ -1,8 +1,9 @@
-"""Simple patterns on short lines of ASCII, searched by Python's `re`.
+"""A fast path that uses Python's `re` for simple patterns on short ASCII input.
 
-To call RE2 takes 2 µs for each match, which is ten times what `re` needs for a word. But `re`
-backtracks. So it gets only patterns that repeat nothing but single characters (any part may be
-optional), for which the most steps can be counted, and only texts for which these are few.
+A call to RE2 costs 2 µs per match, ten times as much as `re` needs to match a word. However, `re`
+backtracks. The fast path is therefore limited to patterns that repeat only single characters,
+although any part may be optional. For these, the worst-case number of steps can be computed, and
+`re` is used only for inputs that are short enough.
 """
 
 from __future__ import annotations
@@ -22,11 +23,11 @@ __mesh_preemptible__ = True
 
 _LENGTHS: Final = (1 << 18, 1 << 16, 1 << 14, 1 << 12, 1024, 512, 256, 192, 128, 96, 64, 48, 32)
 
-# Steps for the worst text there is: a few milliseconds.
+# The step limit for worst-case input, which takes a few milliseconds.
 _MOST_STEPS: Final = 1_000_000
 
-# Those that an ordinary text may well take: for a pattern that is tried at the start only, and for
-# brackets that stay open.
+# The lower step limit for cases that ordinary input may reach: anchored patterns and unclosed
+# brackets.
 _MOST_IN_VAIN: Final = 50_000
 
 _ASSERTIONS: Final = {"start": r"\A", "end": r"\Z", "word": r"\b", "ascii word": r"\b"}
@@ -35,12 +36,15 @@ _ANY: Final = frozenset(range(128))
 
 
 class _NotSimple(Exception):
-    """It is left to RE2."""
+    """Raised for a pattern that must be left to RE2."""
 
 
 class _Rest:
-    """What remains to be matched: the most `steps` that it takes, and the characters at which it
-    does not fail at once."""
+    """A summary of the rest of a pattern.
+
+    `steps` is its worst-case cost, and `first` has the characters at which it does not fail
+    immediately.
+    """
 
     def __init__(self, steps: int, first: frozenset[int] = _ANY) -> None:
         self.steps = steps
@@ -48,9 +52,14 @@ class _Rest:
 
 
 class Simple:
-    """`compiled` finds the same as a pattern in texts of ASCII, and is quick for all that are not
-    longer than `longest`. With `brackets`, the opening and closing characters of its choices like
-    `<[^>]*>`, it is for those up to `longest_closed` in which few of these stay open."""
+    """An `re` pattern that is equivalent to a Mesh pattern on ASCII input.
+
+    Attributes:
+        compiled: The `re` pattern.
+        longest: The input length up to which it is always fast.
+        longest_closed: The input length up to which it is fast if few brackets are unclosed.
+        brackets: The opening and closing characters of alternatives such as `<[^>]*>`.
+    """
 
     def __init__(
         self,
@@ -65,8 +74,11 @@ class Simple:
         self.brackets = brackets
 
     def is_quick_for(self, text: str) -> bool:
-        """Whether that is so for a text that is longer than `longest`. A bracket that is closed is
-        matched, and not looked at again; for each of the others the rest of the text is."""
+        """Return whether `re` is fast for an input that is longer than `longest`.
+
+        A closed bracket is matched and never rescanned, whereas each unclosed bracket causes a scan
+        of the rest of the input.
+        """
         if len(text) > self.longest_closed:
             return False
         steps = 0
@@ -77,13 +89,13 @@ class Simple:
 
 
 def for_lines(pattern: Pattern) -> Simple | None:
-    """What finds the same in texts of ASCII; None if there is nothing."""
+    """Return the fast path for `pattern`, or None if it has none."""
     root = pattern.root
     try:
         text = _written(root)
     except _NotSimple:
         return None
-    # The two differ in which empty matches count.
+    # `re` and RE2 disagree about which empty matches count.
     longest = 0 if _may_be_empty(root) or _begins_optional(root) else _longest(root)
     if not longest:
         return None
@@ -96,7 +108,7 @@ def for_lines(pattern: Pattern) -> Simple | None:
 
 
 def _longest(node: Node) -> int:
-    """How long a text may be, whatever is in it."""
+    """Return the maximum input length for which `node` is fast even in the worst case."""
     for length in _LENGTHS:
         steps = _before(node, _Rest(0), length).steps
         if length * steps <= _MOST_STEPS or (_is_anchored(node) and steps <= _MOST_IN_VAIN):
@@ -105,7 +117,7 @@ def _longest(node: Node) -> int:
 
 
 def _begins_optional(node: Node) -> bool:
-    """Whether it begins with an optional group, which `re` would enter at each character."""
+    """Return whether `node` begins with an optional group, which `re` would try everywhere."""
     if isinstance(node, Alternate):
         return any(map(_begins_optional, node.choices))
     return any(
@@ -114,8 +126,7 @@ def _begins_optional(node: Node) -> bool:
 
 
 def _brackets(node: Node) -> tuple[str, str] | None:
-    """The characters that a node begins and ends with, if between them may be anything but the
-    last."""
+    """Return the opening and closing characters of a node such as `<[^>]*>`, or None."""
     match _without_groups(node):
         case [
             Chars() as first,
@@ -129,7 +140,7 @@ def _brackets(node: Node) -> tuple[str, str] | None:
 
 
 def _without_groups(node: Node) -> list[Node]:
-    """The parts of a node, one after another."""
+    """Flatten concatenations and groups into a list of nodes."""
     match node:
         case Concat():
             return [inner for part in node.parts for inner in _without_groups(part)]
@@ -165,7 +176,7 @@ def _written(node: Node) -> str:
 
 
 def _before(node: Node, rest: _Rest, length: int) -> _Rest:
-    """A node and the rest behind it, in a text of that length."""
+    """Return the summary of `node` followed by `rest`, for an input of `length` characters."""
     match node:
         case Chars():
             return _Rest(1 + rest.steps, _codes(node))
@@ -180,7 +191,7 @@ def _before(node: Node, rest: _Rest, length: int) -> _Rest:
         case Repeat(body=Chars() as body):
             codes = _codes(body)
             if not rest.steps:
-                # Nothing can fail behind it, so what it takes is matched, and not looked at again.
+                # Nothing after the repetition can fail, so it never backtracks.
                 return _Rest(node.least + 1, codes if node.least else _ANY)
             most = length if node.most is None else min(node.most, length)
             tries = 1 if codes.isdisjoint(rest.first) else max(most - node.least, 0) + 1
@@ -191,7 +202,7 @@ def _before(node: Node, rest: _Rest, length: int) -> _Rest:
 
 
 def _is_anchored(node: Node) -> bool:
-    """Whether it fails at once anywhere but at the start of a text."""
+    """Return whether `node` can match only at the start of the input."""
     match node:
         case Concat(parts=[first, *_]) | Group(body=first):
             return _is_anchored(first)
@@ -213,7 +224,7 @@ def _may_be_empty(node: Node) -> bool:
 
 @lru_cache(1_000)
 def _codes(node: Chars) -> frozenset[int]:
-    """The characters of ASCII that a node matches. RE2 is asked, so that the two agree."""
+    """Return the ASCII codes that `node` matches. RE2 computes them, so that both engines agree."""
     compiled = compile_pattern(
         emit(Pattern(Repeat(node, 1, None, True), 0, {}, False), unicode=False)
     )

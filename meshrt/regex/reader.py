@@ -1,4 +1,4 @@
-"""Reading a pattern character by character: positions, flags, escapes, errors."""
+"""The regex scanner: positions, flags, escape sequences and syntax errors."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _MAX_CLASS_SIZE = 1 << 20
 
 
 class RegexSyntaxError(ValueError):
-    """What is wrong with a pattern: `message` says what, `start` and `stop` where."""
+    """A syntax error in a pattern, with its `message` and its span from `start` to `stop`."""
 
     def __init__(self, pattern: str, message: str, start: int, stop: int) -> None:
         self.message = message
@@ -29,7 +29,7 @@ class RegexSyntaxError(ValueError):
 
 
 def _shown(pattern: str, message: str, start: int, stop: int) -> str:
-    """The error as programs see it: the line at fault with carets below."""
+    """Format an error with the offending line and carets under the span."""
     begin = pattern.rfind("\n", 0, start) + 1
     end = pattern.find("\n", begin)
     line = pattern[begin:] if end < 0 else pattern[begin:end]
@@ -38,7 +38,7 @@ def _shown(pattern: str, message: str, start: int, stop: int) -> str:
 
 
 class Flags:
-    """The flags at a place of a pattern."""
+    """The flags in effect at a position in a pattern."""
 
     __slots__ = ("blanks", "dot_all", "fold", "lines", "swap", "unicode")
 
@@ -59,7 +59,7 @@ class Flags:
 
 
 class PatternReader:
-    """A place in a pattern, and the flags there."""
+    """A cursor in a pattern, with the flags in effect there."""
 
     def __init__(self, pattern: str) -> None:
         self.text = pattern
@@ -71,7 +71,7 @@ class PatternReader:
         raise RegexSyntaxError(self.text, message, start, stop)
 
     def peek(self) -> str:
-        """The next character; empty at the end."""
+        """Return the next character, or "" at the end."""
         return self.text[self.at : self.at + 1]
 
     def accept(self, text: str) -> bool:
@@ -89,7 +89,7 @@ class PatternReader:
         return classes.with_ascii_cases(chars) if is_ascii_fold else chars
 
     def skip_blanks(self) -> None:
-        """With the flag `x`, white space and comments mean nothing."""
+        """Skip whitespace and comments if the flag `x` is set."""
         if not self.flags.blanks:
             return
         while self.peek():
@@ -101,11 +101,13 @@ class PatternReader:
             else:
                 return
 
-    # -- escapes, after the backslash at `start`
+    # Escape sequences. The backslash at `start` has already been consumed.
 
     def read_set_escape(self, start: int) -> tuple[CharSet, bool] | None:
-        """`\\d`, `\\P{L}` …: a set, and whether its complement is meant; None of an escape
-        that stands for one character."""
+        """Parse a class escape such as `\\d` or `\\P{L}`.
+
+        Returns the set and whether it is negated, or None for any other escape.
+        """
         letter = self.peek()
         if letter and letter in "dDsSwW":
             self.at += 1
@@ -140,7 +142,7 @@ class PatternReader:
         return self.class_item(found), negated
 
     def read_character_escape(self, start: int) -> str:
-        """The character that an escape stands for."""
+        """Parse an escape that represents a single character."""
         letter = self.peek()
         if not letter:
             self.fail(

@@ -1,7 +1,7 @@
-"""How large a pattern's compiled form may be, before it is compiled.
+"""Estimation of a pattern's compiled size, without compiling it.
 
-RE2 writes counted repetitions out, and a class of Unicode such as `\\w` takes more than a thousand
-instructions each time. To compile a pattern of ten characters may so take a second.
+RE2 unrolls counted repetitions, and a Unicode class such as `\\w` needs more than a thousand
+instructions for each copy. A pattern of ten characters can therefore take a second to compile.
 """
 
 from __future__ import annotations
@@ -10,19 +10,23 @@ from meshrt.regex.nodes import Alternate, Chars, Concat, Group, Node, Pattern, R
 
 __mesh_preemptible__ = True
 
-# The instructions of a class that names properties: no more than this.
+# An upper bound on the instructions for a class that uses Unicode properties.
 _PROPERTIES = 1400
 # Parsing one property takes as long as compiling this many instructions.
 _EACH_PROPERTY = 100
-# And of one that is a list of ranges: so many for each character that it is written with.
+# The instructions for each character of a class's RE2 syntax, and the base cost of a class.
 _WRITTEN = 1
 _CLASS = 8
 
 
 class SizeEstimate:
-    """`positions`: how many places in the written-out pattern a match can be at, which are as
-    many as a search looks at, at the worst, for each character of the text. `instructions`: how
-    many the compiled form has, roughly."""
+    """The estimated size of a pattern.
+
+    Attributes:
+        positions: The number of states in the unrolled pattern. In the worst case, a search visits
+            all of them for each input character.
+        instructions: The approximate number of RE2 instructions.
+    """
 
     __slots__ = ("instructions", "positions")
 
@@ -32,7 +36,7 @@ class SizeEstimate:
 
 
 def estimate_size(pattern: Pattern, *, unicode: bool = True) -> SizeEstimate:
-    """Estimate the form for any text, or the one for ASCII, in time linear in the source."""
+    """Estimate the size of the Unicode or ASCII form, in time linear in the pattern's length."""
     return SizeEstimate(*_weigh(pattern.root, unicode))
 
 

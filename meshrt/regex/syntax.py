@@ -1,6 +1,6 @@
-"""Reads the pattern language; reports what is not in it.
+"""The regex parser.
 
-The messages are those of Rust's regex-syntax, where it has one.
+Error messages match those of Rust's `regex-syntax` crate where it has an equivalent.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ _NAME = _NAME_START | frozenset("0123456789.[]")
 
 
 def parse(pattern: str, flags: str = "") -> Pattern:
-    """Read a pattern with the flags `i`, `m`, `s` set as given. Raises RegexSyntaxError."""
+    """Parse a pattern with the initial `flags`, a subset of `ims`. Raises `RegexSyntaxError`."""
     return _Parser(pattern, flags).parse()
 
 
@@ -48,7 +48,7 @@ class _Parser(PatternReader):
             self.fail("unopened group", self.at, self.at + 1)
         return Pattern(root, self._groups, self._names, self._boundary)
 
-    # -- structure
+    # Alternation, concatenation and repetition.
 
     def _alternatives(self) -> Node:
         choices = [self._sequence()]
@@ -119,7 +119,7 @@ class _Parser(PatternReader):
         return int(digits)
 
     def _item(self) -> Node | None:
-        """One part of a sequence; None of a flag setting."""
+        """Parse one item of a sequence. Return None if it only sets flags."""
         start = self.at
         character = self.text[self.at]
         self.at += 1
@@ -170,7 +170,7 @@ class _Parser(PatternReader):
             return Chars(found[0], self.flags.unicode_fold, found[1])
         return self._literal(self.read_character_escape(start))
 
-    # -- groups
+    # Groups.
 
     def _group(self, start: int) -> Node | None:
         self._depth += 1
@@ -224,7 +224,7 @@ class _Parser(PatternReader):
         return name
 
     def _set_flags(self, start: int) -> bool:
-        """Read `i-s:` or `i-s)`. True if the flags hold to the end of the group around."""
+        """Parse `i-s:` or `i-s)`. Return True if the flags apply to the rest of the outer group."""
         flags: Flags = self.flags.copy()
         value = True
         last = ""

@@ -1,4 +1,4 @@
-"""Templates of replacements: `$1`, `$name`, `${1}`, `${name}`; `$$` is a dollar."""
+"""Replacement templates: `$1`, `$name`, `${1}`, `${name}`, and `$$` for a dollar sign."""
 
 from __future__ import annotations
 
@@ -12,8 +12,10 @@ _NAME = frozenset("0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxy
 
 
 def read_template(template: str, names: dict[str, int]) -> list[Any]:
-    """The texts and group numbers that a template consists of. A dollar without a name behind
-    it stands for itself; a group that does not exist gives nothing."""
+    """Parse a template into literal strings and group numbers.
+
+    A `$` that no name follows is a literal. A reference to an unknown group expands to nothing.
+    """
     parts: list[Any] = []
     at = 0
     while True:
@@ -38,7 +40,7 @@ def read_template(template: str, names: dict[str, int]) -> list[Any]:
 
 
 def _name(template: str, at: int) -> tuple[str | None, int]:
-    """The name of a group at `at`, and the position behind it."""
+    """Return the group name at `at`, or None, and the offset after it."""
     if template.startswith("{", at):
         end = template.find("}", at)
         return (None, at) if end < 0 else (template[at + 1 : end], end + 1)

@@ -1,7 +1,8 @@
-"""A stream socket in the reactor: what has come, what is to be sent, and how it ends.
+"""Buffered, non-blocking stream sockets that the reactor drives.
 
-Reading is paused while nobody wants more, so that a client can send ahead a little only. What
-cannot be sent at once is kept, and sent when the client reads on.
+Reading pauses while the application does not need more input, which limits how far a client can
+send ahead. Output that the socket does not accept immediately is buffered until the socket is
+writable again.
 """
 
 from __future__ import annotations
@@ -16,27 +17,32 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
 CHUNK: Final = 65536
-"""How many bytes are read at once."""
+"""The maximum number of bytes in one read."""
 
-# What a client may go on sending after its connection was given up, in seconds and bytes.
+# Limits for a lingering close: how long, in seconds, and how many bytes of input are discarded.
 _LINGER: Final = 2.0
 _LINGER_BYTES: Final = 64 << 20
 
 STALLED: Final = 60.0
-"""Seconds for which a client may leave what it was sent unread."""
+"""The write timeout: seconds for which a client may leave pending output unread."""
 
 
-# Never changed: whoever has something to send makes a new one.
+# The shared empty output buffer. It is never mutated, because `send` allocates a new buffer.
 _NOTHING: Final = bytearray()
 
 
 class Connection:
-    """A connection that the reactor watches. `due` is when `overdue` is called; `ended` says that
-    the client sends no more.
+    """A buffered connection that is registered with the reactor.
 
-    `receive` and `transmit` are those of the socket: they raise BlockingIOError, or another OSError
-    when the connection is lost. They are called often, so read first, which makes the call
-    faster."""
+    Attributes:
+        buffer: The input that has been read but not consumed.
+        unsent: The output that the socket has not accepted yet.
+        due: The monotonic time, in seconds, at which `overdue` is called.
+        ended: Whether the input has reached EOF.
+        receive, transmit: The socket's `recv` and `send`. They raise BlockingIOError, or another
+            OSError if the connection is lost. Hot paths load them into a local variable first,
+            which speeds up the call.
+    """
 
     __slots__ = (
         "_discard",
@@ -53,7 +59,7 @@ class Connection:
     )
 
     stalled: ClassVar[float] = STALLED
-    """Seconds for which it may leave what it was sent unread."""
+    """The write timeout for this kind of connection, in seconds."""
 
     receive: Callable[[int], bytes]
     transmit: Callable[[Any], int]
@@ -73,31 +79,31 @@ class Connection:
         self._events = READ
         reactor.add(number, self, READ)
 
-    # What a kind of connection says.
+    # Hooks for subclasses.
 
     def received(self) -> None:
-        """There is more in `buffer`."""
+        """Handle new input in `buffer`."""
 
     def finished(self) -> None:
-        """The client sends no more, or the connection is lost."""
+        """Handle EOF: the client has shut down its side, or the connection is lost."""
 
     def flushed(self) -> None:
-        """Everything has been sent."""
+        """React to the output buffer becoming empty."""
 
     def lost(self) -> None:
-        """The socket is closed."""
+        """Clean up after the socket has been closed."""
 
-    # What the reactor says.
+    # Reactor callbacks.
 
     def ready(self, events: int) -> None:
-        # Nearly always there is something to read, and nothing else.
+        # In the common case the socket is only readable, and these checks are skipped.
         if events != READ or self._events != READ:
             if events & WRITE and self.unsent:
                 self._flush()
             if self._events < 0 or not events & ~WRITE:
                 return
             if not self._events & READ:
-                # Nobody reads at present, and nobody will get an answer.
+                # Reading is paused, so only the event mask reveals a broken connection.
                 if events & BROKEN:
                     self.close()
                 return
@@ -116,7 +122,7 @@ class Connection:
             self.came(data)
 
     def came(self, data: bytes) -> None:
-        """Deal with what was read; nothing means that the client sends no more."""
+        """Process the result of a read. Empty `data` means EOF."""
         if self._discard:
             self._discard -= len(data)
             if not data or self._discard <= 0:
@@ -133,7 +139,7 @@ class Connection:
         self.close()
 
     def watch(self, reading: bool) -> None:
-        """Whether to read what comes."""
+        """Resume or pause reading, and wait for writability if output is pending."""
         events = (READ if reading and not self.ended else 0) | (WRITE if self.unsent else 0)
         if events != self._events >= 0:
             self._events = events
@@ -141,17 +147,17 @@ class Connection:
 
     @property
     def reading(self) -> bool:
-        """Whether what comes is read."""
+        """Whether reading is enabled."""
         return self._events & READ != 0
 
     @property
     def expecting(self) -> bool:
-        """Whether more may have come than was read."""
+        """Whether the client may have sent input that has not been consumed."""
         return bool(self.buffer) or not self.reading
 
     @property
     def finishing(self) -> bool:
-        """Whether it is given up, and only ends in good order."""
+        """Whether the connection is closed or is closing gracefully."""
         return self._discard != 0 or self.closed
 
     @property
@@ -160,8 +166,10 @@ class Connection:
         return self._events < 0
 
     def send(self, data: bytes) -> None:
-        """Send `data`, now or as soon as the client takes it. Nothing happens when the connection
-        is closed."""
+        """Send `data`, buffering any part that the socket does not accept immediately.
+
+        Does nothing if the connection is closed.
+        """
         if self.unsent:
             self.unsent += data
             return
@@ -189,7 +197,7 @@ class Connection:
             return
         if self.due != NEVER:
             self.due = max(self.due, monotonic() + self.stalled)
-        # Cheap, for a bytearray forgets its beginning without moving the rest.
+        # This is cheap, because a bytearray drops a prefix without moving the remaining bytes.
         del self.unsent[:sent]
         if not self.unsent:
             self.unsent = _NOTHING
@@ -200,11 +208,12 @@ class Connection:
                 self.flushed()
 
     def finish(self, lingering: bool = True) -> None:
-        """Send what is left and close the connection.
+        """Flush the pending output and close the connection.
 
-        Where more of the client's has come than was read, or may be on its way, the system would
-        send a reset, by which the client loses the answer: `lingering` gives it time to read that
-        first."""
+        Closing a socket that has unread or in-flight input causes a TCP reset, and the client can
+        then lose the response. With `lingering`, input is discarded for a short time before the
+        close, so that the client can read the response.
+        """
         if self._events < 0:
             return
         if self.unsent:
@@ -227,13 +236,13 @@ class Connection:
         self.watch(True)
 
     def detach(self) -> Any:
-        """Give the socket away: it is open, and nobody watches it any more."""
+        """Unregister the socket from the reactor and return it, still open."""
         self._events = -1
         self._reactor.remove(self._number)
         return self.socket
 
     def close(self) -> None:
-        """Close the socket at once."""
+        """Close the socket immediately, discarding buffered data."""
         if self._events >= 0:
             self._events = -1
             self._reactor.remove(self._number)

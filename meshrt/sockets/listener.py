@@ -1,4 +1,4 @@
-"""Accepting connections."""
+"""Listening sockets and the accept loop."""
 
 from __future__ import annotations
 
@@ -16,19 +16,21 @@ from meshrt.sockets.tls import Handshake
 from meshrt.system.stdio import write_error
 from meshrt.values.panic import StartupFailure
 
-# How many connections wait for being accepted, and how many are in one round.
+# The length of the accept queue, and the maximum number of connections accepted per event.
 _BACKLOG: Final = 1024
 _ROUND: Final = 64
 
 _NO_IPV6: Final = {errno.EAFNOSUPPORT, errno.EADDRNOTAVAIL}
 
-# What `accept` says when there are no descriptors or no memory left.
+# The errors that `accept` raises when file descriptors or memory are exhausted.
 _EXHAUSTED: Final = {errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM}
 
 
 def listen(port: int, address: str = "") -> socket.socket:
-    """A socket that listens on `port` of an address, or of all, IPv6 and IPv4; 0 is a free one.
-    Raises OSError, and OverflowError if it is no port."""
+    """Return a socket that listens on `port` of `address`, or of all IPv6 and IPv4 addresses.
+
+    Port 0 selects a free port. Raises OSError, or OverflowError if `port` is out of range.
+    """
     if address:
         family = socket.AF_INET6 if ":" in address else socket.AF_INET
         return socket.create_server((address, port), family=family, backlog=_BACKLOG)
@@ -52,10 +54,10 @@ def announce(
     tls: ssl.SSLContext | None = None,
     only: str = "",
 ) -> Listener:
-    """Listen on `port` of the address `only`, or of all, and report that on standard error.
+    """Start a listener on `port` of the address `only`, or of all addresses, and log it to stderr.
 
-    `kind` names the server in the report, and `address` stands for all addresses there. If the port
-    cannot be opened, report the reason and raise `StartupFailure`.
+    In the log line, `kind` names the server and `address` represents the wildcard address. If the
+    port cannot be opened, log the reason and raise `StartupFailure`.
     """
     if only:
         address = f"[{only}]" if ":" in only else only
@@ -74,8 +76,10 @@ def announce(
 
 
 class Listener:
-    """Accepts connections from `stream`, and calls `connected(socket)` for each. With `tls`, when
-    the handshake is over."""
+    """A listening socket that calls `connected(socket)` for each accepted connection.
+
+    With `tls`, the call happens after the TLS handshake.
+    """
 
     def __init__(
         self,
@@ -89,16 +93,16 @@ class Listener:
         self._stream = stream
         self._connected = connected
         self._tls = tls
-        # `accept` and the class `socket` wrap Python's C code in a tenth of the time for a request.
+        # Use the C socket type: the Python wrappers `accept` and `socket` add 10 % to a request.
         kind = socket.SocketType if tls is None else socket.socket
         self._socket: Callable[[int], Any] = partial(kind, stream.family, stream.type, 0)
         stream.setblocking(False)
-        # Inherited by the connections: an answer does not wait for more to be said.
+        # Disable Nagle's algorithm, which would delay responses. Accepted sockets inherit this.
         stream.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         reactor.add(stream.fileno(), self, READ)
 
     def ready(self, _events: int) -> None:
-        """Somebody has connected."""
+        """Accept a batch of pending connections."""
         for _ in range(_ROUND):
             try:
                 descriptor, _address = self._stream._accept()  # type: ignore[attr-defined]
@@ -106,11 +110,11 @@ class Listener:
                 return
             except OSError as failure:
                 if failure.errno in _EXHAUSTED:
-                    # Or it would be called again and again.
+                    # Pause accepting, or the level-triggered event would cause a busy loop.
                     self._reactor.change(self._stream.fileno(), 0)
                     self.due = monotonic()
                     return
-                # That client has gone again.
+                # The client disconnected while it was in the accept queue.
                 continue
             stream = self._socket(descriptor)
             stream.setblocking(False)
@@ -123,18 +127,18 @@ class Listener:
         try:
             wrapped = tls.wrap_socket(stream, server_side=True, do_handshake_on_connect=False)
         except OSError:
-            # It has gone again.
+            # The client has already disconnected.
             stream.close()
         else:
             Handshake(self._reactor, wrapped, self._connected)
 
     def overdue(self, _now: float) -> None:
-        """There may be descriptors again."""
+        """Resume accepting, because file descriptors may be available again."""
         self.due = NEVER
         self._reactor.change(self._stream.fileno(), READ)
 
     def close(self) -> None:
-        """Accept no more. Those who wait to be accepted are refused."""
+        """Stop listening. Connections that are still in the accept queue are reset."""
         if self._stream.fileno() >= 0:
             self._reactor.remove(self._stream.fileno())
             self._stream.close()

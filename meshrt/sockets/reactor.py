@@ -1,12 +1,11 @@
-"""One object that waits for all sockets of servers and databases.
+"""The reactor: a single event loop for all server and database sockets.
 
-A Trio task for each connection would pay Trio for every request: to wait, to be woken and to
-switch take 40 µs and more. So there is one task for all, which learns from `epoll` which sockets
-are ready, lets each of them read, and steps the processes that this makes runnable in the same turn
-of Trio's loop. Sockets are registered once, level-triggered.
+With one Trio task per connection, every request would spend 40 µs or more on waiting, waking and
+switching tasks. Instead, a single task polls `epoll`, calls the handler of each ready socket, and
+runs the processes that become runnable within the same iteration of Trio's loop. Sockets are
+registered once and are level-triggered.
 
-Where there is no `epoll`, each socket has a Trio task that waits for it: slower, and otherwise the
-same.
+On systems without `epoll`, each socket has its own Trio task. This is slower but behaves the same.
 """
 
 from __future__ import annotations
@@ -28,35 +27,37 @@ from meshrt.process.scheduling import preemption
 READ: Final = 1
 WRITE: Final = 4
 BROKEN: Final = 8 | 16
-"""Both sides have ended, or the connection is lost. Told whether one asks for it or not."""
+"""EPOLLERR or EPOLLHUP: the connection is lost or fully shut down. Always reported."""
 
 NEVER: Final = inf
 
-# Seconds after which Trio's other tasks have a turn: timers are among them.
+# The maximum time in seconds between two checkpoints, at which timers and other Trio tasks run.
 _WAIT: Final = 0.002
 
-# Seconds between two looks at who has waited too long.
+# Seconds between two scans for expired deadlines.
 _SWEEP: Final = 1.0
 
 
 class Handler(Protocol):
-    """What has a socket in the reactor. `due`: when `overdue` is to be called (seconds,
-    monotonic)."""
+    """The owner of a socket that is registered with the reactor.
+
+    `due` is the monotonic time, in seconds, at which `overdue` is called.
+    """
 
     due: float
 
     def ready(self, events: int) -> None:
-        """The socket can be read or written, or is broken. May be called in vain."""
+        """Handle a readable, writable or broken socket. Spurious calls are possible."""
 
     def overdue(self, now: float) -> None:
-        """`due` has passed, at most a second ago."""
+        """Handle the expiry of `due`. The call is at most one second late."""
 
     def close(self) -> None:
-        """The program ends, or one of the above raised an exception, which has been reported."""
+        """Close the socket. Called at shutdown, or after an exception in a callback is reported."""
 
 
 class Reactor:
-    """The sockets of one program run, by their descriptors."""
+    """The event dispatcher for the sockets of one program run, keyed by file descriptor."""
 
     def __init__(self) -> None:
         self._watched: dict[int, Handler] = {}
@@ -64,27 +65,27 @@ class Reactor:
         self._sweeping: Timer | None = None
 
     def add(self, descriptor: int, who: Handler, events: int) -> None:
-        """Tell `who` when the socket is ready for `events`, until `remove`."""
+        """Register a socket, so that `handler` is called whenever it is ready for `events`."""
         self._watched[descriptor] = who
         self._waiting.add(descriptor, events)
         if self._sweeping is None:
             self._sweep_later()
 
     def change(self, descriptor: int, events: int) -> None:
-        """From now on, tell of these."""
+        """Set the events to wait for on a registered socket."""
         self._waiting.change(descriptor, events)
 
     def replace(self, descriptor: int, who: Handler) -> None:
-        """From now on, tell `who`."""
+        """Replace the handler of a registered socket."""
         self._watched[descriptor] = who
 
     def remove(self, descriptor: int) -> None:
-        """Forget a socket, which is still open."""
+        """Unregister a socket. It must still be open."""
         del self._watched[descriptor]
         self._waiting.remove(descriptor)
 
     def serve(self, events: Iterable[tuple[int, int]]) -> None:
-        """Tell those whose sockets are ready."""
+        """Dispatch each `(descriptor, event mask)` pair to its handler."""
         watched = self._watched
         for descriptor, event in events:
             who = watched.get(descriptor)
@@ -109,7 +110,7 @@ class Reactor:
             self._sweep_later()
 
     async def close(self) -> None:
-        """The program ends."""
+        """Close all registered sockets at shutdown."""
         for who in list(self._watched.values()):
             who.close()
 
@@ -120,7 +121,7 @@ def _fail(who: Handler, failure: Exception) -> None:
 
 
 class _Epoll:
-    """Waits for all sockets at once."""
+    """The backend that waits for all sockets with one `epoll` instance."""
 
     def __init__(self, reactor: Reactor) -> None:
         self._reactor = reactor
@@ -147,7 +148,7 @@ class _Epoll:
         while True:
             events = poll(0)
             if not events:
-                # As a node does that talks with another.
+                # Busy-poll briefly before sleeping, as connections between nodes do.
                 began = now = monotonic()
                 end = polling.end(now)
                 while now < end and not events:
@@ -169,18 +170,18 @@ class _Epoll:
                 due = monotonic() + _WAIT
 
     def pending(self) -> object:
-        """Whether a socket is ready."""
+        """Return a true value if any socket is ready."""
         return self._poll.poll(0, 1)
 
     def look(self) -> None:
-        """Tell those whose sockets are ready."""
+        """Poll once without blocking, and dispatch the events."""
         events = self._poll.poll(0)
         if events:
             self._reactor.serve(events)
 
 
 class _Tasks:
-    """Waits for each socket in a Trio task of its own."""
+    """The fallback backend, which waits for each socket in a separate Trio task."""
 
     def __init__(self, reactor: Reactor) -> None:
         self._reactor = reactor
@@ -221,7 +222,7 @@ _reactor: trio.lowlevel.RunVar[Reactor] = trio.lowlevel.RunVar("sockets")
 
 
 def current_reactor() -> Reactor:
-    """The reactor of the running program."""
+    """Return the reactor of the running program, creating it on first use."""
     try:
         return _reactor.get()
     except LookupError:

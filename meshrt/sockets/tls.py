@@ -1,7 +1,7 @@
-"""Encrypted sockets in the reactor.
+"""TLS sockets for the reactor.
 
-The handshake is a state of the connection: a client that stalls holds up nobody. What OpenSSL has
-decrypted but not given out is invisible to the reactor, so all of it is read at once.
+The handshake is non-blocking, so a stalled client does not delay other clients. The reactor cannot
+see decrypted data that is buffered inside OpenSSL, so each read drains that buffer.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from meshrt.system.stdio import write_error
 from meshrt.values.panic import StartupFailure
 
 HANDSHAKE: Final = 10.0
-"""Seconds that a handshake may take."""
+"""The TLS handshake timeout, in seconds."""
 
 
 def context(certificate: str, key: str) -> ssl.SSLContext:
@@ -29,7 +29,7 @@ def context(certificate: str, key: str) -> ssl.SSLContext:
     made.minimum_version = ssl.TLSVersion.TLSv1_2
     made.set_alpn_protocols(["http/1.1"])
     try:
-        # Nobody can be asked for the password of a key.
+        # Prevent OpenSSL from prompting for the password of an encrypted key.
         made.load_cert_chain(certificate, key, password=_no_password)
     except (OSError, ValueError) as failure:
         why = str(failure) if isinstance(failure, ssl.SSLError) else system_text(failure)
@@ -43,7 +43,9 @@ def _no_password() -> str:
 
 
 class EncryptedSocket:
-    """An `SSLSocket` that says BlockingIOError when it has to wait, as others do."""
+    """A wrapper for `SSLSocket` that raises BlockingIOError like an ordinary non-blocking
+    socket.
+    """
 
     __slots__ = ("_stream", "close", "fileno", "getpeername", "shutdown")
 
@@ -55,7 +57,7 @@ class EncryptedSocket:
         self.shutdown = stream.shutdown
 
     def recv(self, size: int) -> bytes:
-        """What has come; empty at the end."""
+        """Return the available data, or `b""` at EOF. The result may be longer than `size`."""
         stream = self._stream
         try:
             data = stream.recv(size)
@@ -68,11 +70,11 @@ class EncryptedSocket:
         return data
 
     def send(self, data: Any) -> int:
-        """How many bytes were taken."""
+        """Send as much of `data` as possible, and return the number of bytes sent."""
         taken = 0
         view = memoryview(data)
         try:
-            # One call takes one record.
+            # Each call writes one TLS record.
             while taken < len(view):
                 taken += self._stream.send(view[taken:])
         except (ssl.SSLWantReadError, ssl.SSLWantWriteError):
@@ -82,8 +84,7 @@ class EncryptedSocket:
 
 
 class Handshake:
-    """A client that has connected, until both sides have agreed: then `agreed(socket)` is
-    called."""
+    """A server-side TLS handshake in progress. Calls `on_success(socket)` when it completes."""
 
     __slots__ = ("_agreed", "_reactor", "_stream", "due")
 
@@ -97,7 +98,7 @@ class Handshake:
         reactor.add(stream.fileno(), self, READ)
 
     def ready(self, _events: int) -> None:
-        """Go on with it."""
+        """Continue the handshake."""
         try:
             self._stream.do_handshake()
         except ssl.SSLWantReadError:
@@ -105,17 +106,17 @@ class Handshake:
         except ssl.SSLWantWriteError:
             self._reactor.change(self._stream.fileno(), WRITE)
         except OSError:
-            # A client that speaks another protocol, or does not trust the certificate.
+            # The client does not speak TLS, or does not trust the certificate.
             self.close()
         else:
             self._reactor.remove(self._stream.fileno())
             self._agreed(EncryptedSocket(self._stream))
 
     def overdue(self, _now: float) -> None:
-        """It has taken too long."""
+        """Abort the handshake after a timeout."""
         self.close()
 
     def close(self) -> None:
-        """Give up."""
+        """Abort the handshake and close the socket."""
         self._reactor.remove(self._stream.fileno())
         self._stream.close()

@@ -1,4 +1,4 @@
-"""`Changeset`, the values of type Changeset: input on its way into a table."""
+"""The `Changeset` type: casting and validation of input before it is written to a table."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from meshrt.values.sql_strings import NULL, Blob
 
 
 def _timestamp(text: str) -> str:
-    """Validate a timestamp. The text stays as it is, so that it keeps its microseconds."""
+    """Validate a timestamp and return it unchanged, which preserves its microseconds."""
     row_datetime(text)
     return text
 
 
-# Each parser returns None or raises `RowMismatch` if the text is no value of the type.
+# Each parser returns None or raises `RowMismatch` if the input is invalid for its type.
 _PARSERS: dict[str, Callable[[str], Any]] = {
     "BIGINT": parsed_int,
     "DOUBLE PRECISION": row_float,
@@ -34,9 +34,14 @@ _PARSERS: dict[str, Callable[[str], Any]] = {
 
 
 class Changeset:
-    """Input for a row. `data` has the stored values, `changes` the new ones, and `errors` the first
-    error of each field. All three map field names to Strings. `booleans` are the fields that were
-    parsed as a Bool."""
+    """The pending changes to a row. Its three maps have field names as keys and Strings as values.
+
+    Attributes:
+        data: The stored values.
+        changes: The new values.
+        errors: The first error of each field.
+        booleans: The fields that were parsed as a Bool.
+    """
 
     __slots__ = ("booleans", "changes", "data", "errors")
 
@@ -62,36 +67,39 @@ class Changeset:
         return f"Changeset(changes: {display(self.changes)}, errors: {display(self.errors)})"
 
     def with_error(self, field: str, message: str) -> Changeset:
-        """The changeset with one more error, unless the field has one."""
+        """Return a copy with an error for `field`, unless that field already has an error."""
         if field in self.errors:
             return self
         errors = self.errors.put(field, message)
         return Changeset(self.data, self.changes, errors, self.booleans)
 
     def new_value(self, field: str) -> str | None:
-        """The new value of a field; None if it stays as it is, or will have none."""
+        """Return the new value of `field`, or None if it is unchanged or set to NULL."""
         value: str | None = self.changes.get(field, None)
         return None if value is NULL else value
 
     def columns(self) -> list[tuple[str, Text]]:
-        """The changes as they are written into a table."""
+        """Return the changes as pairs of a column name and an SQL fragment."""
         return [(name, self._written(name, value)) for name, value in self.changes.pairs()]
 
     def _written(self, name: str, value: str) -> Text:
         if value is NULL:
             return ("NULL",)
         if name in self.booleans:
-            # SQLite would keep `true` as a text, and take it for false.
+            # SQLite would store `true` as a string, which evaluates to false.
             return (ByDialect(parameter(value), parameter("1" if BOOLS[value] else "0")),)
         return parameter(value)
 
     def refused(self, error: str, table: str) -> Changeset:
-        """The changeset with what the database says against it. What is no fault of the input
-        becomes "database error" there; a line on standard error tells the operator more."""
+        """Return a copy with a database error translated to a field error.
+
+        An error that the input did not cause becomes "database error", and its details are logged
+        to stderr.
+        """
         field, text = refusal(error, table)
         if text == OTHER:
             for name, value in self.changes.pairs():
-                # No text of PostgreSQL has one.
+                # PostgreSQL does not allow NUL characters in text values.
                 if "\0" in value and not isinstance(value, Blob):
                     return self.with_error(name, "is invalid")
             write_error(f"[mesh-rt] changeset for {table}: {message(error)}\n", report=True)
@@ -99,10 +107,11 @@ class Changeset:
 
 
 def cast(data: Map, params: Map, allowed: Iterable[str], types: Iterable[str]) -> Changeset:
-    """Take the allowed fields from `params`, and parse those that `types` lists as `field:SQLTYPE`.
+    """Take the allowed fields from `params`, and parse those that `types` lists as
+    `field:SQLTYPE`.
 
-    `SQLTYPE NULL` marks an optional column. A blank input for it is NULL, unless the type has an
-    empty value, as TEXT does.
+    `SQLTYPE NULL` marks an optional column. For such a column, empty or whitespace-only input
+    becomes NULL, unless the type has an empty value, as TEXT does.
     """
     changes, errors = Map(), Map()
     booleans: set[str] = set()

@@ -1,7 +1,7 @@
-"""Comparisons that mean the same in both dialects.
+"""Comparisons with the same semantics in PostgreSQL and SQLite.
 
-SQLite takes parameters as texts. A column turns them into what it holds, but `count(*) > '5'` is
-false of any count, since there a text is larger than every number.
+Parameters are bound as strings. SQLite converts a string when comparing it with a column, but not
+with an expression: `count(*) > '5'` is always false, because strings sort after all numbers.
 """
 
 from __future__ import annotations
@@ -23,11 +23,11 @@ OPERATORS = {
     "like": "LIKE",
     "ilike": "ILIKE",
 }
-"""The names of operators in `Query.where_op`."""
+"""The SQL operator for each operator name of `Query.where_op`."""
 
 
 def compared(value: str) -> Text:
-    """A parameter that is compared with what is no column: with numbers if it is one."""
+    """Return a parameter to compare with a non-column expression, cast in SQLite if numeric."""
     text = parameter(value)
     if _NUMBER.fullmatch(value) is None:
         return text
@@ -49,7 +49,7 @@ def with_operator(name: str, value: str) -> Text:
 
 
 def _glob(pattern: str) -> str:
-    """The pattern of GLOB that matches what a pattern of LIKE does."""
+    """Convert a LIKE pattern to the equivalent GLOB pattern."""
     parts: list[str] = []
     characters = iter(pattern)
     for character in characters:

@@ -1,4 +1,4 @@
-"""What an error of the database says about a field of a changeset."""
+"""Translation of constraint violations to changeset errors."""
 
 from __future__ import annotations
 
@@ -6,10 +6,10 @@ import re
 from typing import Final
 
 BASE: Final = "_base"
-"""Stands for the row as a whole."""
+"""The field name for errors that concern the whole row."""
 
 OTHER: Final = "database error"
-"""Of what no value in the row is to blame for."""
+"""The message for errors that no value in the row caused."""
 
 _TAKEN, _MISSING, _BLANK = "has already been taken", "does not exist", "can't be blank"
 _MESSAGES = {"23505": _TAKEN, "23503": _MISSING}
@@ -24,7 +24,7 @@ _SQLITE = (
 
 
 def refusal(error: str, table: str) -> tuple[str, str]:
-    """The field that a statement on `table` failed for, and what is wrong with it."""
+    """Return the field and the changeset message for an error from a statement on `table`."""
     if error.count("\t") >= 4:
         state, constraint, _, column, _ = error.split("\t", 4)
         if state == "23502":
@@ -33,14 +33,14 @@ def refusal(error: str, table: str) -> tuple[str, str]:
             return _field(constraint, table), _MESSAGES[state]
     for pattern, message in _SQLITE:
         if found := pattern.match(error):
-            # The name that PostgreSQL gives to a constraint has the columns in it, too.
+            # Join the columns in the same way as PostgreSQL's default constraint names.
             columns = [name.rpartition(".")[2] for name in found[1].split(", ")]
             return "_".join(columns) or BASE, message
     return BASE, OTHER
 
 
 def _field(constraint: str, table: str) -> str:
-    """The column in the name of a constraint, `TABLE_COLUMN_key`."""
+    """Return the column in a constraint name such as `TABLE_COLUMN_key`, or else `BASE`."""
     prefix = f"{table.rpartition('.')[2]}_"
     found = _SUFFIX.fullmatch(constraint.removeprefix(prefix))
     return found[1] if found and constraint.startswith(prefix) else BASE

@@ -1,8 +1,8 @@
-"""What a connection and a pool are to those who run statements.
+"""The interfaces of database connections and pools.
 
-Statements are texts with the placeholders `$1`, `$2` …, which both dialects know; parameters and
-results are texts. All functions are generators that a process steps (`yield from`): only that
-process waits. They give `Err(text)` for what fails, and raise nothing for it.
+Statements use the placeholders `$1`, `$2` and so on in both dialects. Parameters and results are
+strings. All methods are generators that a process runs with `yield from`, so only that process
+blocks. They return `Err(message)` on failure instead of raising.
 """
 
 from __future__ import annotations
@@ -18,10 +18,11 @@ if TYPE_CHECKING:
     Dialect = Literal["postgresql", "sqlite"]
 
     class Connection(Protocol):
-        """Runs one statement after the other: a second process that uses it waits for the first.
+        """A connection that runs statements sequentially. Concurrent callers wait in a queue.
 
-        An error of a PostgreSQL server is `SQLSTATE⇥constraint⇥table⇥column⇥message`, one of
-        SQLite its message alone, as is what fails on this side."""
+        A PostgreSQL server error has the form `SQLSTATE⇥constraint⇥table⇥column⇥message`. SQLite
+        errors and client-side errors consist of only the message.
+        """
 
         @property
         def dialect(self) -> Dialect: ...
@@ -29,24 +30,29 @@ if TYPE_CHECKING:
         def query(
             self, me: Process, sql: str, parameters: Sequence[str]
         ) -> Generator[Any, Any, Variant]:
-            """`Ok` of a `List` of rows: each a `Map` from column names to texts, in the order of
-            the columns; NULL is `sql_strings.NULL`. Also of what `RETURNING` gives."""
+            """Return `Ok` with a `List` of the result rows, including those from `RETURNING`.
+
+            Each row is a `Map` from column names to strings, in column order. NULL is
+            `sql_strings.NULL`.
+            """
             ...
 
         def execute(
             self, me: Process, sql: str, parameters: Sequence[str]
         ) -> Generator[Any, Any, Variant]:
-            """`Ok` of the number of rows that were changed; 0 of a statement that changes none."""
+            """Return `Ok` with the number of affected rows, which may be 0."""
             ...
 
     class Pool(Connection, Protocol):
-        """Connections that are lent. `query` and `execute` borrow one for a single statement."""
+        """A connection pool. `query` and `execute` check out a connection for one statement."""
 
         def checkout(self, me: Process) -> Generator[Any, Any, Variant]:
-            """`Ok` of a `Connection` that nobody else has until it is given back. It is given back
-            too when the process that has it ends."""
+            """Return `Ok` with a `Connection` for exclusive use until it is checked in.
+
+            The connection is checked in automatically when the process exits.
+            """
             ...
 
         def checkin(self, me: Process, connection: Connection) -> Generator[Any, Any, None]:
-            """Gives a connection back; a transaction that is open on it is rolled back."""
+            """Return a connection to the pool, rolling back any open transaction."""
             ...

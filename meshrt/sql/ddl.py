@@ -1,6 +1,6 @@
-"""Statements that define tables and indexes.
+"""DDL statements for tables and indexes.
 
-SQLite has no `IF [NOT] EXISTS` for columns. There, `has_column` is asked first.
+SQLite has no `IF [NOT] EXISTS` for columns, so callers run the `has_column` query first.
 """
 
 from __future__ import annotations
@@ -25,16 +25,16 @@ class SchemaError(Exception):
 
 
 class Column(NamedTuple):
-    """`name` is empty for what is no column, such as `PRIMARY KEY (a, b)`; `sql` defines it."""
+    """A column definition. `name` is empty for a table constraint such as `PRIMARY KEY (a, b)`."""
 
     name: str
     sql: str
 
 
 def column(entry: str) -> Column:
-    """Parse `name:TYPE` or `name:TYPE:CONSTRAINTS`. An entry without such a colon is SQL.
+    """Parse `name:TYPE` or `name:TYPE:CONSTRAINTS`. An entry without such a colon is raw SQL.
 
-    Raises `SchemaError` if the entry reaches beyond the definition of one column or constraint.
+    Raises `SchemaError` if the entry defines more than one column or constraint.
     """
     marks = _top_level(entry)
     colons = [mark.start() for mark in marks if mark[0] == ":"]
@@ -67,26 +67,25 @@ def _top_level(sql: str) -> list[re.Match[str]]:
 
 
 def create_table(table: str, columns: Iterable[Column]) -> str:
-    """A table, unless there is one."""
+    """Return a `CREATE TABLE IF NOT EXISTS` statement."""
     listing = ", ".join(column.sql for column in columns)
     return f"CREATE TABLE IF NOT EXISTS {qualified(table)} ({listing})"
 
 
 def add_column(table: str, added: Column, *, sqlite: bool) -> str:
-    """One more column, unless there is one of that name."""
+    """Return an `ADD COLUMN` statement, with `IF NOT EXISTS` for PostgreSQL."""
     unless = "" if sqlite or not added.name else "IF NOT EXISTS "
     return f"ALTER TABLE {qualified(table)} ADD COLUMN {unless}{added.sql}"
 
 
 def drop_column(table: str, name: str, *, sqlite: bool) -> str:
-    """A table without a column, if there is one of that name."""
+    """Return a `DROP COLUMN` statement, with `IF EXISTS` for PostgreSQL."""
     condition = "" if sqlite else "IF EXISTS "
     return f"ALTER TABLE {qualified(table)} DROP COLUMN {condition}{identifier(name)}"
 
 
 def has_column(table: str, name: str) -> Text:
-    """A query of SQLite that has a row if a table has the column. Capital and small letters are
-    the same in names."""
+    """Return a SQLite query that yields a row if the column exists. Names are case-insensitive."""
     return (
         "SELECT name FROM pragma_table_info(",
         *parameter(table),
@@ -97,10 +96,11 @@ def has_column(table: str, name: str) -> Text:
 
 
 def create_index(table: str, entries: Sequence[str], options: str) -> str:
-    """An index, unless there is one of that name. Raises SchemaError.
+    """Return a `CREATE INDEX IF NOT EXISTS` statement. Raises `SchemaError`.
 
-    Entries are `column`, `column:ASC` or `column:DESC`; options `unique:true`, `name:INDEX` and, as
-    the last, `where:CONDITION`."""
+    Each entry is `column`, `column:ASC` or `column:DESC`. The options are `unique:true`,
+    `name:INDEX` and `where:CONDITION`, which must come last.
+    """
     columns = [_index_column(entry) for entry in entries]
     if not columns:
         raise SchemaError("columns: at least one column is required")
@@ -113,19 +113,20 @@ def create_index(table: str, entries: Sequence[str], options: str) -> str:
 
 
 def drop_index(table: str, columns: Iterable[str]) -> str:
-    """Without the index that was given no name, if there is one."""
+    """Return a `DROP INDEX IF EXISTS` statement for the index with the default name."""
     schema = table.rpartition(".")[0]
     place = f"{qualified(schema)}." if schema else ""
     return f"DROP INDEX IF EXISTS {place}{identifier(index_name(table, columns))}"
 
 
 def index_name(table: str, columns: Iterable[str]) -> str:
-    """The name of an index that is given none. It is in the schema of its table."""
+    """Return the default name of an index, without the schema, which is that of the table."""
     name = "_".join(("idx", table.rpartition(".")[2], *columns))
     encoded = name.encode()
     if len(encoded) <= LONGEST_NAME:
         return name
-    # Of two names that begin alike, IF NOT EXISTS would pass over the second.
+    # Append a hash. If two names were truncated to the same prefix, IF NOT EXISTS would skip the
+    # second index.
     digest = f"_{zlib.crc32(encoded):08x}"
     return encoded[: LONGEST_NAME - len(digest)].decode(errors="ignore") + digest
 
@@ -140,7 +141,7 @@ def _index_column(entry: str) -> tuple[str, str]:
 
 
 def _index_options(options: str) -> tuple[bool, str, str]:
-    """Whether the index is unique, its name and its condition, empty where there is none."""
+    """Return the uniqueness, name and condition of an index. Omitted strings are empty."""
     unique, name = False, ""
     rest = options.strip()
     while rest:

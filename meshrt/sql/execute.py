@@ -1,4 +1,4 @@
-"""Statements that are run through a pool, and what their rows become."""
+"""Execution of SQL fragments on a pool."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ if TYPE_CHECKING:
 
 
 def rows(me: Process, pool: Pool, statement: Text) -> Running:
-    """`Ok` of all rows that a statement gives."""
+    """Run a statement and return `Ok(rows)` or `Err`."""
     return (yield from pool.query(me, *render(statement, pool.dialect)))
 
 
 def first(me: Process, pool: Pool, statement: Text, missing: str) -> Running:
-    """`Ok` of the first row that a statement gives; without rows, `Err` of `missing`."""
+    """Run a statement and return `Ok(first row)`, or `Err(missing)` if there are no rows."""
     result = yield from rows(me, pool, statement)
     if result.__class__ is Err:
         return result
@@ -31,11 +31,11 @@ def first(me: Process, pool: Pool, statement: Text, missing: str) -> Running:
 
 
 def scalar(me: Process, pool: Pool, statement: Text, missing: str) -> Running:
-    """`Ok` of the text in the first column of the first row."""
+    """Run a statement like `first`, and return `Ok` with the first column of that row."""
     result = yield from first(me, pool, statement, missing)
     return result if result.__class__ is Err else Ok(result._0.values()[0])
 
 
 def execute(me: Process, pool: Pool, statement: Text) -> Running:
-    """`Ok` of the number of rows that a statement has changed."""
+    """Run a statement and return `Ok(number of affected rows)` or `Err`."""
     return (yield from pool.execute(me, *render(statement, pool.dialect)))

@@ -1,4 +1,4 @@
-"""`Expression`, the values of type Expr."""
+"""The `Expr` type: SQL expressions for the query builder."""
 
 from __future__ import annotations
 
@@ -14,7 +14,11 @@ if TYPE_CHECKING:
 
 
 class Expression(SqlValue):
-    """`value` is that of a lone parameter, None of all else; `is_column` tells a lone column."""
+    """An SQL expression.
+
+    `value` is set only if the expression is a single parameter, and `is_column` only if it is a
+    single column reference.
+    """
 
     __slots__ = ("is_column", "pieces", "value")
 
@@ -28,14 +32,14 @@ class Expression(SqlValue):
 
 
 def column(path: str) -> Expression:
-    """`a`, `t.a`, `t.*`: each name between dots is quoted, a star never."""
+    """Return a column reference such as `a`, `t.a` or `t.*`. Each part except `*` is quoted."""
     names = path.split(".")
     quoted = ".".join(name if name == "*" else identifier(name) for name in names)
     return Expression(quoted, is_column=True)
 
 
 def value(text: str) -> Expression:
-    """A parameter."""
+    """Return a bound parameter."""
     return Expression(*parameter(text), value=text)
 
 
@@ -46,12 +50,12 @@ def call(name: str, arguments: Iterable[Expression]) -> Expression:
 
 
 def operation(left: Expression, operator: str, right: Expression) -> Expression:
-    """Two expressions with an operator between them, in parentheses."""
+    """Return a parenthesized binary operation."""
     return Expression("(", *left.pieces, f" {operator} ", *right.pieces, ")")
 
 
 def comparison(left: Expression, operator: str, right: Expression) -> Expression:
-    """`operation`, where a lone parameter has to be of the type of the other side."""
+    """Return a comparison, in which a single parameter takes the type of the other operand."""
     return Expression("(", *_side(left, right), f" {operator} ", *_side(right, left), ")")
 
 
@@ -64,7 +68,7 @@ def _side(side: Expression, other: Expression) -> Text:
 def case(
     conditions: Iterable[Expression], values: Iterable[Expression], otherwise: Expression
 ) -> Expression:
-    """`CASE WHEN … THEN … ELSE … END`, with as many branches as the shorter list has."""
+    """Return `CASE WHEN … THEN … ELSE … END`. Extra items in the longer list are ignored."""
     branches = [
         piece
         for condition, result in zip(conditions, values, strict=False)

@@ -1,7 +1,7 @@
-"""SQL text that knows its parameters, and gets its placeholders when it is written out.
+"""Composable SQL fragments with bound parameters.
 
-A text is a tuple of pieces: plain strings, parameters, and what the dialects write differently. So
-texts are joined and put into one another as they are; only `render` counts parameters.
+A fragment (`Text`) is a tuple of literal strings, parameters and dialect-specific alternatives.
+Placeholders are numbered only in `render`, so fragments can be concatenated and nested freely.
 """
 
 from __future__ import annotations
@@ -18,15 +18,17 @@ if TYPE_CHECKING:
 
 
 class BoundParameters(NamedTuple):
-    """Parameters, and the text around them. A number in `template` stands for the placeholder of
-    the parameter with that index, and may occur again."""
+    """SQL with bound parameters.
+
+    An integer in `template` is a placeholder for the parameter at that index, and may be repeated.
+    """
 
     template: tuple[str | int, ...]
     parameters: tuple[str, ...]
 
 
 class ByDialect(NamedTuple):
-    """What SQLite writes in another way."""
+    """A fragment that differs between PostgreSQL and SQLite."""
 
     postgresql: Text
     sqlite: Text
@@ -37,31 +39,31 @@ Text = tuple[str | BoundParameters | ByDialect, ...]
 EVERYTHING: Final[Text] = ("*",)
 
 LONGEST_NAME: Final = 63
-"""The bytes of a name that PostgreSQL keeps. It drops the rest without an error."""
+"""The maximum length of a PostgreSQL identifier in bytes. Longer ones are silently truncated."""
 
 
 def identifier(name: str) -> str:
-    """A name in double quotes, whatever is in it."""
+    """Quote and escape an identifier."""
     return '"' + name.replace('"', '""') + '"'
 
 
 def qualified(name: str) -> str:
-    """The name of a table, which may follow that of its schema and a dot."""
+    """Quote a table name, which may be qualified as `schema.table`."""
     return ".".join(map(identifier, name.split(".")))
 
 
 def identifiers(names: Iterable[str]) -> str:
-    """Names in double quotes with commas between them."""
+    """Return a comma-separated list of quoted identifiers."""
     return ", ".join(map(identifier, names))
 
 
 def parameter(value: str) -> Text:
-    """A placeholder for a value."""
+    """Return a fragment that binds `value` as a parameter."""
     return (BoundParameters((0,), (value,)),)
 
 
 def join(separator: str, texts: Iterable[Text]) -> Text:
-    """The texts, one after the other, with a separator between them."""
+    """Concatenate fragments with `separator` between them."""
     pieces: list[str | BoundParameters | ByDialect] = []
     for text in texts:
         if pieces:
@@ -70,7 +72,7 @@ def join(separator: str, texts: Iterable[Text]) -> Text:
     return tuple(pieces)
 
 
-# Literals, quoted names, words and comments are left alone.
+# Literals, quoted identifiers, words and comments are matched so that they can be skipped.
 _TOKEN = re.compile(
     r"""[eE]'(?:[^'\\]|\\.|'')*' | '(?:[^']|'')*' | "(?:[^"]|"")*" | [^\W\d][\w$]*
       | \$(?P<tag>(?:[^\W\d]\w*)?)\$ .*? \$(?P=tag)\$
@@ -81,11 +83,14 @@ _TOKEN = re.compile(
 
 
 def closed(sql: str) -> str:
-    """SQL of the program, such that a comment in it does not reach what is written behind it."""
+    """Return raw SQL that is safe to append to, by terminating a trailing `--` comment.
+
+    Panics if a `/*` comment is not closed.
+    """
     if "--" in sql or "/*" in sql:
         for found in _TOKEN.finditer(sql):
             if found.lastgroup == "open_comment":
-                # SQLite would take all the rest for it.
+                # SQLite would treat the rest of the statement as part of the comment.
                 raise Panic(f"Query: a comment is not closed in `{sql}`")
             if found.lastgroup == "last_comment":
                 return sql + "\n"
@@ -93,8 +98,11 @@ def closed(sql: str) -> str:
 
 
 def raw(sql: str, parameters: Sequence[str]) -> Text:
-    """SQL of the program with placeholders of its own: each `?` is the next parameter, `$2` the
-    second one; `??` is a question mark. A panic unless it has as many parameters as it takes."""
+    """Convert raw SQL with its own placeholders to a fragment.
+
+    `?` is the next parameter, `$2` is the second, and `??` is a literal question mark. Panics if
+    the number of parameters does not match the placeholders.
+    """
     text = closed(sql)
     template: list[str | int] = []
     done = count = 0
@@ -118,7 +126,7 @@ def raw(sql: str, parameters: Sequence[str]) -> Text:
 
 
 def render(text: Text, dialect: Dialect = "postgresql") -> tuple[str, list[str]]:
-    """The statement with numbered placeholders, and its parameters in their order."""
+    """Return the SQL with numbered placeholders, and the parameters in order."""
     written: list[str] = []
     parameters: list[str] = []
     _write(text, dialect == "sqlite", written.append, parameters)
@@ -130,7 +138,7 @@ def _write(text: Text, sqlite: bool, write: Callable[[str], None], parameters: l
         if isinstance(piece, str):
             write(piece)
         elif isinstance(piece, BoundParameters):
-            # In SQLite `$1` is a name like any other, and `?1` the first parameter.
+            # SQLite treats `$1` as a named parameter. Its syntax for the first parameter is `?1`.
             mark, first = "?" if sqlite else "$", len(parameters) + 1
             for part in piece.template:
                 write(part if isinstance(part, str) else f"{mark}{first + part}")
@@ -144,8 +152,11 @@ def _shown(value: str) -> str:
 
 
 class SqlValue:
-    """A value of the program that is a piece of SQL. Two are equal if the same is written for
-    them; the text form ends with the parameters, as a comment."""
+    """The base class of Mesh values that represent SQL.
+
+    Two values are equal if their fragments are equal. The display string is the SQL, followed by
+    the parameters as a comment.
+    """
 
     __slots__ = ()
 

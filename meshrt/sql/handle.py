@@ -1,7 +1,7 @@
-"""What a program has of a connection: `SqliteConn` and `PgConn`.
+"""Connection handles (`SqliteConn` and `PgConn`), transactions and savepoints.
 
-The connection itself is a session, which a pool may lend to one program part after the other. A
-handle stands for it until it is closed or given back; from then on it is of no use to anybody.
+A session is the underlying database connection, which a pool may check out many times. A handle
+refers to a session until the handle is closed or checked in. After that, its statements fail.
 """
 
 from __future__ import annotations
@@ -22,57 +22,57 @@ if TYPE_CHECKING:
 
 
 class Session(Protocol):
-    """A connection, which runs one statement after the other."""
+    """A driver's connection, which runs statements sequentially."""
 
     @property
     def dialect(self) -> Dialect: ...
 
     @property
     def usable(self) -> bool:
-        """Whether the database may still answer."""
+        """Whether the connection is still believed to work."""
         ...
 
     @property
     def in_transaction(self) -> bool:
-        """Whether a transaction is open, or may be when all that was asked for has been done."""
+        """Whether a transaction is open, or may be open once the pending statements have run."""
         ...
 
     @property
     def aborted(self) -> bool:
-        """Whether there is a transaction that can only be rolled back."""
+        """Whether the current transaction has failed and can only be rolled back."""
         ...
 
     def query(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
-        """As `Connection.query`."""
+        """Run a query. See `Connection.query`."""
         ...
 
     def execute(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
-        """As `Connection.execute`."""
+        """Run a statement. See `Connection.execute`."""
         ...
 
     def test(self, me: Process, seconds: float) -> Generator[Any, Any, bool]:
-        """Whether the database answers within so many seconds."""
+        """Run a health check, and return whether the database responds within `seconds`."""
         ...
 
     def reset(self) -> None:
-        """Roll back what is open, before the next statement."""
+        """Roll back any open transaction before the next statement runs."""
         ...
 
     def end(self) -> None:
-        """Close the connection when the statements that wait have run."""
+        """Close the connection after the queued statements have run."""
         ...
 
     def close(self) -> None:
-        """Close the connection now, if that is possible."""
+        """Close the connection immediately, if the driver supports that."""
         ...
 
 
 class _Closed:
-    """The session of a handle that has none any more."""
+    """The placeholder session of a closed handle."""
 
     dialect: Dialect = "sqlite"
     usable = in_transaction = aborted = False
@@ -90,10 +90,10 @@ class _Closed:
         yield
 
     def reset(self) -> None:
-        """There is nothing to roll back."""
+        """Do nothing, because no transaction is open."""
 
     def end(self) -> None:
-        """It has ended."""
+        """Do nothing, because the session is already closed."""
 
     close = end
 
@@ -106,14 +106,16 @@ def defer_close(
     ready: Callable[[Posted], None] = ready,
     posted: type[Posted] = Posted,
 ) -> None:
-    """Close in the dispatcher's turn what Python has collected: that may be in another thread, and
-    in the middle of anything. When the interpreter ends, a module has no other names than
-    arguments."""
+    """Schedule `close` to run in the dispatcher, on behalf of a finalizer.
+
+    A finalizer can run in any thread and at any point, so it cannot close a connection itself. The
+    default arguments bind globals that may already be gone during interpreter shutdown.
+    """
     ready(posted(close))
 
 
 class Handle:
-    """A connection as programs have it. When nobody has it any more, it is closed."""
+    """A connection as a Mesh value. It is closed when it is garbage-collected."""
 
     __slots__ = ("__weakref__", "_name", "_transacting", "session")
 
@@ -137,18 +139,18 @@ class Handle:
     def query(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
-        """As `Connection.query`."""
+        """Run a query. See `Connection.query`."""
         return self.session.query(me, sql, parameters)
 
     def execute(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
-        """As `Connection.execute`."""
+        """Run a statement. See `Connection.execute`."""
         return self.session.execute(me, sql, parameters)
 
     def run(self, me: Process, sql: str) -> Generator[Any, Any, Variant]:
         """Run BEGIN, COMMIT or ROLLBACK. Return `Ok(())` or `Err`."""
-        # PostgreSQL answers the COMMIT of an aborted transaction with a rollback, and no error.
+        # PostgreSQL turns the COMMIT of an aborted transaction into a rollback, without an error.
         lost = sql == "COMMIT" and self.session.aborted
         result = yield from self.session.execute(me, "ROLLBACK" if lost else sql, ())
         if lost:
@@ -157,10 +159,12 @@ class Handle:
 
     @preemptible_in_callback
     def transact(self, me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Variant]:
-        """What `function(self)` gives, within a transaction: `Ok` commits it, `Err` and a panic
-        roll it back, as does the end of the process."""
+        """Call `function(self)` in a transaction and return its result.
+
+        `Ok` commits the transaction. `Err`, a panic or the exit of the process rolls it back.
+        """
         if me in self._transacting:
-            # PostgreSQL would only warn, and commit the outer one with the inner.
+            # PostgreSQL would only warn, and the inner COMMIT would commit the outer transaction.
             return Err("BEGIN: cannot start a transaction within a transaction")
         session = self.session
         begun = yield from session.execute(me, "BEGIN", ())
@@ -184,22 +188,24 @@ class Handle:
                 session.reset()
 
     def checkout(self, _me: Process) -> Generator[Any, Any, Variant]:
-        """As `Pool.checkout`: this connection, on which transactions are parts of the one that is
-        open."""
+        """Return a new handle for this connection, so that it can be used as a pool.
+
+        If a transaction is open, transactions on the new handle become savepoints.
+        """
         session = Nested(self.session) if self.session.in_transaction else self.session
         return Ok(Handle(session, self._name))
         yield
 
     def checkin(self, me: Process, connection: Handle) -> Generator[Any, Any, None]:
-        """As `Pool.checkin`."""
+        """Release a handle that `checkout` returned."""
         yield from give_back(me, connection)
 
     def close(self) -> None:
-        """Close the connection. To do it again is harmless."""
+        """Close the connection. This is idempotent."""
         self.detach().end()
 
     def detach(self) -> Session:
-        """Take the session away: for this handle, the connection is closed."""
+        """Remove and return the session, which leaves this handle closed."""
         session, self.session = self.session, CLOSED
         return session
 
@@ -208,7 +214,7 @@ class Handle:
 def _call(
     me: Process, function: Callable[..., Any], connection: Handle
 ) -> Generator[Any, Any, Variant]:
-    """What a function of the program gives; a panic in it is reported."""
+    """Call a transaction callback. A panic is reported and converted to `Err`."""
     try:
         if isinstance(function, Suspending):
             result = yield from function.generator(me, connection)
@@ -221,21 +227,21 @@ def _call(
 
 
 def _commit(me: Process, session: Session) -> Generator[Any, Any, Err | None]:
-    """End the transaction; why it could not be done."""
+    """Commit the transaction. Return None on success, and otherwise `Err`."""
     if session.aborted:
-        # The server would roll it back, and not call that an error.
+        # The server would roll back without reporting an error.
         return Err("COMMIT: current transaction is aborted")
     result = yield from session.execute(me, "COMMIT", ())
     return Err(f"COMMIT: {message(result._0)}") if isinstance(result, Err) else None
 
 
 def message(error: str) -> str:
-    """The message of an error that may have the five fields of a PostgreSQL server's."""
+    """Return the message of an error, without the other fields of a PostgreSQL server error."""
     return error.split("\t", 4)[-1]
 
 
 class Nested:
-    """A session whose transactions are savepoints of the one that is open."""
+    """A session wrapper that turns transactions into savepoints of the enclosing transaction."""
 
     _STATEMENTS = {  # noqa: RUF012
         "BEGIN": "SAVEPOINT nested",
@@ -266,19 +272,18 @@ class Nested:
             self.in_transaction = sql == "BEGIN"
         result = yield from self._session.execute(me, self._STATEMENTS.get(sql, sql), parameters)
         if sql == "ROLLBACK":
-            # The savepoint is still there, and would be taken for that of the transaction around
-            # it.
+            # ROLLBACK TO leaves the savepoint defined, where it would shadow an outer savepoint.
             yield from self._session.execute(me, self._STATEMENTS["COMMIT"], ())
         return result
 
     def end(self) -> None:
-        """The connection stays open."""
+        """Do nothing, because the enclosing transaction owns the connection."""
 
     close = end
 
 
 def give_back(me: Process, connection: Connection) -> Generator[Any, Any, None]:
-    """Take the session of a nested transaction away, and undo what is open of it."""
+    """Detach a nested handle from its session, and roll back its open transaction, if any."""
     session = connection.detach() if isinstance(connection, Handle) else None
     if session is not None and session.in_transaction:
         yield from session.execute(me, "ROLLBACK", ())

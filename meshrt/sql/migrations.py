@@ -1,8 +1,9 @@
-"""The migrations that a database has seen: what `meshc migrate` does there.
+"""Schema migrations: the database side of `meshc migrate`.
 
-A migration and the row that records it are one transaction. In it each statement still fails for
-itself alone, and transactions that the migration makes are parts of it, as savepoints. What cannot
-be done in a transaction, such as `CREATE INDEX CONCURRENTLY`, is done without one.
+A migration and the row that records it are committed in one transaction. Each statement runs under
+a savepoint, so a failed statement does not abort that transaction. The migration's own transactions
+also become savepoints. A migration that cannot run in a transaction, for example because it uses
+`CREATE INDEX CONCURRENTLY`, is run again without one.
 """
 
 from __future__ import annotations
@@ -34,7 +35,7 @@ _TABLE = (
     "CREATE TABLE IF NOT EXISTS _mesh_migrations "
     "(version BIGINT PRIMARY KEY, name TEXT NOT NULL, applied_at "
 )
-# Of all who migrate this database one at a time has it, until its transaction ends.
+# An advisory lock that serializes concurrent migrations. It is held until the transaction ends.
 _LOCK = "SELECT pg_advisory_xact_lock(6095741)"
 _SEEN = "SELECT version FROM _mesh_migrations WHERE version = $1"
 _TIME = {
@@ -44,7 +45,7 @@ _TIME = {
 
 
 class Migration(NamedTuple):
-    """`name` is what follows the version in the name of the file."""
+    """A migration. `name` is the part of its file name after the version."""
 
     version: int
     name: str
@@ -54,11 +55,11 @@ class Migration(NamedTuple):
 
 
 class MigrationFailed(Exception):
-    """The message says why; it is empty if the runtime has reported that already."""
+    """A failed migration. The message is empty if the runtime has already reported the cause."""
 
 
 def applied(url: str) -> list[Migration]:
-    """The migrations that the database has seen, in order. Raises MigrationFailed."""
+    """Return the applied migrations in version order. Raises `MigrationFailed`."""
 
     def ask(me: Process, pool: Pool) -> Running:
         sql = "SELECT version, name FROM _mesh_migrations ORDER BY version"
@@ -68,22 +69,26 @@ def applied(url: str) -> list[Migration]:
 
 
 def apply(url: str, migration: Migration, up: Callable[..., Any]) -> bool:
-    """Call `up` and record the migration; False if another program has done so. Raises
-    MigrationFailed."""
+    """Call `up` and record the migration as applied.
+
+    Returns False if another program has already applied it. Raises `MigrationFailed`.
+    """
     values = (*parameter(str(migration.version)), ", ", *parameter(migration.name))
     record = ("INSERT INTO _mesh_migrations (version, name) VALUES (", *values, ")")
     return _run(url, _step(up, record, migration, applied=False)) is not None
 
 
 def undo(url: str, migration: Migration, down: Callable[..., Any]) -> bool:
-    """Call `down` and forget the migration; False if another program has done so. Raises
-    MigrationFailed."""
+    """Call `down` and delete the record of the migration.
+
+    Returns False if another program has already rolled it back. Raises `MigrationFailed`.
+    """
     record = ("DELETE FROM _mesh_migrations WHERE version = ", *parameter(str(migration.version)))
     return _run(url, _step(down, record, migration, applied=True)) is not None
 
 
 def _run(url: str, work: Work) -> Any:
-    """Do something with a database in a process: the value of the `Ok` that it gives."""
+    """Run `work` in a process with a pool for `url`, and unwrap its `Ok` result."""
     results: list[Any] = []
 
     def main(me: Process) -> Generator[Any, Any, None]:
@@ -94,7 +99,7 @@ def _run(url: str, work: Work) -> Any:
         pool = opened._0
         result = yield from pool.execute(me, _TABLE + _TIME[pool.dialect], ())
         if result.__class__ is Err:
-            # PostgreSQL fails where two make it at once, though it is made only if there is none.
+            # Retry once, because concurrent CREATE TABLE IF NOT EXISTS can fail in PostgreSQL.
             result = yield from pool.execute(me, _TABLE + _TIME[pool.dialect], ())
         if result.__class__ is not Err:
             result = yield from work(me, pool)
@@ -112,9 +117,11 @@ def _run(url: str, work: Work) -> Any:
 def _step(
     function: Callable[..., Any], record: Any, migration: Migration, *, applied: bool
 ) -> Work:
-    """Call a function of a migration, then run the statement that records it. `applied`: whether it
-    was applied before. Another program that does the same is waited for, and then there is nothing
-    to do."""
+    """Return the work that calls a migration function and then runs the statement `record`.
+
+    `applied` is the state that the migration must have beforehand. The work waits for a concurrent
+    migration, and does nothing if that has changed the state.
+    """
 
     def alone(me: Process, session: Session) -> Running:
         if session.dialect == "postgresql":
@@ -134,8 +141,8 @@ def _step(
             return lent
         session = lent._0.session
         if session.dialect == "sqlite":
-            # To make a table anew is to drop the old one, which would take with it what refers to
-            # its rows.
+            # Rebuilding a table drops the old one, which would cascade to the rows that reference
+            # it.
             yield from session.execute(me, "PRAGMA foreign_keys = OFF", ())
         inside = Suspending(lambda me, _: alone(me, session))
         result = yield from lent._0.transact(me, inside)
@@ -154,12 +161,12 @@ def _call(me: Process, function: Callable[..., Any], pool: Any) -> Running:
 
 
 def _needs_no_transaction(error: str) -> bool:
-    """Whether a statement was refused because it was in a transaction."""
+    """Return whether a statement failed because it cannot run inside a transaction."""
     return error.startswith("25001\t") or "from within a transaction" in error
 
 
 class _OneTransaction:
-    """A pool for a migration: its only connection has the transaction open."""
+    """The pool that a migration receives: a single connection with an open transaction."""
 
     def __init__(self, session: Session) -> None:
         self._session = session
@@ -172,7 +179,7 @@ class _OneTransaction:
         return (yield from self._alone(me, self._session.execute(me, sql, parameters)))
 
     def _alone(self, me: Process, statement: Running) -> Running:
-        """Run a statement whose failure spoils nothing but itself."""
+        """Run a statement under a savepoint, so that its failure does not abort the transaction."""
         nested = Nested(self._session)
         yield from nested.execute(me, "BEGIN", ())
         result = yield from statement
@@ -188,4 +195,4 @@ class _OneTransaction:
         yield from give_back(me, connection)
 
     def close(self) -> None:
-        """Who has opened the connection closes it."""
+        """Do nothing, because the migration runner owns the connection."""

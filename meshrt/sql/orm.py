@@ -37,7 +37,7 @@ def select(
     limit: int,
     offset: int,
 ) -> str:
-    """A SELECT; a negative `limit` or `offset` is left out."""
+    """Return a SELECT statement. A negative `limit` or `offset` is omitted."""
     sql = f"SELECT {identifiers(columns) or '*'} FROM {identifier(table)}{_where(wheres, 1)}"
     if listing := ", ".join(map(_order, orders)):
         sql += f" ORDER BY {listing}"
@@ -47,7 +47,7 @@ def select(
 
 
 def insert(table: str, columns: Sequence[str], returning: Sequence[str]) -> str:
-    """An INSERT of one row."""
+    """Return an INSERT statement for one row."""
     values = ", ".join(f"${n}" for n in range(1, len(columns) + 1))
     into = f"INSERT INTO {identifier(table)} ({identifiers(columns)}) VALUES ({values})"
     return into + _returning(returning)
@@ -56,14 +56,14 @@ def insert(table: str, columns: Sequence[str], returning: Sequence[str]) -> str:
 def update(
     table: str, columns: Sequence[str], wheres: Iterable[str], returning: Sequence[str]
 ) -> str:
-    """An UPDATE, whose new values come before those of the conditions."""
+    """Return an UPDATE statement. The new values are numbered before the condition values."""
     changes = ", ".join(f"{identifier(name)} = ${n}" for n, name in enumerate(columns, 1))
     where = _where(wheres, len(columns) + 1)
     return f"UPDATE {identifier(table)} SET {changes}{where}{_returning(returning)}"
 
 
 def delete(table: str, wheres: Iterable[str], returning: Sequence[str]) -> str:
-    """A DELETE."""
+    """Return a DELETE statement."""
     return f"DELETE FROM {identifier(table)}{_where(wheres, 1)}{_returning(returning)}"
 
 

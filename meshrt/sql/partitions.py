@@ -1,4 +1,4 @@
-"""Statements for tables of PostgreSQL that have a partition for each day, `TABLE_YYYYMMDD`."""
+"""Statements for PostgreSQL tables with daily partitions, named `TABLE_YYYYMMDD`."""
 
 from __future__ import annotations
 
@@ -6,8 +6,7 @@ from meshrt.sql.fragment import Text, identifier, parameter
 
 
 def create(table: str, offset: int) -> str:
-    """Make the partition for the day that is `offset` days ahead, unless there is one. The server
-    knows what day it is."""
+    """Return SQL that creates the partition `offset` days after the server's date, if missing."""
     body = f"""
 DECLARE
   day date := current_date + {offset};
@@ -21,7 +20,7 @@ END"""
 
 
 def older_than(table: str, days: int) -> Text:
-    """A query for the names of the partitions of days that are more than `days` ago."""
+    """Return a query for the names of the partitions that are more than `days` days old."""
     day = "right(child.relname, 8)"
     return (
         "SELECT child.relname AS name FROM pg_inherits"
@@ -36,5 +35,5 @@ def older_than(table: str, days: int) -> Text:
 
 
 def _literal(text: str) -> str:
-    """A string of SQL, whatever the server is told to think of backslashes."""
+    """Return an SQL string literal that is independent of `standard_conforming_strings`."""
     return "E'" + text.replace("\\", "\\\\").replace("'", "''") + "'"

@@ -1,10 +1,11 @@
-"""A pool: connections to one database, which processes borrow.
+"""The database connection pool.
 
-There are at most `most` connections. Who finds none waits in line, and gets the next that is given
-back, or the right to open one in the place of one that was lost. So nobody overtakes.
+A pool has at most `max_size` connections. When all are in use, processes wait in FIFO order. The
+first waiter receives the next connection that is checked in, or permission to open a replacement
+for a lost one.
 
-A loan ends when it is given back, when its process ends, or when nobody has the handle any more.
-Then what was left open on the connection is rolled back.
+A checkout ends when the connection is checked in, when its process exits, or when its handle is
+garbage-collected. Any open transaction is then rolled back.
 """
 
 from __future__ import annotations
@@ -28,8 +29,8 @@ if TYPE_CHECKING:
 
     Opener = Callable[[Process, float], Generator[Any, Any, Variant]]
 
-# After so many idle seconds a connection is tested before it is used. One that the server closes is
-# known to be lost anyway; one behind a router that has forgotten it is not.
+# Seconds of idle time after which a connection gets a health check before use. A close by the
+# server is detected anyway, but a connection that a router has silently dropped is not.
 _TRUSTED: Final = 5.0
 
 _CLOSED: Final = Err("pool is closed")
@@ -40,11 +41,11 @@ _UNKNOWN: Final = Err(
 )
 
 _VACANCY: Final = type("Vacancy", (), {"__slots__": ()})()
-"""Given to who may open a connection, and to all when the pool is closed."""
+"""The token that permits a waiter to open a connection. It also wakes all waiters on close."""
 
 
 class _Checkout(Handle):
-    """A connection that has been lent."""
+    """The handle of a checked-out connection."""
 
     __slots__ = ("_pool",)
 
@@ -53,12 +54,12 @@ class _Checkout(Handle):
         self._pool = pool
 
     def close(self) -> None:
-        """Give it back."""
+        """Return the connection to the pool."""
         self._pool.end_checkout(self.detach())
 
 
 class Pool:
-    """`PoolHandle`. Made by `open_pool`."""
+    """The Mesh type `PoolHandle`. Create it with `open_pool`."""
 
     def __init__(
         self, dialect: Dialect, opener: Opener, least: int, most: int, timeout: int
@@ -87,7 +88,7 @@ class Pool:
     def query(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
-        """As `Connection.query`, on a connection borrowed for it."""
+        """Run `Connection.query` on a temporarily checked-out connection."""
         session = self._at_hand() or (yield from self._take(me))
         if isinstance(session, Err):
             return session
@@ -99,7 +100,7 @@ class Pool:
     def execute(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
-        """As `Connection.execute`, on a connection borrowed for it."""
+        """Run `Connection.execute` on a temporarily checked-out connection."""
         session = self._at_hand() or (yield from self._take(me))
         if isinstance(session, Err):
             return session
@@ -109,7 +110,7 @@ class Pool:
             self._return(session)
 
     def run(self, _me: Process, sql: str) -> Generator[Any, Any, Variant]:
-        """There is no connection whose transaction it could be."""
+        """Reject BEGIN, COMMIT and ROLLBACK, which need a specific connection."""
         return Err(
             f"{sql}: this is a pool; `Repo.transaction` gives a function one of its connections"
         )
@@ -117,16 +118,16 @@ class Pool:
 
     @preemptible_in_callback
     def transact(self, me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Variant]:
-        """As `Handle.transact`, on a connection borrowed for it."""
+        """Run `Handle.transact` on a temporarily checked-out connection."""
         from meshrt.sql.pool_transaction import in_transaction
 
         result: Variant = yield from in_transaction(me, self, function)
         return result
 
-    # Loans.
+    # Checkouts.
 
     def checkout(self, me: Process) -> Generator[Any, Any, Variant]:
-        """`Ok` of a connection that nobody else has until it is given back, or `Err`."""
+        """Return `Ok` with a connection for exclusive use until it is checked in, or `Err`."""
         session = self._at_hand() or (yield from self._take(me))
         if isinstance(session, Err):
             return session
@@ -138,19 +139,19 @@ class Pool:
         return Ok(checkout)
 
     def checkin(self, me: Process, connection: Connection) -> Generator[Any, Any, None]:
-        """Gives a connection back. To do it again, or with one of another pool, changes nothing."""
+        """Return a connection to the pool. Ignores repeated calls and other pools' connections."""
         if isinstance(connection, _Checkout) and connection._pool is self:
             connection.close()
         return
         yield
 
     def end_checkout(self, session: Session) -> None:
-        """A connection is back, if it was lent."""
+        """Take back `session` if it is checked out."""
         if self.checkouts.pop(session, None) is not None:
             self._return(session)
 
     def _ended(self, process: Process) -> None:
-        """A process has ended that has borrowed something, now or earlier."""
+        """Check in all connections that an exited process still holds."""
         self._borrowers.discard(process)
         for borrower, checkout in [*self.checkouts.values()]:
             handle = checkout()
@@ -160,7 +161,7 @@ class Pool:
     # Connections.
 
     def _at_hand(self) -> Session | None:
-        """The connection that was used last, if it needs no test."""
+        """Take the most recently used idle connection, if it needs no health check."""
         if self._idle:
             session, since = self._idle[-1]
             if session.usable and monotonic() - since < _TRUSTED:
@@ -169,7 +170,7 @@ class Pool:
         return None
 
     def _take(self, me: Process) -> Generator[Any, Any, Session | Err]:
-        """A connection that works. The process waits for it, or opens it, for a limited time."""
+        """Return a working connection, waiting for one or opening one within the pool's timeout."""
         due = monotonic() + self._seconds
         while not self._closed:
             if self._idle:
@@ -194,7 +195,7 @@ class Pool:
     def _works(
         self, me: Process, session: Session, since: float, due: float
     ) -> Generator[Any, Any, bool]:
-        """Whether a connection that was idle can be used; it is given up if not."""
+        """Return whether an idle connection is healthy, and discard it otherwise."""
         works = False
         try:
             if session.usable:
@@ -207,7 +208,7 @@ class Pool:
         return works
 
     def _opened(self, me: Process, due: float) -> Generator[Any, Any, Session | Err]:
-        """A new connection, for which there is a vacancy."""
+        """Open a connection for a slot that the caller has reserved."""
         session: Session | None = None
         try:
             result: Any = yield from self._open(me, due - monotonic())
@@ -221,13 +222,15 @@ class Pool:
         return _TIMEOUT if monotonic() >= due else Err(f"pool connect: {result._0}")
 
     def _return(self, session: Any) -> None:
-        """Nobody uses the connection, or the vacancy, any more."""
+        """Release a connection or a reserved slot, passing it to the first waiter if there is
+        any.
+        """
         if session is _VACANCY:
             self._vacate()
             return
         if session.in_transaction:
             session.reset()
-        # One that nobody waits for is looked at when it is taken: for SQLite that asks the system.
+        # Without waiters, defer the `usable` check until checkout. In SQLite it costs a syscall.
         if self._closed or (self._waiters and not session.usable):
             session.end()
             self._vacate()
@@ -235,14 +238,14 @@ class Pool:
             self._idle.append((session, monotonic()))
 
     def _vacate(self) -> None:
-        """There is one connection less."""
+        """Free the slot of a connection, or pass it to the first waiter."""
         if self._closed or not self._waiters.give(_VACANCY):
             self._count -= 1
 
-    # The pool.
+    # Lifecycle.
 
     def fill(self, me: Process) -> Generator[Any, Any, Err | None]:
-        """Open the connections that there are to be from the beginning; what goes wrong."""
+        """Open the minimum number of connections. Return None on success, and otherwise `Err`."""
         for _ in range(self._least):
             result: Any = yield from self._open(me, self._seconds)
             if isinstance(result, Err):
@@ -253,7 +256,7 @@ class Pool:
         return None
 
     def close(self) -> None:
-        """Close those that nobody has, and the others when they come back."""
+        """Close the idle connections now, and the others when they are checked in."""
         self._closed = True
         while self._idle:
             self._idle.pop()[0].end()
@@ -264,14 +267,17 @@ class Pool:
 def open_pool(
     me: Process, url: str, least: int, most: int, timeout: int, *, patient: bool = False
 ) -> Generator[Any, Any, Variant]:
-    """`Ok` of a `Pool` for a PostgreSQL server, or for `sqlite:PATH`; or `Err`. `timeout` is in
-    milliseconds. The statements of a `patient` one may take any time."""
+    """Open a pool for a PostgreSQL URL or for `sqlite:PATH`. Return `Ok(pool)` or `Err`.
+
+    `timeout` is the checkout timeout in milliseconds. With `no_read_timeout`, statements may run
+    indefinitely.
+    """
     least = max(least, 0)
     most = max(most, least, 1)
     if url.startswith("sqlite:"):
         path = url.removeprefix("sqlite:")
         if path in ("", ":memory:"):
-            # Each connection would have a database of its own.
+            # Each connection would have a separate database.
             least = most = 1
         pool = Pool("sqlite", _sqlite(path), least, most, max(timeout, 100))
     else:

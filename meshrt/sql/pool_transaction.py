@@ -1,4 +1,4 @@
-"""Connections of a pool, lent to functions of the program."""
+"""Transactions on a connection that is checked out from a pool."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 @preemptible_in_callback
 def in_transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Running:
-    """What a function gives that gets a connection with a transaction."""
+    """Check out a connection, call `function` with it in a transaction, and return the result."""
     lent: Any = yield from pool.checkout(me)
     if lent.__class__ is Err:
         return lent

@@ -1,7 +1,7 @@
-"""Rows with the rows that belong to them, as the relationships of structs say (`Repo.preload`).
+"""Eager loading of associations (`Repo.preload`).
 
-A loaded row stands in a new column, which has the name of the association: a List of rows for
-`has_many`, a single row for the others. One query loads an association for all rows together.
+Related rows are added as a new column with the name of the association: a List of rows for
+`has_many`, and a single row otherwise. Each association is loaded for all rows in a batched query.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from meshrt.sql.database import Pool
     from meshrt.sql.execute import Running
 
-# A statement of SQLite takes 32,766 parameters, one of PostgreSQL 65,535.
+# A statement can have at most 32,766 parameters in SQLite, and 65,535 in PostgreSQL.
 _MOST_KEYS = 30_000
 
 
@@ -36,7 +36,7 @@ class Association(NamedTuple):
 
     @property
     def key(self) -> str:
-        """The column of a row whose value its relatives have in `other_key`."""
+        """The column of the owning row that matches `other_key` in the related rows."""
         return self.foreign_key if self.kind == "belongs_to" else "id"
 
     @property
@@ -45,14 +45,16 @@ class Association(NamedTuple):
 
 
 class Unknown(Exception):
-    """An association that the metadata does not have."""
+    """An association that is missing from the metadata."""
 
 
 def preload(
     me: Process, pool: Pool, rows: List, paths: Sequence[str], metadata: Sequence[str]
 ) -> Running:
-    """Load associations by their paths, such as `posts` or `posts.comments`. Those directly at the
-    rows come first, since the others are at what they have loaded."""
+    """Load associations by their paths, such as `posts` or `posts.comments`.
+
+    Shorter paths are loaded first, because nested associations attach to their results.
+    """
     known = [Association(*entry.split(":")) for entry in metadata if entry.count(":") == 4]
     for path in sorted(paths, key=lambda path: path.count(".")):
         parents = path.split(".")
@@ -85,15 +87,17 @@ def _find(known: Sequence[Association], parents: Sequence[str], name: str) -> As
 
 
 def _named(known: Sequence[Association], name: str, owner: str) -> Association | None:
-    """The association of that name: of several, the one whose foreign key is named after the
-    owner, if that is known."""
+    """Return the association called `name`, or None.
+
+    If there are several, prefer the one whose foreign key is named after `owner`.
+    """
     found = [association for association in known if association.name == name]
     own = [each for each in found if each.foreign_key == f"{owner.lower()}_id"]
     return next(iter(own + found), None)
 
 
 def _rows_at(rows: List, path: Sequence[str]) -> Iterator[Map]:
-    """The rows at the end of a path; rows on the way that have nothing there are passed over."""
+    """Yield the rows at the end of `path`, skipping rows that lack the association."""
     if not path:
         yield from (row for row in rows if row)
         return
@@ -104,10 +108,11 @@ def _rows_at(rows: List, path: Sequence[str]) -> Iterator[Map]:
 
 
 def _load(me: Process, pool: Pool, association: Association, rows: Iterator[Map]) -> Running:
-    """Return a function that adds its relatives to a row, or `Err`."""
+    """Query the related rows. Return a function that attaches them to a row, or `Err`."""
 
     def key_of(row: Map) -> str | None:
-        # A database's empty text is a key. NULL, which equals it as a String, is not.
+        # An empty string from the database is a valid key. NULL, which equals it as a String, is
+        # not.
         key: str = unambiguous(row, association.key, NULL)
         return key if key or key is EMPTY else None
 

@@ -1,4 +1,4 @@
-"""`Query`, the values of type Query: the clauses of a SELECT."""
+"""The `Query` type: an immutable builder for SELECT statements."""
 
 from __future__ import annotations
 
@@ -15,8 +15,11 @@ if TYPE_CHECKING:
 
 
 class Query(SqlValue):
-    """Each clause is a tuple of texts, in order of the calls that added them. `limit` and `offset`
-    are negative where there is none."""
+    """A SELECT statement.
+
+    Each clause is a tuple of fragments in the order in which they were added. `limit` and `offset`
+    are negative if they are not set.
+    """
 
     __slots__ = (
         "columns",
@@ -44,21 +47,21 @@ class Query(SqlValue):
         self.offset = -1
 
     def changed(self, **changes: Any) -> Query:
-        """The query with other values of some attributes."""
+        """Return a copy with the given attributes replaced."""
         made = Query(self.source)
         for name in self.__slots__:
             setattr(made, name, changes[name] if name in changes else getattr(self, name))
         return made
 
     def adding(self, clause: Clause, *pieces: Any) -> Query:
-        """The query with one more text in a clause."""
+        """Return a copy with a fragment appended to `clause`."""
         return self.changed(**{clause: (*getattr(self, clause), pieces)})
 
     def text(self) -> Text:
         return self.selecting(join(", ", self.columns) or EVERYTHING)
 
     def selecting(self, columns: Text) -> Text:
-        """The statement, with other columns."""
+        """Return the statement with `columns` as its select list."""
         return (
             "SELECT ",
             *columns,
@@ -68,7 +71,7 @@ class Query(SqlValue):
         )
 
     def body(self) -> Text:
-        """What stands between the columns and the order."""
+        """Return the clauses between the select list and ORDER BY."""
         return (
             *self.filtered(),
             *_clause(" GROUP BY ", ", ", self.groups),
@@ -77,18 +80,18 @@ class Query(SqlValue):
         )
 
     def filtered(self) -> Text:
-        """The source with its joins and conditions."""
+        """Return the FROM, JOIN and WHERE clauses."""
         return (" FROM ", qualified(self.source), *_clause(" ", " ", self.joins), *self.where())
 
     def where(self) -> Text:
-        """The WHERE clause with a blank before it; empty without conditions."""
+        """Return the WHERE clause with a leading space, or nothing if there are no conditions."""
         return _clause(" WHERE ", " AND ", self.conditions)
 
     def _bounds(self) -> Text:
         limit: Text = (f" LIMIT {self.limit}",) if self.limit >= 0 else ()
         if self.offset < 0:
             return limit
-        # SQLite takes an offset behind a limit only.
+        # SQLite accepts OFFSET only after LIMIT.
         return (*(limit or (ByDialect((), (" LIMIT -1",)),)), f" OFFSET {self.offset}")
 
 

@@ -1,7 +1,7 @@
-"""Values out of the rows of a database: what `deriving(Row)` is made of.
+"""Row decoding: the run-time support for `deriving(Row)`.
 
-A row is a Map from column names to texts. The compiler emits, for each struct that derives
-Row, a function from a row to the struct that is made of the functions here.
+A row is a Map from column names to strings. For each struct that derives Row, the compiler emits a
+decoder that calls the functions in this module.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ BOOLS = {
 
 
 class RowMismatch(Exception):
-    """A row does not have the columns of the wanted type."""
+    """A row whose columns do not match the target type."""
 
 
 def decode_row(row: Any, decode: Callable[[Any], Any]) -> Variant:
@@ -43,8 +43,10 @@ def decode_row(row: Any, decode: Callable[[Any], Any]) -> Variant:
 
 
 def loaded_column(row: Map, name: str, shape: tuple[str, ...]) -> Any:
-    """A column of a row that `Repo.preload` gave. `shape` has the names of the type that it must
-    have, from the outside in: `("List", "Map", "String")`."""
+    """Return a column of a row from `Repo.preload`. Panics if its type does not match `shape`.
+
+    `shape` lists the nested type names from the outside in, such as `("List", "Map", "String")`.
+    """
     value = row[name]
     if not _has_shape(value, shape):
         raise Panic(f"Map.get: {name} is no {_shown(shape)}")
@@ -75,9 +77,10 @@ def row_column(row: Map, name: str, parse: Parse) -> Any:
 
 
 def row_optional(row: Map, name: str, parse: Parse) -> Variant:
-    """Return `None` if a column is absent, NULL or blank.
+    """Parse an optional column. The result is `None` if it is absent, NULL or empty.
 
-    An empty BLOB is a value, and so is a database's empty text in a `String?` field.
+    An empty BLOB counts as a value, and so does an empty string from the database in a `String?`
+    field.
     """
     text = unambiguous(row, name, NULL)
     if text or isinstance(text, Blob) or (text is EMPTY and parse is row_string):
@@ -100,12 +103,12 @@ def unambiguous(row: Map, name: str, default: str | None) -> Any:
 
 
 def row_string(text: str) -> str:
-    """Return the plain text, so that a field of type String never holds NULL."""
+    """Return an ordinary `str`, so that a field of type String never holds NULL."""
     return str(text)
 
 
 def row_bytes(text: str) -> bytes:
-    """Return binary data, also from its text in PostgreSQL's hex format."""
+    """Return the bytes of a BLOB, or of a string in PostgreSQL's hex format."""
     if isinstance(text, Blob):
         return text.data
     try:
@@ -145,7 +148,7 @@ def row_decimal(text: str) -> Any:
 
     number = parsed_decimal(text)
     if number is None and ("e+" in text or "e-" in text) and (real := parsed_float(text)):
-        # SQLite keeps a NUMERIC as a float, and small and large floats have an exponent.
+        # SQLite stores a NUMERIC as a float, and very small or large floats have an exponent.
         number = parsed_decimal(float_text(real)) if sqlite_text(real) == text else None
     if number is None:
         raise _unparsed(text, "Decimal")

@@ -1,4 +1,4 @@
-"""Rows as programs have them: a `Map` for each, from column names to texts."""
+"""Result rows. Each row is a `Map` from column names to strings."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
     from typing import Any
 
-# What is here works on values of the caller's own, so a process may be pre-empted in it.
+# This module touches no shared state, so a process may be preempted inside it.
 __mesh_preemptible__ = True
 
 
 class Columns:
-    """The columns of a result, from which rows are made.
+    """The column names of a result, used to build its rows.
 
-    Of columns with equal names, the last keeps the name. The others become `name:1`, `name:2` and
-    so on.
+    If several columns have the same name, the last retains it. The others become `name:1`, `name:2`
+    and so on.
     """
 
     __slots__ = ("_names",)
@@ -31,7 +31,7 @@ class Columns:
         self._names = names if len(set(names)) == len(names) else _numbered(names)
 
     def table(self, rows: Sequence[Sequence[str | None]]) -> List:
-        """Return a `List` of rows. None becomes `NULL`, and an empty text `EMPTY`."""
+        """Return a `List` of rows. None becomes `NULL`, and an empty string becomes `EMPTY`."""
         texts = [row if all(row) else [*map(_marked, row)] for row in rows]
         return List.adopt(Map.alike(self._names, texts))
 
@@ -57,7 +57,7 @@ def _marked(value: str | None) -> str:
 
 
 def sqlite_table(names: Sequence[str], rows: Iterable[Sequence[Any]]) -> List:
-    """A `List` of rows from values as Python's `sqlite3` gives them."""
+    """Convert rows from Python's `sqlite3` to a `List` of rows."""
     return Columns(names).table([[sqlite_text(value) for value in row] for row in rows])
 
 
@@ -84,7 +84,7 @@ def _real(value: float) -> str:
 
 
 def converted(found: Variant, from_row: Callable[..., Any]) -> Variant:
-    """`Ok(rows)` with what `from_row` gives for each; an `Err` as it is."""
+    """Map `from_row` over the rows in `Ok(rows)`. An `Err` is returned unchanged."""
     if isinstance(found, Ok):
         return Ok(List.adopt([from_row(row) for row in found._0]))
     return found

@@ -20,10 +20,10 @@ _TIMESTAMP: Final = re.compile(
 
 
 def parse_timestamp(text: str) -> Instant | None:
-    """Return the instant, or None if `text` is no date or timestamp.
+    """Return the instant, or None if `text` is not a date or timestamp.
 
-    A text without an offset is in UTC, and a date is its midnight. Digits after the microseconds
-    are dropped, as in `DateTime.from_iso8601`.
+    A timestamp without an offset is in UTC, and a date means its midnight. Digits after the
+    microseconds are dropped, as in `DateTime.from_iso8601`.
     """
     found = _TIMESTAMP.fullmatch(text.strip())
     if found is None:

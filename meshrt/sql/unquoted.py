@@ -1,7 +1,7 @@
 """Validation of the names that the query builder writes without quotes.
 
-Quotes would change their meaning: `"int"` is no type, and `"LOWER"` is no function. Each function
-returns the text to write, and panics if the argument could carry SQL of its own.
+Quotes would change their meaning: `"int"` is not a type, and `"LOWER"` is not a function. Each
+function returns the SQL to write, and panics if the argument would allow SQL injection.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ _UNIT: Final = "(?:year|month|day|hour|minute|second)"
 
 _ALIAS: Final = re.compile(rf'(?:as\ )?(?:{_NAME}|"(?:[^"]|"")+")', re.IGNORECASE)
 _FUNCTION: Final = re.compile(_QUALIFIED)
-# The types of several words are those of the PostgreSQL manual, chapter "Data Types".
+# The multi-word types are those in the PostgreSQL documentation, chapter "Data Types".
 _TYPE: Final = re.compile(
     rf"""(?: double\ precision | (?:character|char|bit)\ varying
            | interval\ {_UNIT}(?:\ to\ {_UNIT})? | {_QUALIFIED} )

@@ -1,4 +1,4 @@
-"""Processes that wait for something that only one can have: first come, first served."""
+"""A FIFO queue of processes that wait for an exclusive resource."""
 
 from __future__ import annotations
 
@@ -16,8 +16,9 @@ T = TypeVar("T")
 
 
 class _Waiter(Generic[T]):
-    """A place in the line until `due` (seconds, monotonic). `value` is what its process was
-    given."""
+    """A queue entry. `due` is its monotonic deadline in seconds, and `value` the granted
+    resource.
+    """
 
     __slots__ = ("due", "process", "value")
 
@@ -28,7 +29,11 @@ class _Waiter(Generic[T]):
 
 
 class WaitQueue(Generic[T]):
-    """`take_back(value)` is called with what was given to a process that ended before it had it."""
+    """A FIFO queue of waiting processes.
+
+    If a process exits after it was granted a value but before it resumed, `take_back(value)` is
+    called.
+    """
 
     __slots__ = ("_take_back", "_timer", "_waiters")
 
@@ -41,7 +46,7 @@ class WaitQueue(Generic[T]):
         return len(self._waiters)
 
     def wait(self, me: Process, due: float = inf) -> Generator[Any, Any, T | None]:
-        """What the process is given; None if that is nothing by `due`."""
+        """Wait for a value and return it, or return None if the deadline `due` passes first."""
         waiter: _Waiter[T] = _Waiter(me, due)
         me.awaiting = waiter
         self._waiters.append(waiter)
@@ -66,10 +71,10 @@ class WaitQueue(Generic[T]):
                 self._waiters.remove(waiter)
 
     def give(self, value: T) -> bool:
-        """Give it to the first; False if nobody waits."""
+        """Pass `value` to the first waiter. Return False if no process is waiting."""
         while self._waiters:
             waiter = self._waiters.popleft()
-            # Or it is being ended.
+            # Skip a process that is being terminated.
             if waiter.process.awaiting is waiter:
                 waiter.value = value
                 waiter.process.answer(waiter, value)
@@ -77,11 +82,11 @@ class WaitQueue(Generic[T]):
         return False
 
     def _start_timer(self, due: float) -> None:
-        # One for all, since nearly all are served in time.
+        # All waiters share one timer, because timeouts are rare.
         self._timer = scheduler.timers.start(due, self._dismiss)
 
     def _dismiss(self, _timer: Timer) -> None:
-        """Nobody waits longer than until `due`."""
+        """Time out the waiters whose deadlines have passed, and restart the timer for the rest."""
         self._timer = None
         now = monotonic()
         for waiter in [waiter for waiter in self._waiters if waiter.due <= now]:

@@ -1,7 +1,8 @@
-"""Python's garbage collector in programs of Mesh.
+"""Garbage collector thresholds for Mesh programs.
 
-Values of Mesh do not change, so what refers to itself is rare: a process, a closure. And a program
-makes many objects that live long, which the collector would look at again and again.
+Mesh values are immutable, so reference cycles are rare and arise mainly from processes and
+closures. Programs also create many long-lived objects, which frequent collections would scan
+repeatedly.
 """
 
 from __future__ import annotations
@@ -10,5 +11,5 @@ import gc
 
 
 def set_collector() -> None:
-    """Make the collector look for cycles after 100,000 new objects instead of 700."""
+    """Run the cycle collector after every 100,000 allocations instead of every 700."""
     gc.set_threshold(100_000, 20, 50)

@@ -1,9 +1,8 @@
-"""Calls of C code that may take long, or wait for the world outside, and let go of the interpreter
-meanwhile.
+"""The hook for slow or blocking C calls that release the GIL.
 
-A program without processes makes them here and now. While processes run,
-`meshrt.process.scheduling.thread_offload` takes this over: a thread makes the call, and only the
-calling process waits.
+In a program without processes, such calls run directly. While processes run,
+`meshrt.process.scheduling.thread_offload` replaces the hook and runs them in a thread, so that only
+the calling process waits.
 """
 
 from __future__ import annotations
@@ -15,13 +14,16 @@ if TYPE_CHECKING:
 
 
 def make(function: Callable[..., Any], *arguments: Any) -> Any:
-    """What `function(*arguments)` gives."""
+    """Call `function(*arguments)` directly."""
     return function(*arguments)
 
 
 class Offload:
-    """How such calls are made at present: `call(function, *arguments)` if they compute, and
-    `wait(function, *arguments)` if they wait, for a file or for input."""
+    """The current strategy for slow calls.
+
+    Use `call(function, *arguments)` for CPU-bound work, and `wait(function, *arguments)` for
+    blocking I/O.
+    """
 
     __slots__ = ("call", "wait")
 

@@ -16,7 +16,7 @@ _SURROGATE = 0xDC00
 
 _UNESCAPED = {_ESCAPE + byte: _SURROGATE + byte for byte in _BYTES}
 _ESCAPED = {surrogate: chr(escape) for escape, surrogate in _UNESCAPED.items()}
-# An escape character in a real name is escaped byte by byte, so no two names have one String.
+# An escape character in a real name is escaped byte by byte, so different names never collide.
 _ESCAPED |= {
     escape: "".join([chr(_ESCAPE + byte) for byte in chr(escape).encode()]) for escape in _UNESCAPED
 }

@@ -1,4 +1,4 @@
-"""File ownership checks, which keep other users' files from being loaded as code."""
+"""File ownership checks, which prevent other users' files from being loaded as code."""
 
 from __future__ import annotations
 

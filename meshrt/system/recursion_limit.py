@@ -1,36 +1,38 @@
-"""Room for deep recursion, and a recursion limit that is reached before the stack is full.
+"""The stack size and the recursion limit, configured for deep recursion.
 
-Mesh programs recurse where others loop. A Python-to-Python call takes no C stack since
-CPython 3.11, but in 3.11 every generator in a chain of `yield from` does (about 400 bytes),
-as does any C function that calls back: most take 700 bytes for each level that the recursion
-limit counts, a sort whose key function sorts takes 2,400. A full stack kills the interpreter,
-so the limit has to fit the stack.
+Mesh programs often use recursion instead of loops. Since CPython 3.11, a Python-to-Python call uses
+no C stack. In 3.11, however, each generator in a `yield from` chain uses about 400 bytes. So does
+any C function that calls back into Python: most use 700 bytes per level of recursion, and a sort
+whose key function sorts uses 2,400. A stack overflow crashes the interpreter, so the recursion
+limit must fit the stack.
 
-On Linux the main thread's stack grows while the program runs, up to its limit at that moment
-or to the next mapping below it; so the limit is raised to 640 MB, of which only what is used
-becomes memory. Where that cannot be done on 3.11 (another system, another thread, a hard
-limit) recursion gets what the stack allows. From 3.12 on the interpreter counts C calls by
-themselves, to 10,000. At the worst, in sorts that sort to compare, these take 13 MB, 5,200 bytes
-for each Python call between them: so recursion is held back there, too, where Linux gives less.
+On Linux, the main thread's stack grows on demand, up to the current resource limit or the next
+mapping below it. This module raises the limit to 640 MB, of which only the used part consumes
+memory. If that is impossible on 3.11 (on another OS, in another thread, or under a hard limit), the
+recursion limit is reduced to fit the stack.
 
-This module is loaded on every start and imports only what the interpreter has anyway.
+From 3.12 on, the interpreter separately limits C recursion to 10,000 calls. The worst case, a sort
+whose comparison sorts, then needs 13 MB, or 5,200 bytes per Python call. The recursion limit is
+therefore also reduced on these versions if Linux provides a smaller stack.
+
+Every program imports this module, so it imports only modules that are already loaded.
 """
 
 from __future__ import annotations
 
 import sys
 
-# The depth of recursion, in calls, on Python 3.11.
+# The maximum recursion depth on Python 3.11, in calls.
 _DEPTH_3_11 = 240_000
 
 _STACK = 640 << 20
 _USUAL_STACK = 8 << 20
 _BYTES_A_LEVEL = 2600 if sys.version_info < (3, 12) else 5500
 
-# What the C calls that the interpreter allows from 3.12 on take at the worst.
+# The worst-case stack use at the C recursion limit of Python 3.12 and later, in bytes.
 _ALL_C_CALLS = 16 << 20
 
-# What the kernel keeps free between the stack and the next mapping, with something to spare.
+# The kernel's guard gap between the stack and the next mapping, plus a margin.
 _GUARD = 2 << 20
 
 
@@ -47,7 +49,7 @@ def allow_recursion(depth: int, least: int = 0) -> None:
 
 
 def _enlarge() -> int:
-    """Let the stack of this thread grow: how many bytes it may have."""
+    """Raise this thread's stack limit if possible, and return the usable size in bytes."""
     if sys.platform != "linux" or _in_other_thread():
         return _USUAL_STACK
     import resource
@@ -68,7 +70,7 @@ def _in_other_thread() -> bool:
 
 
 def _room() -> int:
-    """How large the stack of the main thread can become before it meets another mapping."""
+    """Return the size to which the main thread's stack can grow before it hits another mapping."""
     below = 0
     try:
         with open("/proc/self/maps", "rb") as maps:

@@ -1,15 +1,14 @@
 """Writing to standard output and standard error.
 
-One call is one write, at once, in UTF-8 and without newline translation. When nobody reads any
-more (a closed pipe, as behind `| head`), the program ends quietly with status 1, as a C program
-would by SIGPIPE.
+Each call writes and flushes its string as a unit, in UTF-8 and without newline translation. On a
+broken pipe, for example with `| head`, the program exits quietly with status 1, much as SIGPIPE
+terminates a C program.
 
-A program without processes writes here and now, however long that takes. While processes run,
-`meshrt.process.scheduling.async_stdio` sees to it that only the one that prints waits; it puts
-itself into `OUTPUT` and `ERROR`.
+A program without processes uses blocking writes. While processes run,
+`meshrt.process.scheduling.async_stdio` installs its writers in `OUTPUT` and `ERROR`, so that only
+the printing process blocks.
 
-A write must not be interrupted by another actor that writes. This module does not allow
-pre-emption.
+This module is not preemptible, because writes from different actors must not interleave.
 """
 
 from __future__ import annotations
@@ -24,12 +23,12 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from typing import Any
 
-    # Writes text to the stream; `report`: it is a line of the runtime, and nobody waits for it.
+    # `(stream, text, report)`. `report` marks a runtime message, for which no process waits.
     Writer = Callable[[Any, str, bool], None]
 
 
 class StdStream:
-    """A standard stream: `write(stream, text, report)` is how text gets there at present."""
+    """A standard stream, whose `write(stream, text, report)` function can be replaced."""
 
     __slots__ = ("write",)
 
@@ -40,7 +39,7 @@ class StdStream:
 
 
 def write_out(text: str) -> None:
-    """Write `text` to standard output. Ends the program when that cannot be."""
+    """Write `text` to standard output, or exit the program if that fails."""
     try:
         OUTPUT.write(sys.stdout, text, False)
     except (OSError, ValueError) as failure:
@@ -48,8 +47,8 @@ def write_out(text: str) -> None:
 
 
 def exit_on_write_error(failure: OSError | ValueError) -> None:
-    """End the program, which cannot write to standard output: quietly when nobody reads it."""
-    # ValueError is what a Python stream that is closed raises.
+    """Exit with status 1 after a failed write to stdout. A closed stream is not reported."""
+    # A closed Python stream raises ValueError.
     if not isinstance(failure, (BrokenPipeError, ValueError)):
         try:  # noqa: SIM105 - contextlib costs every program 3 ms at its start
             write_now(sys.stderr, f"cannot write to standard output: {failure.strerror}\n")
@@ -61,8 +60,8 @@ def exit_on_write_error(failure: OSError | ValueError) -> None:
 def write_error(text: str, *, report: bool = False) -> None:
     """Write `text` to standard error. It is lost if the stream is closed.
 
-    With `report`, `text` is one line from the runtime and may quote untrusted strings. It goes
-    through `safe_line`, and no process waits until it is written.
+    With `report`, `text` is one line from the runtime and may quote untrusted strings. It is
+    sanitized with `safe_line`, and no process waits until it is written.
     """
     if report:
         queue_error_line(safe_line(text.removesuffix("\n")))
@@ -83,7 +82,7 @@ def _write_error(text: str, report: bool) -> None:
 
 
 def write_now(stream: Any, text: str, _report: bool = False) -> None:
-    """Write `text` to a stream, and wait as long as that takes. Raises OSError and ValueError."""
+    """Write `text` to a stream, blocking as long as necessary. Raises OSError and ValueError."""
     if stream is None:
         raise BrokenPipeError
     binary = getattr(stream, "buffer", None)
@@ -103,15 +102,15 @@ def _write_bytes(binary: Any, data: bytes) -> None:
                 if written == len(data):
                     data = b""
                 else:
-                    # A stream without a buffer may take a part.
+                    # An unbuffered stream may write only part of the data.
                     data = data[written or 0 :]
                     continue
             binary.flush()
             return
         except BlockingIOError as busy:
-            # A non-blocking descriptor, shared with whoever made it so.
+            # Another program that shares the descriptor may have set it to non-blocking.
             data = data[busy.characters_written :]
-            import select  # Not at the top: nearly always there is room.
+            import select  # Imported lazily, because this case is rare.
 
             select.select([], [binary.fileno()], [])
 

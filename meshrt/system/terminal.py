@@ -33,10 +33,10 @@ def escape_controls(text: str, *, keep: str = "") -> str:
     r"""Return `text` with a visible escape, such as `\n` or `\u001b`, for each control character.
 
     This covers C0, DEL, C1, U+2028, U+2029, the bidirectional controls and lone surrogates, which
-    stand for the undecodable bytes of a file name. The characters in `keep` are not escaped.
+    represent the undecodable bytes of a file name. The characters in `keep` are not escaped.
 
-    The escapes are those of JSON and backslashes are left alone. So a single line of JSON keeps its
-    value, and escaping twice changes nothing.
+    The escapes are those of JSON, and backslashes are unchanged. A single line of JSON therefore
+    retains its value, and escaping is idempotent.
     """
     if text.isprintable():
         return text
@@ -48,7 +48,7 @@ def escape_controls(text: str, *, keep: str = "") -> str:
 
 
 def escape_lines(text: str) -> str:
-    """Escape control characters in text of several lines. Newlines and tabs are kept."""
+    """Escape the control characters in multi-line text, except for newlines and tabs."""
     return escape_controls(text, keep="\n\t")
 
 
@@ -64,10 +64,10 @@ def hide_passwords(text: str, *, keep_length: bool = False) -> str:
 def safe_line(text: str, limit: int = MAX_LINE) -> str:
     """Return a message as one line without control characters or the passwords of URLs.
 
-    A message of more than `limit` characters is cut, and the result says how many are missing.
+    A message of more than `limit` characters is truncated, with a count of the omitted characters.
     """
-    # The bound keeps a huge message from stalling other processes. The margin lets the search see
-    # the whole of a password that crosses the limit.
+    # The bound prevents a huge message from stalling other processes. The margin lets the search
+    # see the whole of a password that crosses the limit.
     searched = limit + 1024
     hidden = hide_passwords(text[:searched])
     line = hidden[:limit]

@@ -22,13 +22,13 @@ from trio.lowlevel import wait_readable, wait_writable
 
 Options = dict[str, str]
 
-# The seconds that each address may take if `connect_timeout` is not set.
+# The timeout for each address if `connect_timeout` is not set, in seconds.
 _DEFAULT_TIMEOUT: Final = 10
 
 _SYSTEM_ERRORS: Final = {os.strerror(number): number for number in errno.errorcode}
 _TIMED_OUT: Final = os.strerror(errno.ETIMEDOUT)
 
-# The usual CA bundles, for a Python that does not know the system's.
+# Common CA bundle paths, for Python builds that cannot locate the system's bundle.
 _CA_BUNDLES: Final = (
     "/etc/ssl/certs/ca-certificates.crt",
     "/etc/pki/tls/certs/ca-bundle.crt",
@@ -46,7 +46,7 @@ class ConnectionFailed(Exception):
 
 
 class _Address(NamedTuple):
-    """One place to try. The fields are libpq's options; `hostaddr` is empty for a Unix socket."""
+    """A candidate address. The fields are libpq options. `hostaddr` is empty for a Unix socket."""
 
     host: str
     hostaddr: str
@@ -114,7 +114,7 @@ async def _connect(given: Options) -> pq.abc.PGconn:
         try:
             if await _establish(connection, timeout):
                 return connection
-            # libpq moves on after other failures, but cannot be told to skip a silent server.
+            # libpq moves on after other failures, but has no way to skip an unresponsive server.
             silent = _current(connection)
         except BaseException:
             connection.finish()
@@ -164,7 +164,7 @@ def _ca_bundle() -> str:
 
 
 def _timeout(options: Options) -> float:
-    """Return the seconds that each address may take."""
+    """Return the timeout for each address, in seconds."""
     try:
         seconds = int(options.get("connect_timeout", _DEFAULT_TIMEOUT))
         return float(seconds) if seconds > 0 else inf
@@ -229,10 +229,10 @@ def _matches(address: _Address, current: _Address) -> bool:
 
 def explain(message: str) -> str:
     """Convert libpq's report of a failed connection into the error that the program gets."""
-    # The report has a line for each attempt, and indented lines of advice.
+    # The report has a line for each attempt, and indented lines with hints.
     lines = [line for line in message.strip().splitlines() if not line.startswith("\t")]
     attempts = [line.partition(" failed: ")[2] for line in lines if line.startswith("connection ")]
-    # A server that answered says more than an address that refused the connection.
+    # An error from a server is more informative than a system error such as ECONNREFUSED.
     reasons = sorted(filter(None, attempts), key=lambda reason: reason in _SYSTEM_ERRORS)
     reason = reasons[0] if reasons else message.strip()
     if reason.startswith("FATAL:"):

@@ -1,4 +1,4 @@
-"""Opening of sessions. The first one imports psycopg."""
+"""Opening of PostgreSQL sessions. psycopg is imported on first use."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ async def _open(url: str, seconds: float) -> Variant:
     from trio import to_thread
 
     try:
-        # It takes long enough to hold up others.
+        # The import is slow enough to stall other processes.
         await to_thread.run_sync(_load)
     except ImportError:
         return Err(_NOT_INSTALLED)
@@ -62,5 +62,5 @@ async def _open(url: str, seconds: float) -> Variant:
 
 
 def _load() -> None:
-    """Import psycopg. An ImportError may also say that its library libpq is missing."""
+    """Import psycopg. Also raises ImportError if libpq is missing."""
     import psycopg.adapt  # noqa: F401

@@ -1,4 +1,4 @@
-"""LISTEN and NOTIFY as messages. A listener is a process with a connection of its own."""
+"""LISTEN and NOTIFY as messages. Each listener is a process with a dedicated connection."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ if TYPE_CHECKING:
 
 # The milliseconds without a notification after which the listener tests its connection.
 _HEARTBEAT_MS: Final = 15_000
-# The seconds that the server has to answer that test.
+# The timeout for that test, in seconds.
 _HEARTBEAT_TIMEOUT: Final = 15.0
 
-# The test notification has 500 times 10 ms to arrive.
+# Poll for the test notification every 10 ms, for up to 5 seconds.
 _PROBE_POLLS: Final = 500
 _PROBE_POLL_MS: Final = 10
 
@@ -86,7 +86,7 @@ def _probe(
 ) -> Generator[Any, Any, str | None]:
     """Return an error unless a notification reaches the session while the session is idle.
 
-    That works behind a pooler in session mode. In transaction mode, LISTEN succeeds too, but an
+    This works through a pooler in session mode. In transaction mode, LISTEN succeeds too, but an
     idle client has no server connection.
     """
     opened = yield from open_session(me, url)

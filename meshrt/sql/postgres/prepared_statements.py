@@ -1,11 +1,12 @@
-"""Which statements a server has prepared for a connection.
+"""The prepared-statement cache of a PostgreSQL connection.
 
-A text is prepared when it has been used a few times: from then on the server neither reads nor
-plans it anew. When a table changes, the server makes a new plan but keeps the old types of the
-parameters, and tells nobody: `01234` would be stored as `1234` in what is a column of texts by now.
-So only queries use plans, and only those whose parameters are read exactly or refused. What is
-refused is asked again without the plan, which is why transactions use none: they do not survive an
-error.
+A statement is prepared after a few uses, which saves the server from parsing and planning it again.
+When a table changes, the server replans the statement but silently retains the old parameter types:
+`01234` would be stored as `1234` in a column that has become a text column.
+
+Therefore only SELECT queries use prepared statements, and only if their parameter types either
+parse a value exactly or reject it. A rejected query is retried unprepared. An error aborts a
+transaction, so prepared statements are not used inside transactions.
 """
 
 from __future__ import annotations
@@ -15,30 +16,37 @@ import re
 from collections.abc import Iterable
 from typing import Final
 
-# At which use a text is prepared, how many are at most, and how many others are counted.
+# The number of uses at which a statement is prepared, the maximum number of prepared statements,
+# and the maximum number of other statements whose uses are counted.
 _USES: Final = 5
 _MOST: Final = 100
 _COUNTED: Final = 1_000
 
-# Begin the command tags of what may change the columns of a query.
+# Prefixes of the command tags of statements that may invalidate prepared statements.
 _CHANGES: Final = (b"CREATE", b"ALTER", b"DROP", b"DISCARD", b"DEALLOCATE")
 
-# Not WITH, which may write.
+# WITH is excluded because it may write.
 _QUERY: Final = re.compile(r"\s*select\b", re.IGNORECASE)
 
-# boolean, bigint, smallint, integer, uuid. A date would drop the time, a real digits, and a text
-# would compare as one with a column of citext.
+# The OIDs of boolean, bigint, smallint, integer and uuid. A date would drop the time, a real would
+# drop digits, and a text would be compared case-sensitively with a citext column.
 _EXACT: Final = frozenset((16, 20, 21, 23, 2950))
 
 DOUBTFUL: Final = (b"0A", b"22", b"26", b"42")
-"""The classes of errors that an old plan may be to blame for: it would give other columns, a value
-is not of the old type, the plan is not known (a pooler may lend several connections of a server by
-turns), there is no operator for the old type."""
+"""The SQLSTATE classes that a stale prepared statement can cause.
+
+In order: the result columns have changed, a value does not fit the old type, the statement is
+unknown (a pooler may switch server connections), and no operator exists for the old type.
+"""
 
 
 class Plans:
-    """`names` has the names of those that are prepared, None for a plan that is not to be used.
-    With `discarded` the server still has some that are not in it."""
+    """The prepared statements of one connection.
+
+    Attributes:
+        names: The server-side name for each prepared SQL string, or None if it is unsafe to use.
+        discarded: Whether the server still has statements that were removed from `names`.
+    """
 
     __slots__ = ("_uses", "discarded", "names")
 
@@ -48,7 +56,7 @@ class Plans:
         self._uses: dict[str, int] = {}
 
     def due(self, sql: str) -> bool:
-        """Count a use of a text without a plan: whether it is time to prepare it."""
+        """Count an unprepared use of `sql`, and return whether it should now be prepared."""
         if sql in self.names or not _QUERY.match(sql):
             return False
         uses = self._uses.get(sql, 0) + 1
@@ -62,22 +70,24 @@ class Plans:
         return True
 
     def new_name(self) -> bytes:
-        """Return a random name. Behind a pooler that goes undetected, a counter would name the
-        statements of other clients."""
+        """Return a random statement name.
+
+        With an undetected pooler, sequential names would collide with those of other clients.
+        """
         return b"mesh_" + os.urandom(16).hex().encode()
 
     def prepared(self, sql: str, name: bytes, types: Iterable[int]) -> None:
-        """The server has the text under that name, with parameters of these types."""
+        """Record that the server has prepared `sql` as `name`, with these parameter types."""
         self._uses.pop(sql, None)
         self.names[sql] = name if _EXACT.issuperset(types) else None
 
     def forget(self) -> None:
-        """Use none of those that are prepared."""
+        """Invalidate all prepared statements."""
         if self.names:
             self.names.clear()
             self.discarded = True
 
     def done(self, tag: bytes) -> None:
-        """A statement with that command tag has run that gives no rows."""
+        """Invalidate the cache if the command tag of a completed statement requires it."""
         if self.names and tag.startswith(_CHANGES):
             self.forget()

@@ -1,4 +1,4 @@
-"""What a PostgreSQL server gives, as programs get it: texts, numbers of rows, errors."""
+"""Conversion of PostgreSQL results to rows, row counts and error messages."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _FAILED: Final = int(pq.ExecStatus.FATAL_ERROR)
 
 
 BYTEA: Final = 17
-"""The OID of the type."""
+"""The OID of the type `bytea`."""
 
 _FLOATS: Final = (700, 701, 1021, 1022)
 
@@ -55,7 +55,7 @@ class _Texts:
         self.adapters.register_loader(BYTEA, _BlobLoader)
 
 
-# In C it takes a quarter of the time that it takes to ask for each value.
+# psycopg's C loader is four times as fast as fetching each value from Python.
 _transformer: Final = Transformer(_Texts())
 
 
@@ -81,18 +81,18 @@ def _columns(*names: bytes | None) -> Columns:
 
 
 def count(result: pq.abc.PGresult) -> Variant:
-    """`Ok` of the last number of the command tag, or `Err`."""
+    """Return `Ok` with the row count from the command tag, or `Err`."""
     if result.status == _TUPLES or result.status in _DONE:
         return Ok(result.command_tuples or 0)
     return Err(error(result))
 
 
 def error(result: pq.abc.PGresult) -> str:
-    """An error of the server: five fields with tabs between them."""
+    """Return the error message of a result. A server error has five tab-separated fields."""
     if result.status != _FAILED:
         return "read query: COPY from and to the client is not supported"
     fields = [result.error_field(field) or b"" for field in _FIELDS]
     if not fields[-1]:
-        # One of libpq.
+        # The error comes from libpq rather than from the server.
         return f"read query: {result.get_error_message()}"
     return b"\t".join(fields).decode("utf-8", "replace")

@@ -1,11 +1,11 @@
-"""A PostgreSQL connection that processes share.
+"""A PostgreSQL connection that processes can share.
 
-Statements run one after the other, in the order in which processes ask for them. The reactor tells
-when something has come; whoever waits for the result goes on in the same turn.
+Statements run sequentially, in FIFO order. The reactor reads the response and resumes the waiting
+process within the same iteration of the event loop.
 
-A connection is *taken* while a process runs a statement, and until it is ready for the next. If the
-process is killed meanwhile, the server is told to stop, and the rest of its answer is read before
-anybody else gets the connection.
+A connection is *taken* from the start of a statement until it is ready for the next. If the process
+is killed during that time, the statement is cancelled, and the rest of the response is drained
+before another process gets the connection.
 """
 
 from __future__ import annotations
@@ -27,8 +27,8 @@ from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.sql_strings import NULL, Blob
 
-# For how many seconds the server may say nothing: in the middle of a statement, and after it was
-# told to stop. How long it may take to tell it.
+# Timeouts in seconds: for a read during a statement, for a read after a cancellation, and for
+# sending the cancel request.
 _SILENCE: Final = 30.0
 _STOPPING: Final = 10.0
 _TELLING: Final = 3.0
@@ -43,7 +43,7 @@ _COPY_OUT: Final = int(pq.ExecStatus.COPY_OUT)
 
 _CLOSED: Final = Err("connection is closed")
 
-# What the server would say if libpq could send it.
+# The error that the server would return for a NUL character, which libpq cannot send.
 _NULL_BYTE: Final = Err('22021\t\t\t\tinvalid byte sequence for encoding "UTF8": 0x00')
 
 # Floats are exact only if `extra_float_digits` is positive. The server does not report its changes.
@@ -62,8 +62,8 @@ class PostgresSession:
 
     Attributes:
         usable: False after the connection is closed or lost.
-        patience: The seconds for which the server may be silent during a statement.
-        pooled: Whether a connection pooler or another proxy stands before the server.
+        read_timeout: The maximum time without data from the server during a statement, in seconds.
+        pooled: Whether the connection passes through a connection pooler or another proxy.
         subscriber: A function that receives `Ok((channel, payload))` for each notification, and
             `Err(reason)` when the connection closes.
     """
@@ -99,12 +99,12 @@ class PostgresSession:
         self._plans = Plans()
         self._waiters: WaitQueue[bool] = WaitQueue(lambda _turn: self._settle())
         self._taken = False
-        # The server has been asked, and has not answered in full; `_process` waits for `_result`.
+        # Whether a request is in flight. `_process` waits for its `_result`.
         self._asked = False
         self._process: Process | None = None
         self._result: Result | None = None
         self._copying = False
-        # What is to be done before anybody else gets the connection.
+        # Cleanup that must finish before another process gets the connection.
         self._stopping = False
         self._rolling_back = False
         self._ending = False
@@ -118,10 +118,10 @@ class PostgresSession:
         self._reactor = current_reactor()
         self._reactor.add(self._number, self, READ)
 
-    # What processes ask for.
+    # Methods for Mesh processes.
 
     def start(self, me: Process, seconds: float) -> Generator[Any, Any, Variant]:
-        """Learn how the server behaves, within `seconds`. Return `Ok(self)` or `Err`."""
+        """Probe the server's settings within `seconds`. Return `Ok(self)` or `Err`."""
         usual, self.patience = self.patience, min(seconds, self.patience)
         found: Any = yield from self.query(me, _PROBE, ())
         self.patience = usual
@@ -141,29 +141,29 @@ class PostgresSession:
     def query(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
-        """`Ok` of the rows that a statement gives, or `Err`."""
+        """Run a statement and return `Ok(rows)` or `Err`."""
         result = yield from self._run(me, sql, parameters)
         return result if isinstance(result, Err) else rows(result, self._rounds_floats)
 
     def execute(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
-        """`Ok` of the number of rows that a statement has changed, or `Err`."""
+        """Run a statement and return `Ok(number of affected rows)` or `Err`."""
         result = yield from self._run(me, sql, parameters)
         return result if isinstance(result, Err) else count(result)
 
     @property
     def in_transaction(self) -> bool:
-        """Whether a transaction is open, or may be when all that was asked for has been done."""
+        """Whether a transaction is open, or may be open once the pending statements have run."""
         return self.usable and self._connection.transaction_status != _IDLE
 
     @property
     def aborted(self) -> bool:
-        """Whether there is a transaction that can only be rolled back."""
+        """Whether the current transaction has failed and can only be rolled back."""
         return self.usable and self._connection.transaction_status == _ABORTED
 
     def test(self, me: Process, seconds: float) -> Generator[Any, Any, bool]:
-        """Whether the server answers within so many seconds."""
+        """Run a health check, and return whether the server responds within `seconds`."""
         usual, self.patience = self.patience, seconds
         try:
             result = yield from self._run(me, "SELECT 1", ())
@@ -172,24 +172,24 @@ class PostgresSession:
         return not isinstance(result, Err)
 
     def reset(self) -> None:
-        """Roll back what is open, before the next statement."""
+        """Roll back any open transaction before the next statement runs."""
         self._rolling_back = True
         if not self._taken:
             self._taken = True
             self._settle()
 
     def end(self) -> None:
-        """Close the connection when the statements that wait have run."""
+        """Close the connection after the queued statements have run."""
         self._ending = True
         if not self._taken:
             self.close()
 
-    # The turn of one process.
+    # Statement execution.
 
     def _run(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Result | Err]:
-        """The result of a statement."""
+        """Acquire the connection, run a statement, and return the libpq result or `Err`."""
         if self._taken:
             yield from self._waiters.wait(me)
         self._taken = True
@@ -242,7 +242,7 @@ class PostgresSession:
         """Return the statements that restore the settings on which exact results depend."""
         connection = self._connection
         wrong = []
-        # The server reports these two, and a pooler keeps them for each client.
+        # The server reports changes to these two settings, and a pooler tracks them per client.
         if not (connection.parameter_status(b"DateStyle") or b"ISO").startswith(b"ISO"):
             wrong.append(b"SET DateStyle = ISO")
         if connection.parameter_status(b"client_encoding") not in (b"UTF8", None):
@@ -254,9 +254,9 @@ class PostgresSession:
     def _unprepared(
         self, me: Process, sql: str, values: list[bytes | None], types: list[int] | None
     ) -> Generator[Any, Any, Result | Err]:
-        """Run a statement without a plan, and prepare it if it is used often.
+        """Run a statement unprepared. If it is used often, also prepare it for later.
 
-        `types` has the OID of each binary parameter, and 0 for each text.
+        `types` has the OID of each binary parameter, and 0 for each string.
         """
         if "\0" in sql:
             return Err("send query: SQL contains null byte")
@@ -277,7 +277,7 @@ class PostgresSession:
         return result
 
     def _prepare(self, me: Process, sql: str) -> Generator[Any, Any, Result | Err]:
-        """Have a text prepared, if the server will: its last answer."""
+        """Try to prepare `sql`, and return the server's last response."""
         connection = self._connection
         plans = self._plans
         if plans.discarded:
@@ -301,32 +301,32 @@ class PostgresSession:
         return result
 
     def _ask(self, me: Process) -> None:
-        """Let the process wait for the answer to what has just been sent: its next `yield` has
-        it."""
+        """Flush the queued request. The process receives the response from its next `yield`."""
         self._send(self.patience)
         self._process = me
         me.awaiting = self
         scheduler.operations += 1
 
     def _send(self, seconds: float) -> None:
-        """Send what libpq has taken; the server has so many seconds for a first sign."""
+        """Flush libpq's output buffer, and set a read timeout of `seconds`."""
         self._asked = True
         self.due = monotonic() + seconds
         if self._connection.flush():
             self._reactor.change(self._number, READ | WRITE)
 
     def _answer(self, answer: Result | Err | None) -> None:
-        """The process need not wait any longer."""
+        """Resume the waiting process, if any, with `answer`."""
         process, self._process = self._process, None
         if process is not None:
             scheduler.operations -= 1
             process.answer(self, answer)
 
     def _settle(self) -> None:
-        """The turn of a process is over, or a step of what has to be done after it: do the next,
-        and let the next process have the connection in the end."""
+        """Run the next cleanup step after a statement, or pass the connection to the next
+        waiter.
+        """
         if self._process is not None:
-            # It was killed while it waited.
+            # The process was killed while it waited for the response.
             self._answer(None)
         if self._asked:
             if not self._stopping and self.usable:
@@ -334,7 +334,7 @@ class PostgresSession:
                 self.due = monotonic() + _STOPPING
                 scheduler.nursery.start_soon(self._stop, self._connection.get_cancel())
         elif self._stopping:
-            # The request to stop is still under way, and must not hit another statement.
+            # The cancel request is still in flight, and must not hit another statement.
             return
         elif self._rolling_back and self.usable:
             self._rolling_back = False
@@ -348,7 +348,7 @@ class PostgresSession:
                 self.close()
 
     async def _stop(self, cancel: pq.abc.PGcancel) -> None:
-        """Tell the server to stop the statement that runs, also when the program is ending."""
+        """Send a cancel request for the running statement, even during shutdown."""
         with suppress(OperationalError), trio.move_on_after(_TELLING) as scope:
             scope.shield = True
             await trio.to_thread.run_sync(cancel.cancel, abandon_on_cancel=True)
@@ -367,7 +367,7 @@ class PostgresSession:
         except OperationalError as error:
             self._lose(_waiters(error))
 
-    # What the reactor tells.
+    # Reactor callbacks.
 
     def ready(self, events: int) -> None:
         connection = self._connection
@@ -404,7 +404,7 @@ class PostgresSession:
                 self.subscriber(Ok((found.relname.decode(), found.extra.decode())))
 
     def _skip_copy(self) -> bool:
-        """Pass over the data of a COPY; False if there is more to come."""
+        """Discard COPY data. Return False if more is still to arrive."""
         while True:
             size, _ = self._connection.get_copy_data(1)
             if size <= 0:
@@ -423,7 +423,7 @@ class PostgresSession:
         if self._process is None:
             self._lose("the server does not answer")
         else:
-            # Its turn ends, and the statement is stopped.
+            # The resumed process releases the connection, which cancels the statement.
             self.due = now + _STOPPING
             self._answer(Err("read query: timed out"))
 
@@ -431,12 +431,12 @@ class PostgresSession:
         self._lose("connection is closed")
 
     def _lose(self, reason: str) -> None:
-        """Close the connection; who waits for an answer is told why there is none."""
+        """Close the connection, and report `reason` to the waiting process and the subscriber."""
         if not self.usable:
             return
         self.usable = False
         self.due = NEVER
-        # libpq has closed the socket of a connection that is lost.
+        # If the connection was lost, libpq has already closed the socket.
         with suppress(OSError):
             self._reactor.remove(self._number)
         if self.subscriber is not None:
@@ -453,13 +453,13 @@ class PostgresSession:
 
 
 def _state(result: Result | Err) -> bytes:
-    """The SQLSTATE of an error of the server; empty for all else."""
+    """Return the SQLSTATE of a server error, or `b""` for any other result."""
     if isinstance(result, Err) or result.status != _FAILED:
         return b""
     return result.error_field(pq.DiagnosticField.SQLSTATE) or b""
 
 
 def _waiters(error: OperationalError) -> str:
-    """The first line of a message of libpq, without what psycopg says before it; advice follows."""
+    """Return the first line of a libpq error, without psycopg's prefix or the hints after it."""
     line = str(error).strip().partition("\n")[0]
     return line.partition(" failed: ")[2] or line

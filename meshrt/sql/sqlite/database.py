@@ -1,7 +1,7 @@
-"""A SQLite database: one statement at a time, with texts for parameters, and failures as `Err`.
+"""Synchronous access to a SQLite database, with string parameters and `Err` for failures.
 
-Python's `sqlite3` is used without its own transactions. Nothing here knows of processes:
-`sqlite_connection` has a thread make the calls.
+The implicit transactions of Python's `sqlite3` are disabled. This module is independent of
+processes: `meshrt.sql.sqlite.session` calls it from a worker thread.
 """
 
 from __future__ import annotations
@@ -20,53 +20,54 @@ from meshrt.system.terminal import hide_passwords
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.sql_strings import NULL, Blob
 
-# How many milliseconds a statement waits for another connection's transaction.
+# The busy timeout: how long a statement waits for another connection's lock, in milliseconds.
 _PATIENCE: Final = 5_000
 
-# How many seconds a query may take that is tried in place, and after how many of SQLite's
-# instructions it is looked at.
+# The time budget in seconds for a query that runs inline, and the number of SQLite VM instructions
+# between two checks of that budget.
 _BRIEF: Final = 0.001
 _INSTRUCTIONS: Final = 1_000
 
-# One that made the processor work longer is not tried in place again for so many times as long.
-# How many such texts are remembered.
+# A query that exceeds the budget does not run inline again for this multiple of its CPU time. The
+# second constant limits how many such queries are remembered.
 _REST: Final = 20
 _MOST_LENGTHY: Final = 1_000
 
 _NOT_IN_PLACE: Final = (sqlite3.SQLITE_INTERRUPT, sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED)
 
 Table = tuple[list[str], list[tuple[Any, ...]]]
-"""The names of the columns, and rows as `sqlite3` gives them."""
+"""The column names and the rows that `sqlite3` returns."""
 
 
 def open_database(path: str, strict: bool = False) -> Variant:
-    """Open or create the file `path`. Return `Ok` of a `Database` with that `strict`, or `Err`."""
+    """Open or create the file `path`. Return `Ok(Database(path, strict))` or `Err`."""
     if "\0" in path:
         return Err("path contains null byte")
     try:
         return Ok(Database(path, strict))
     except sqlite3.Error as error:
-        # The caller may have passed the URL of a PostgreSQL database by mistake.
+        # The caller may have accidentally passed a PostgreSQL URL with a password.
         return Err(f"{error}: {hide_passwords(path)}")
 
 
 class Database:
-    """An open database. Only one thread at a time may use it, but for `interrupt`.
+    """An open database. Except for `interrupt`, only one thread at a time may use it.
 
-    A `strict` one refuses what PostgreSQL refuses, too: names in double quotes that are unknown,
-    which SQLite takes for texts, and violations of `REFERENCES`. After a failure has made SQLite
-    roll a transaction back, it refuses all but `ROLLBACK`, because each later statement would be
-    committed on its own."""
+    In `strict` mode it behaves like PostgreSQL. It enforces foreign keys, and it rejects unknown
+    double-quoted identifiers, which SQLite would treat as strings. After an error has rolled back a
+    transaction, it rejects everything except `ROLLBACK`, because each later statement would
+    otherwise be committed separately.
+    """
 
     def __init__(self, path: str, strict: bool = False) -> None:
-        """Raises `sqlite3.Error`."""
+        """Open the database. Raises `sqlite3.Error`."""
         self.closed = False
         self.strict: Final = strict
         path = to_os(path)
         self._connection = sqlite3.connect(
             path, timeout=_PATIENCE / 1000, isolation_level=None, check_same_thread=False
         )
-        # A database in memory has no file.
+        # An in-memory database has no file.
         self._path = os.path.abspath(path) if path not in ("", ":memory:") else None
         self._file = self._present_file()
         self._connection.text_factory = _decoded
@@ -79,7 +80,7 @@ class Database:
         self._lengthy: dict[str, float] = {}
 
     def close(self) -> None:
-        """Roll back a transaction that is open, and close the database."""
+        """Close the database, rolling back any open transaction."""
         self.closed = True
         self._connection.close()
 
@@ -99,11 +100,11 @@ class Database:
 
     @property
     def lost(self) -> bool:
-        """Whether the file has been deleted or replaced: nobody else sees what is written here."""
+        """Whether the file has been deleted or replaced, so that writes are invisible to others."""
         return self._present_file() != self._file
 
     def _present_file(self) -> tuple[int, int] | None:
-        """What tells the file that has the path now from others; None if there is none."""
+        """Return the device and inode of the file now at the path, or None if it is missing."""
         if self._path is None:
             return None
         try:
@@ -117,12 +118,12 @@ class Database:
         return not self.closed and (self._aborted or self._connection.in_transaction)
 
     def reset(self) -> None:
-        """Roll back a transaction that is open."""
+        """Roll back any open transaction."""
         if self.in_transaction:
             self.execute("ROLLBACK", ())
 
     def select(self, sql: str, parameters: Sequence[str]) -> Table | Variant:
-        """All rows that a statement gives, or `Err`."""
+        """Run a statement and return all of its rows, or `Err`."""
         try:
             found = self._read(sql, parameters)
             self._wait_for_locks(True)
@@ -131,8 +132,10 @@ class Database:
             return Err(str(error))
 
     def select_in_place(self, sql: str, parameters: Sequence[str]) -> Table | Variant | None:
-        """`select`, if that takes no time worth mentioning. None if it might, or does: then nothing
-        has happened."""
+        """Try to run a short query inline, in the scheduler's thread.
+
+        Returns None, without side effects, if the query might be slow or exceeds its time budget.
+        """
         try:
             found = self._read(sql, parameters)
             now = monotonic()
@@ -156,7 +159,7 @@ class Database:
             return Err(str(error))
 
     def execute(self, sql: str, parameters: Sequence[str]) -> Variant:
-        """`Ok` of the number of rows that a statement has changed, or `Err`."""
+        """Run a statement and return `Ok(number of affected rows)` or `Err`."""
         if sql == "BEGIN":
             return self._begin()
         if self._aborted and sql.strip("; \n").upper() == "ROLLBACK":
@@ -179,16 +182,18 @@ class Database:
             return Err(str(error))
 
     def _begin(self) -> Variant:
-        """Begin a transaction that may write. One that began to read could not wait for the lock
-        when it comes to write: what it has read might have changed meanwhile, and SQLite refuses it
-        at once."""
+        """Begin a transaction and acquire the write lock immediately.
+
+        A deferred transaction cannot wait for the lock when it upgrades from reading to writing.
+        Its snapshot may be stale by then, so SQLite fails at once.
+        """
         begun = self.execute("BEGIN IMMEDIATE", ())
         if isinstance(begun, Err) and "readonly" in begun._0:
             return self.execute("BEGIN DEFERRED", ())
         return begun
 
     def _read(self, sql: str, parameters: Sequence[str]) -> Statement:
-        """Scan a statement. Raises `_Refused` if it cannot run with these parameters."""
+        """Scan a statement. Raises `_StatementError` if it cannot run with these parameters."""
         if self.closed:
             raise _Refused("connection is closed")
         if self._aborted:
@@ -232,7 +237,7 @@ class Database:
             cursor.close()
 
     def _wait_for_locks(self, patient: bool) -> None:
-        """Say whether statements wait for others that have locked the database."""
+        """Enable or disable the busy timeout."""
         if patient is not self._patient:
             self._connection.execute(f"PRAGMA busy_timeout = {_PATIENCE if patient else 0}").close()
             self._patient = patient
@@ -247,7 +252,9 @@ class Database:
 
 
 class _Refused(Exception):
-    """What SQLite would say to a caller in C, and Python says otherwise."""
+    """An error that this module detects, worded like SQLite's C API where that has an
+    equivalent.
+    """
 
 
 def _decoded(text: bytes) -> str:

@@ -1,14 +1,14 @@
 """Exact storage of numeric parameters in SQLite.
 
-Parameters are texts, which SQLite converts when they meet a column of numeric affinity
+Parameters are strings, which SQLite converts when they meet a column of numeric affinity
 (https://sqlite.org/datatype3.html). That conversion can change a value without an error:
 
-* It is not correctly rounded. `0.390514` becomes the float next to the right one.
+* It is not correctly rounded. `0.390514` becomes a float adjacent to the correct value.
 * It rounds a Decimal that has more digits than a float.
 
 Binding every number as a float would damage those that go into text columns, and SQLite does not
-say where a parameter goes. So for the few parameters that the conversion would change, this module
-looks for the column in the text of the statement.
+report which column a parameter belongs to. So for the few parameters that the conversion would
+change, this module searches the statement for the column.
 """
 
 from __future__ import annotations
@@ -27,8 +27,7 @@ _NUMBER: Final = re.compile(
     r"[+-]?(?:(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE][+-]?[0-9]{1,9})?|[iI]nf)"
 )
 
-# The tokens that may stand between a column and a parameter that is assigned to it or compared with
-# it.
+# The tokens that may appear between a column and a parameter in an assignment or comparison.
 _LINKS: Final = frozenset(("=", "<", ">", "!", "is", "not", "in", "between"))
 
 # A parameter that is a whole item of a list.
@@ -40,7 +39,7 @@ class InexactNumber(Exception):
 
 
 def exact_numbers(connection: sqlite3.Connection, sql: str, values: list[Any]) -> None:
-    """Replace the texts in `values` that SQLite would convert to the wrong float by the right one.
+    """Replace each string in `values` that SQLite would convert inexactly with the correct float.
 
     Raises `InexactNumber` if the statement would store a number in a NUMERIC or INTEGER column that
     neither a float nor a 64-bit integer can hold. Costs a query for each parameter with a fraction.
@@ -81,7 +80,9 @@ def _converted(connection: sqlite3.Connection, text: str) -> Any:
 
 
 def _affinity(declared: str) -> str:
-    """Return what a type does to a text: REAL or NUMERIC convert it, and TEXT keeps it."""
+    """Return the affinity of a declared type. REAL and NUMERIC convert strings, and TEXT does
+    not.
+    """
     declared = declared.upper()
     if "INT" in declared:
         return "NUMERIC"

@@ -1,11 +1,10 @@
-"""A SQLite connection that processes share: a thread of its own makes the calls.
+"""A SQLite connection that processes can share, served by a dedicated worker thread.
 
-Calls are made one after the other, in the order in which processes ask for them; who asks waits,
-and nobody else. A short query is first tried in place, since the way to the thread and back takes
-several times as long.
+Calls run sequentially, in FIFO order, and block only the calling process. A short query is first
+tried inline, because the round trip to the thread takes several times as long as the query.
 
-A process that is killed does not wait any longer. Its query is stopped; a statement that may change
-something is carried through, for it may be part of a transaction of another process.
+If a waiting process is killed, its running query is interrupted. A running statement that may write
+is completed, because it may belong to another process's transaction.
 """
 
 from __future__ import annotations
@@ -26,13 +25,18 @@ from meshrt.sql.sqlite.statement_scanner import statement
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 
-# For how many seconds a statement may go on when the program ends.
+# The grace period for running statements at shutdown, in seconds.
 _GRACE: Final = 2.0
 
 
 class _Request:
-    """`call(*arguments)`, whose result `process` waits for, if any does. `wanted` is False when it
-    need not be begun any more; `stoppable` says that the call changes nothing."""
+    """A request to run `call(*arguments)` in the worker thread.
+
+    Attributes:
+        process: The process that waits for the result, or None.
+        wanted: False if the request was cancelled and need not be started.
+        stoppable: Whether the call is read-only and therefore safe to interrupt.
+    """
 
     __slots__ = ("arguments", "call", "process", "result", "stoppable", "wanted")
 
@@ -50,10 +54,11 @@ class _Request:
 
 
 class _Worker:
-    """The thread of a connection, and its database. It ends when it takes None from the queue.
+    """The worker thread of a connection, and its database. None in the queue stops the thread.
 
-    `waiting` is the number of requests that have not been answered. What the thread and the
-    scheduler both change is under the lock: whether a request is wanted, and which one runs."""
+    `waiting` is the number of unfinished requests. The lock protects the state that the thread and
+    the scheduler share: `_running`, and the `wanted` flag of each request.
+    """
 
     def __init__(self, token: TrioToken) -> None:
         self.database: Database | None = None
@@ -69,7 +74,7 @@ class _Worker:
     def ask(
         self, me: Process, call: Callable[..., Any], *arguments: Any, stoppable: bool = False
     ) -> Generator[Any, Any, Any]:
-        """What `call(*arguments)` gives in the thread."""
+        """Run `call(*arguments)` in the worker thread and return its result."""
         request = me.awaiting = _Request(me, call, arguments)
         request.stoppable = stoppable
         scheduler.operations += 1
@@ -83,7 +88,7 @@ class _Worker:
         return result.unwrap()
 
     def post(self, call: Callable[..., Any], *arguments: Any) -> None:
-        """Make a call for whose result nobody waits."""
+        """Queue a call without waiting for its result."""
         self._put(_Request(None, call, arguments))
 
     def _put(self, request: _Request) -> None:
@@ -91,17 +96,17 @@ class _Worker:
         self._queue.put(request)
 
     def stop(self) -> None:
-        """Close the database when all requests have been served, and end the thread."""
+        """Close the database and stop the thread after the queued requests have run."""
         self._queue.put(None)
 
     def interrupt(self) -> None:
-        """Stop what runs, whatever it is."""
+        """Interrupt the running statement, even if it writes."""
         with self._lock:
             if self._running is not None and self.database is not None:
                 self.database.interrupt()
 
     def open(self, path: str, strict: bool) -> Variant:
-        """Open the database; in the thread."""
+        """Open the database. This runs in the worker thread."""
         result = open_database(path, strict)
         if result.__class__ is Ok:
             self.database = result._0
@@ -129,7 +134,7 @@ class _Worker:
                 self._token.run_sync_soon(scheduler.hooks.in_turn, self._answer, request, result)
             except trio.RunFinishedError:
                 break
-            # Or the last rows would live on until the next request.
+            # Release the rows now instead of at the next request.
             del request, result
         if self.database is not None:
             self.database.close()
@@ -142,7 +147,7 @@ class _Worker:
             request.process.answer(request, result)
 
 
-# Those whose threads run.
+# The workers whose threads are running.
 _workers: Final[set[_Worker]] = set()
 
 
@@ -160,7 +165,7 @@ class SqliteSession:
     def query(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
-        """`Ok` of the rows that a statement gives, or `Err`."""
+        """Run a statement and return `Ok(rows)` or `Err`."""
         database = self._database
         found: Table | Variant | None = None
         if not self._worker.waiting:
@@ -180,36 +185,36 @@ class SqliteSession:
     def execute(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
-        """`Ok` of the number of rows that a statement has changed, or `Err`."""
+        """Run a statement and return `Ok(number of affected rows)` or `Err`."""
         return self._worker.ask(me, self._database.execute, sql, parameters)
 
     @property
     def usable(self) -> bool:
-        """Whether this is still the database that others see."""
+        """Whether the path still refers to the file that was opened."""
         return not self._database.lost
 
     @property
     def in_transaction(self) -> bool:
-        """Whether a transaction is open, or may be when all that was asked for has been done."""
+        """Whether a transaction is open, or may be open once the pending statements have run."""
         return self._worker.waiting > 0 or self._database.in_transaction
 
     def test(self, _me: Process, _seconds: float) -> Generator[Any, Any, bool]:
-        """Whether the database answers: a file does."""
+        """Return True, because a local file needs no health check."""
         return True
         yield
 
     def reset(self) -> None:
-        """Roll back what is open, before the next statement."""
+        """Roll back any open transaction before the next statement runs."""
         self._worker.post(self._database.reset)
 
     def end(self) -> None:
-        """Close the database when the statements that wait have run."""
+        """Close the database after the queued statements have run."""
         self._worker.stop()
 
     close = end
 
     def finish(self, me: Process) -> Generator[Any, Any, None]:
-        """`end`, and wait for it."""
+        """Close the database like `end`, and wait until it is closed."""
         try:
             yield from self._worker.ask(me, self._database.close)
         finally:
@@ -217,8 +222,7 @@ class SqliteSession:
 
 
 def connect(me: Process, path: str, strict: bool = False) -> Generator[Any, Any, Variant]:
-    """`Ok` of a `SqliteSession` for the database in a file, or `Err`. `strict` is as for
-    `Database`."""
+    """Open a database file. Return `Ok(SqliteSession)` or `Err`. See `Database` for `strict`."""
     if _close_all not in scheduler.shutdown_hooks:
         scheduler.at_shutdown(_close_all)
     worker = _Worker(current_trio_token())
@@ -236,7 +240,7 @@ def connect(me: Process, path: str, strict: bool = False) -> Generator[Any, Any,
 
 
 async def _close_all() -> None:
-    """Close the databases that are open when the program ends."""
+    """Close all open databases at shutdown."""
     workers = list(_workers)
     for worker in workers:
         worker.stop()

@@ -1,12 +1,12 @@
-"""What has to be known of the text of a SQLite statement before it runs.
+"""A lexical scanner that classifies and rewrites SQLite statements before they run.
 
-Python's `sqlite3` refuses texts of several statements, and versions of it differ in how they take
-parameters that have names. So the text is cut behind its first statement, and every placeholder but
-`?` and `?1` gets a number.
+Python's `sqlite3` rejects strings with several statements, and its versions differ in how they bind
+named parameters. The scanner therefore extracts the first statement and rewrites named placeholders
+to the numbered form `?1`.
 
-SQLite takes a name in double quotes that it does not know for a text: a misspelt column in a
-condition then makes it true for all rows. Where names have to be names they are put in backquotes,
-which it never takes for texts. (Python can switch that off since 3.12 only.)
+SQLite treats an unknown double-quoted identifier as a string, so a misspelled column can make a
+condition true for all rows. In strict mode, identifiers are rewritten with backquotes, which never
+denote strings. (Python can disable that behaviour only since 3.12.)
 """
 
 from __future__ import annotations
@@ -16,11 +16,11 @@ import sqlite3
 from functools import lru_cache
 from typing import Final
 
-# Texts longer than this are read each time: those that programs put together are many, and large.
+# Longer statements are not cached, because generated SQL tends to be large and rarely repeated.
 _KEPT: Final = 5_000
 
-# A doubled quote in a literal is read as two literals without anything between them, but for names
-# in double quotes, which may have to be written anew.
+# A literal with a doubled quote is scanned as two adjacent literals. Double-quoted identifiers are
+# scanned whole, because they may be rewritten.
 _TOKEN: Final = re.compile(
     r"""
     '[^']*'? | `[^`]*`? | \[[^\]]*\]?
@@ -35,7 +35,7 @@ _TOKEN: Final = re.compile(
     re.DOTALL | re.VERBOSE,
 )
 
-# Words before a parenthesis that call nothing.
+# Keywords that may precede a parenthesis without being a function call.
 _NO_CALLS: Final = frozenset(
     (
         *(
@@ -56,24 +56,29 @@ _NO_CALLS: Final = frozenset(
     )
 )
 
-# Operators that are functions, and may take long for a single pair of texts.
+# Operators that call a function, which may be slow even for a single pair of strings.
 _LONG: Final = frozenset(("like", "glob", "match", "regexp"))
 
 
-# PostgreSQL's types of columns that number rows, as that of a key.
+# A primary key with one of PostgreSQL's auto-incrementing column types.
 _SERIAL: Final = re.compile(
     r"(?:big|small)?serial\s+primary\s+key\b(?=(\s+(?:autoincrement|asc|desc|on)\b)?)",
     re.IGNORECASE,
 )
 
-# After WITH, what tells a change from a query.
+# The keywords that distinguish a write from a query after WITH.
 _CHANGES: Final = frozenset(("insert", "update", "delete", "replace"))
 
 
 class Statement:
-    """A statement as `sqlite3` takes it. `parameters` is how many it has; `selects`, whether it is
-    a query and nothing else; `calls`, whether there is a function in it; `alone`, whether no other
-    statement followed it."""
+    """A statement that is ready for `sqlite3`.
+
+    Attributes:
+        parameters: The number of parameters.
+        selects: Whether it is a read-only query.
+        calls: Whether it calls a function.
+        alone: Whether it was the only statement in the input.
+    """
 
     __slots__ = ("alone", "calls", "parameters", "selects", "text")
 
@@ -86,8 +91,7 @@ class Statement:
 
 
 def statement(sql: str, strict: bool = False) -> Statement:
-    """The first statement of a text. If `strict`, what is in double quotes is a name, never a
-    text."""
+    """Scan the first statement of `sql`. If `strict`, double quotes always denote identifiers."""
     return _read(sql, strict) if len(sql) > _KEPT else _read_and_keep(sql, strict)
 
 
@@ -121,10 +125,10 @@ def _read(sql: str, strict: bool) -> Statement:
         elif kind == "word":
             if strict and before not in "(," and (key := _SERIAL.match(sql, token.start())):
                 serial = key
-                # The primary key of this type numbers the rows.
+                # In SQLite, an INTEGER PRIMARY KEY is assigned automatically.
                 text = "INTEGER"
             elif serial is not None and token.end() == serial.end() and not serial[1]:
-                # Or the number of a row that was deleted would be given to the next one.
+                # Without this, SQLite could reuse the ID of a deleted row.
                 text += " AUTOINCREMENT"
             calls = calls or text.lower() in _LONG
             changes = changes or text.lower() in _CHANGES
@@ -164,7 +168,7 @@ def tokens(sql: str) -> tuple[list[str], dict[int, list[int]]]:
 
 
 def _name(quoted: str) -> str:
-    """A name in double quotes, in backquotes; unchanged if the last quote is missing."""
+    """Requote a double-quoted identifier with backquotes, unless it is unterminated."""
     if quoted.count('"') % 2:
         return quoted
     name = quoted[1:-1].replace('""', '"')
@@ -172,8 +176,10 @@ def _name(quoted: str) -> str:
 
 
 def _number(placeholder: str, highest: int, numbers: dict[str, int]) -> int:
-    """The number of the parameter that a placeholder stands for. `?` is the next, as is a name when
-    it is new; `$2` is the second, as in PostgreSQL."""
+    """Return the parameter number for a placeholder.
+
+    `?` and the first use of a name take the next number. `$2` is the second, as in PostgreSQL.
+    """
     digits = placeholder[1:]
     if placeholder == "?":
         return highest + 1
@@ -183,5 +189,7 @@ def _number(placeholder: str, highest: int, numbers: dict[str, int]) -> int:
 
 
 def _complete(first: str, text: str) -> bool:
-    """Whether the semicolon at the end of `text` ends the statement: in a trigger others do not."""
+    """Return whether the final semicolon of `text` ends the statement and is not inside a
+    trigger.
+    """
     return first != "create" or sqlite3.complete_statement(text)

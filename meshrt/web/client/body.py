@@ -1,8 +1,8 @@
-"""Reading of response bodies in short steps.
+"""Incremental reading of response bodies.
 
-One read from a socket can hold 10,000 chunks or expand to gigabytes, and neither `httpx2` nor zlib
-passes a Trio checkpoint meanwhile. Without checkpoints, other processes stall and timeouts do not
-fire.
+One socket read can contain 10,000 chunks or decompress to gigabytes, and neither `httpx2` nor zlib
+executes a Trio checkpoint while processing it. Without checkpoints, other processes stall and
+timeouts do not fire.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ _TIME_SLICE: Final = 0.002
 
 
 class BodyReader:
-    """Reads and decompresses the body of a response. The caller closes the response."""
+    """A reader that decompresses the body of a response. The caller closes the response."""
 
     def __init__(self, response: httpx2.Response) -> None:
         self._decompressor = Decompressor(response.headers.get("content-encoding", ""))

@@ -39,7 +39,7 @@ _WITHOUT_MARK: Final = {"utf-8-sig": "utf-8", "utf-16": "utf-16-le", "utf-32": "
 
 
 class TextDecoder:
-    """Decodes a body that arrives in pieces. A missing or unknown charset means UTF-8."""
+    """An incremental decoder for a body. A missing or unknown charset means UTF-8."""
 
     def __init__(self, content_type: str) -> None:
         self._charset = _find_codec(content_type)

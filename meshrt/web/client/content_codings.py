@@ -26,9 +26,10 @@ _STEP: Final = 4096
 
 
 class Decompressor:
-    """Removes the codings that a `Content-Encoding` header lists.
+    """A decoder for the codings that a `Content-Encoding` header lists.
 
-    Both methods raise RequestError."""
+    Both methods raise RequestError.
+    """
 
     def __init__(self, content_encoding: str) -> None:
         names = [name.strip(" \t") for name in content_encoding.lower().split(",")]
@@ -42,7 +43,7 @@ class Decompressor:
             self._error = f"unsupported content coding: {min(unsupported)}"
 
     def feed(self, data: bytes, depth: int = 0) -> Iterator[bytes]:
-        """Yield the output for `data`, one piece for each step. A piece may be empty."""
+        """Yield the decompressed output for `data`, one chunk per step. A chunk may be empty."""
         if self._error and data:
             raise RequestError(self._error)
         if depth == len(self._layers) or not data:

@@ -1,7 +1,7 @@
-"""What programs are told of a request that failed.
+"""Error messages for failed HTTP requests.
 
-The class stands before the text: `TIMEOUT: `, `DNS_FAILURE: `, `TLS_ERROR: `, or none. It comes
-from the exception at the root, never from words in a message.
+A message may start with a category: `TIMEOUT: `, `DNS_FAILURE: ` or `TLS_ERROR: `. The category is
+derived from the type of the underlying exception rather than from its message.
 """
 
 from __future__ import annotations
@@ -50,18 +50,21 @@ def text_of(failure: BaseException) -> str:
             return f"TLS_ERROR: {_tls_text(cause)}"
         if isinstance(cause, OSError) and cause.errno is not None:
             return system_text(cause)
-    # What a server has sent stands behind the reason, as Python writes bytes.
+    # h11 appends the raw bytes that the server sent. Remove them.
     text = str(failure).partition(": bytearray(")[0]
     return redact_url(text) or "the connection failed"
 
 
 def timed_out(ms: int) -> str:
-    """The error text of a request that took longer than it may."""
+    """Return the error message for a request that timed out after `ms` milliseconds."""
     return f"TIMEOUT: no answer within {ms} ms"
 
 
 def _causes(failure: BaseException) -> Iterator[BaseException]:
-    """A failure and what led to it. Of attempts at several addresses the last one speaks."""
+    """Yield `failure` and its chain of causes.
+
+    For a group of connection attempts to several addresses, follow the last attempt.
+    """
     cause: BaseException | None = failure
     while cause is not None:
         yield cause

@@ -1,4 +1,4 @@
-"""A request sent and its answer read, with all limits."""
+"""A single HTTP request and its response, with timeouts and size limits."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from meshrt.web.client.requests import Request
 from meshrt.web.headers import combine
 
 MOST_BODY: Final = 64 << 20
-"""Bytes of a body that is read as a whole, once it has been decompressed."""
+"""The maximum decompressed size of a body that is read into memory, in bytes."""
 
 # Bytes that are decoded to text between two checkpoints.
 _TEXT_STEP: Final = 1 << 20
@@ -30,7 +30,7 @@ _TEXT_STEP: Final = 1 << 20
 
 @cache
 def one_shot() -> Pool:
-    """Connections that serve one request each."""
+    """Return the shared pool that closes each connection after one request."""
     return Pool(kept=0)
 
 

@@ -24,10 +24,10 @@ MOST_REDIRECTS: Final = 10
 _NAME: Final = re.compile(r"[!#$%&'*+\-.^_`|~0-9A-Za-z]+")
 _CONTROL: Final = re.compile(r"[\0\n\v\f\r]")
 
-# A larger number would count modulo 65536, and reach another port.
+# A larger port number would wrap around modulo 65536 and reach a different port.
 _LAST_PORT: Final = 65535
 
-# Fields that follow from the body, whatever the program says.
+# These headers are derived from the body. Values that the program sets are ignored.
 _OWN_FIELDS: Final = frozenset({"content-length", "transfer-encoding"})
 
 
@@ -39,9 +39,10 @@ class _NoCookies(CookieJar):
 
 
 class Pool:
-    """Connections that stay open for further requests, `kept` of them while they are idle.
+    """A pool of keep-alive connections, of which at most `max_idle` may be idle.
 
-    There is no limit to how many are busy: who waits for a long answer keeps nobody out."""
+    The number of active connections is unlimited, so a slow response never blocks other requests.
+    """
 
     def __init__(self, kept: int) -> None:
         h11_limits.install()
@@ -70,15 +71,15 @@ class Pool:
         raise RequestError(f"more than {MOST_REDIRECTS} redirects")
 
     async def close(self) -> None:
-        """Close all connections; requests under way fail."""
+        """Close all connections. Requests in flight fail."""
         self.is_closed = True
         for client in self._clients.values():
             await client.aclose()
 
     def _client(self, scheme: str) -> httpx2.AsyncClient:
         if scheme not in self._clients:
-            # Loading the system's certificates takes 40 ms, which plain HTTP can save. A context
-            # without certificates trusts no server.
+            # Loading the system's certificates takes 40 ms, so skip it for unencrypted HTTP. A
+            # context without certificates trusts no server.
             context = trusted() if scheme == "https" else ssl.SSLContext(_CLIENT)
             try:
                 self._clients[scheme] = httpx2.AsyncClient(
@@ -94,11 +95,11 @@ class Pool:
 
 
 POOLS: Final[dict[int, Pool | None]] = {}
-"""The pools that the program has made, by their handles; None of one that is closed."""
+"""The pools that the program has created, by handle. A closed pool is None."""
 
 
 def make_pool() -> int:
-    """A pool for the program: its handle."""
+    """Create a pool and return its handle."""
     if _close_all not in scheduler.shutdown_hooks:
         scheduler.at_shutdown(_close_all)
     handle = next(NUMBERS)
@@ -107,13 +108,14 @@ def make_pool() -> int:
 
 
 async def _close_all() -> None:
-    """The program ends."""
+    """Close all pools at shutdown."""
     for pool in POOLS.values():
         if pool is not None:
             await pool.close()
 
 
-# How many idle connections the program's own pools keep; each for 5 seconds, as servers do.
+# The maximum number of idle connections in a pool that the program creates. Each expires after 5
+# seconds, a common keep-alive timeout of servers.
 _KEPT: Final = 100
 
 _CLIENT: Final = ssl.PROTOCOL_TLS_CLIENT
@@ -122,8 +124,10 @@ _contexts: list[ssl.SSLContext] = []
 
 
 def trusted() -> ssl.SSLContext:
-    """What all pools check certificates with: by the roots of the system, or those that
-    `SSL_CERT_FILE` or `SSL_CERT_DIR` names."""
+    """Return the TLS context that all pools use to verify certificates.
+
+    It trusts the system's root certificates, or those in `SSL_CERT_FILE` or `SSL_CERT_DIR`.
+    """
     if not _contexts:
         _contexts.append(httpx2.create_ssl_context())
     return _contexts[0]

@@ -1,7 +1,7 @@
-"""Requests under construction, and the Ints by which programs know them.
+"""Request builders and their Int handles.
 
-A program may send a request as often as it likes, and never says that it is done with it. So one
-that has been sent is forgotten when many others have been sent since.
+A program may send a request any number of times and never frees its handle. To bound memory,
+requests that have been sent are evicted in least-recently-used order.
 """
 
 from __future__ import annotations
@@ -13,12 +13,12 @@ from urllib.parse import quote
 from meshrt.web.client.errors import MAX_URL
 
 DEFAULT_TIMEOUT: Final = 30_000
-"""Milliseconds."""
+"""The default request timeout, in milliseconds."""
 
-# An Int that means something else in a program is no handle by accident.
+# Handles start at a large value, so that an unrelated Int is unlikely to be a valid handle.
 NUMBERS: Final = count(1 << 32)
 
-# How many bytes all requests that have been sent may hold, and what a small one takes.
+# The memory budget for requests that have been sent, and the overhead of each request, in bytes.
 _MOST_SENT: Final = 32 << 20
 _SMALL: Final = 1000
 
@@ -39,13 +39,15 @@ class Request:
         self.timeout = DEFAULT_TIMEOUT
 
     def put_json(self, text: str) -> None:
-        """A body that is JSON."""
+        """Set the body to the JSON string `text`, and set `Content-Type` to match."""
         self.headers = [pair for pair in self.headers if pair[0].lower() != "content-type"]
         self.headers.append(("Content-Type", "application/json"))
         self.body = text
 
     def add_query(self, name: str, value: str) -> None:
-        """Append `name=value` to the URL, escaped. What follows a `#` is never sent."""
+        """Append the escaped `name=value` to the URL, dropping the fragment, which is never
+        sent.
+        """
         url = self.url.partition("#")[0]
         if len(url) > MAX_URL:
             # Sending fails anyway, and each further parameter would copy the URL.
@@ -54,7 +56,7 @@ class Request:
 
     @property
     def size(self) -> int:
-        """About how many bytes of memory it takes."""
+        """The approximate memory use, in bytes."""
         return _SMALL + len(self.url) + len(self.body)
 
 
@@ -71,27 +73,27 @@ def escape(text: str) -> str:
 
 
 class Requests:
-    """The requests of a program, by their handles."""
+    """The table of a program's requests, by handle."""
 
     def __init__(self, most_sent: int = _MOST_SENT) -> None:
         self._known: dict[int, Request] = {}
-        # What was sent, the latest last, with its size.
+        # The sizes of the requests that have been sent, the most recent last.
         self._sent: dict[int, int] = {}
         self._size = 0
         self._most_sent = most_sent
 
     def add(self, request: Request) -> int:
-        """Its handle."""
+        """Store `request` and return its handle."""
         handle = next(NUMBERS)
         self._known[handle] = request
         return handle
 
     def get(self, handle: int) -> Request | None:
-        """The request of a handle; None if there is none, or no longer."""
+        """Return the request for `handle`, or None if it is unknown or has been evicted."""
         return self._known.get(handle)
 
     def take(self, handle: int) -> Request | None:
-        """As `get`, for a request that is about to be sent."""
+        """Look up a request like `get`, and mark it as sent. This may evict older requests."""
         request = self._known.get(handle)
         if request is not None:
             self._size += request.size - self._sent.pop(handle, 0)

@@ -1,7 +1,8 @@
-"""Bodies handed to a function piece by piece, or written to a file.
+"""Streaming of response bodies to a callback or a file.
 
-A stream has a process of its own, which sends the request, reads and calls the function. So a
-function that fails ends its stream alone, and one that is slow slows down the server.
+Each stream has its own process, which sends the request, reads the body and runs the callback. A
+panic in the callback therefore affects only that stream, and a slow callback applies backpressure
+to the server.
 """
 
 from __future__ import annotations
@@ -27,20 +28,20 @@ from meshrt.web.client.errors import INVALID_HANDLE, RequestError, text_of
 from meshrt.web.client.exchange import attempt, one_shot
 from meshrt.web.client.requests import NUMBERS, Request
 
-# How many bytes are made into text at once. With what a decoder may have kept of a character that
-# was cut in two, a piece is made of 8192 at most.
+# The number of bytes that are decoded at a time. The decoder may have buffered 3 bytes of a split
+# character, so a chunk has at most 8192 bytes.
 _PIECE: Final = 8192 - 3
 
 _STREAMS: Final[dict[int, Stream]] = per_run({})
 
 
 async def _open(request: Request) -> Variant:
-    """`Ok` with the answer but for its body, or `Err(text)`."""
+    """Return `Ok(response)` with the body unread, or `Err(message)`."""
     pool = one_shot()
     return await attempt(pool, request.timeout, lambda: pool.open(request))
 
 
-# ---------------------------------------------------------------- to a function
+# ---------------------------------------------------------------- Streaming to a callback
 
 
 class Stream:
@@ -63,7 +64,7 @@ class Stream:
         self._is_cancelled = False
 
     async def open(self, request: Request | None) -> bool:
-        """Send the request, which is None for an invalid handle. Return whether it was answered."""
+        """Send `request`, which is None for an invalid handle. Return whether a response came."""
         outcome = Err(INVALID_HANDLE) if request is None else await _open(request)
         if not isinstance(outcome, Ok):
             self.outcome = outcome
@@ -75,7 +76,7 @@ class Stream:
         return True
 
     def begin(self) -> None:
-        """Let the starter go on."""
+        """Register the stream, and resume the starter with its handle."""
         _STREAMS[self.handle] = self
         self._starter.answer(self, self.handle)
 
@@ -84,7 +85,7 @@ class Stream:
         self._starter.answer(self, 0)
 
     async def read(self) -> str | bytes:
-        """Return the next piece. It is empty at the end, after a failure and after `cancel`."""
+        """Return the next chunk. It is empty at EOF, after a failure and after `cancel`."""
         piece: str | bytes = ""
         if not self._is_cancelled:
             with trio.CancelScope() as self._waiting:
@@ -106,7 +107,7 @@ class Stream:
                 return piece
 
     def cancel(self) -> None:
-        """No piece comes after the one that the function is looking at."""
+        """Stop the stream after the chunk that the callback is processing."""
         self._is_cancelled = True
         if self._waiting is not None:
             self._waiting.cancel()
@@ -131,10 +132,11 @@ def start(
     on_done: Callable[..., Any] | None,
     is_binary: bool,
 ) -> Generator[Any, Any, int]:
-    """Send a request, and start a process that passes the pieces of the body to `function`.
+    """Send a request, and start a process that passes each chunk of the body to `function`.
 
-    That process finally calls `on_done` with the `outcome` of the stream.
-    Returns a handle for `cancel` when the response begins, or 0 if none arrives."""
+    That process finally calls `on_done` with the `outcome` of the stream. Returns a handle for
+    `cancel` when the response begins, or 0 if no response arrives.
+    """
     stream = Stream(me, is_binary)
     process = spawn(_run, stream, request, function, on_done)
     process.at_exit(stream.ended)
@@ -174,17 +176,20 @@ def _run(
 
 
 def cancel(handle: int) -> None:
-    """Stop the stream of a handle, if it has not ended."""
+    """Cancel the stream for `handle`, if it is still active."""
     stream = _STREAMS.get(handle)
     if stream is not None:
         stream.cancel()
 
 
-# ---------------------------------------------------------------- to a file
+# ---------------------------------------------------------------- Downloading to a file
 
 
 async def download(request: Request, path: str) -> Variant:
-    """Make a file of a body: `Ok` with its size in bytes. The file appears when it is whole."""
+    """Save the response body to `path`. Return `Ok(size in bytes)` or `Err(message)`.
+
+    The file appears atomically when the download is complete.
+    """
     outcome = await _open(request)
     if not isinstance(outcome, Ok):
         return outcome

@@ -1,8 +1,8 @@
-"""Bytes that a server sends behind its answer.
+"""Detection of extra bytes that a server sends after a response.
 
-`httpx2` drops an idle connection on which something arrives. What came together with the answer is
-in the buffer of its parser by then, and would be the next request's answer. There is no public way
-to that parser.
+`httpx2` drops an idle connection when data arrives on it. However, bytes that arrived together with
+the response are already in the parser's buffer, and would be parsed as the response to the next
+request. No public API exposes that parser.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ _PARSER: Final = attrgetter("_stream._httpcore_stream._stream._connection._h11_s
 
 
 class CheckedBody(httpx2.AsyncByteStream):
-    """The body of an answer, whose connection is not kept if anything follows it."""
+    """A response body that prevents the reuse of its connection if extra bytes follow it."""
 
     def __init__(self, body: httpx2.AsyncByteStream) -> None:
         self._body = body
@@ -27,7 +27,7 @@ class CheckedBody(httpx2.AsyncByteStream):
         return self._body.__aiter__()
 
     async def aclose(self) -> None:
-        # Requests must not fail with a version that keeps its parser elsewhere.
+        # Requests must still work if another version of `httpx2` stores the parser elsewhere.
         with suppress(AttributeError):
             parser = _PARSER(self._body)
             if parser.trailing_data[0]:

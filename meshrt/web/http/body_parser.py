@@ -58,7 +58,7 @@ class FixedLengthBody(Body):
 
 
 class Chunked(Body):
-    """A chunked body with at most `most` bytes of content.
+    """A chunked body with at most `limit` bytes of content.
 
     Chunk extensions and trailers are dropped, and may have about `HEAD` bytes together.
 
@@ -74,7 +74,7 @@ class Chunked(Body):
         self._most = most
         self._overhead = 0
         self._in_trailers = False
-        # Pieces of content, and b"" for each chunk header. The callbacks are built-in functions,
+        # Fragments of content, and b"" for each chunk header. The callbacks are built-in functions,
         # so that a flood of tiny chunks runs no Python code for each chunk.
         self._events: list[bytes] = []
         self._parser = _chunk_parser(
@@ -109,7 +109,7 @@ class Chunked(Body):
         self._data += content
         self._most -= len(content)
         self._overhead += len(piece) - len(content) - _CHUNK_FRAMING * events.count(b"")
-        # Chunks earn no credit for later ones, except for their own final line break.
+        # Unused framing allowance does not accumulate, apart from a chunk's final line break.
         self._overhead = max(self._overhead, -_CHUNK_FRAMING)
         if self._most < 0:
             raise HttpError(413)

@@ -1,7 +1,7 @@
-"""A client's connection, and the process that answers its requests.
+"""HTTP server connections, and the process that handles the requests of each.
 
-The process begins with the first whole request, not with the connection: a client that says nothing
-costs a socket and a small object. It answers one request after the other and waits in between.
+The process is spawned when the first complete request arrives, so an idle client costs only a
+socket and a small object. The process handles requests sequentially and waits between them.
 """
 
 from __future__ import annotations
@@ -32,18 +32,21 @@ if TYPE_CHECKING:
     from meshrt.web.http.request_parser import RequestParser
 
 IDLE: Final = 30.0
-"""Seconds that a client may be silent before its first byte, or between two requests."""
+"""The idle timeout before the first byte and between two requests, in seconds."""
 
 WHOLE: Final = 60.0
-"""Seconds that a head may take from its first byte, and the rest of a body, however steadily they
-trickle."""
+"""The timeout for receiving a complete head, and again for the body, in seconds.
 
-# How many requests that were sent ahead are answered before others have a turn.
+It starts with the first byte, and a client cannot extend it by sending data slowly.
+"""
+
+# The number of pipelined requests that are handled before yielding to other processes.
 _IN_A_ROW: Final = 32
 
 _GENERATOR: Final = types.GeneratorType
 
-# What a process waits for whose answer has not been sent, or which wants more of a body.
+# Values of `Process.awaiting`: the process waits for the output to be flushed, or for more of a
+# request body.
 _SENT: Final = object()
 _MORE: Final = object()
 
@@ -66,7 +69,7 @@ class Server:
         self.ended: trio.Event | None = None
 
     async def finish(self) -> None:
-        """Answer the requests that are under way, and no others."""
+        """Shut down gracefully: complete the requests in flight and close all connections."""
         self.ended = trio.Event()
         for connection in list(self.connections):
             if connection.idle or connection.streaming:
@@ -76,8 +79,12 @@ class Server:
 
 
 class HttpConnection(Connection):
-    """A client that speaks HTTP. `process` answers it, once there is one; `streaming` says that it
-    is writing an answer of which nobody knows how long it takes."""
+    """The server's side of an HTTP connection.
+
+    Attributes:
+        process: The process that handles the requests, or None before the first request.
+        streaming: Whether a streamed response, which may last indefinitely, is being written.
+    """
 
     __slots__ = ("_begun", "_body", "_expected", "_request", "process", "server", "streaming")
 
@@ -91,18 +98,18 @@ class HttpConnection(Connection):
         self.process = None
         self._request = None
         self._body = None
-        # Whether a head has begun to come; whether the client waits to be asked for the body.
+        # Whether part of a head has arrived, and whether the client waits for `100 Continue`.
         self._begun = False
         self._expected = False
         self.streaming = False
         server.connections.add(self)
-        # It has nearly always been sent by now.
+        # The request has usually arrived already, so read without waiting for an event.
         self.ready(1)
 
-    # The reactor's side.
+    # Reactor callbacks.
 
     def received(self) -> None:
-        """More of a request has come."""
+        """Parse new input, and pass a complete request to the process."""
         process = self.process
         if process is not None and (awaiting := process.awaiting) is not self:
             if awaiting is _MORE:
@@ -124,8 +131,11 @@ class HttpConnection(Connection):
             process.answer(self, request)
 
     def finished(self) -> None:
-        """The client sends no more, but wants the answers to what it has asked. Only of an answer
-        that may never end it would not want half: then it has left."""
+        """Handle EOF from the client.
+
+        A client that half-closes the connection still receives its pending responses. During a
+        streamed response, which may never finish, EOF counts as a disconnect.
+        """
         process = self.process
         if process is None or process.awaiting is self or self.streaming:
             self.close()
@@ -133,28 +143,28 @@ class HttpConnection(Connection):
             process.answer(_MORE, None)
 
     def flushed(self) -> None:
-        """An answer has been sent."""
+        """Resume the process if it waits for the output to be flushed."""
         if self.process is not None:
             self.process.answer(_SENT, None)
 
     def overdue(self, now: float) -> None:
-        """The client has been silent, or slow, for too long."""
+        """Handle a timeout: respond with 408 to a partial request, and otherwise close."""
         if self.unsent or (self._request is None and not self.buffer):
             self.close()
         else:
             self.refuse(408)
 
     def lost(self) -> None:
-        """The socket is closed."""
+        """Unregister the closed connection and wake its process."""
         self._forget()
         self._release()
         if self.streaming and self.process is not None:
-            # It may wait for something that will not come, or not soon.
+            # The streaming handler could otherwise stay blocked indefinitely.
             self.process.interrupt(SHUTDOWN)
 
     @property
     def address(self) -> str:
-        """The client's IP address; empty if it is gone."""
+        """The client's IP address, or "" if the client has disconnected."""
         try:
             address: str = self.socket.getpeername()[0]
         except OSError:
@@ -163,17 +173,17 @@ class HttpConnection(Connection):
 
     @property
     def body_left(self) -> bool:
-        """Whether there is more of a body that nobody has wanted."""
+        """Whether part of the request body is still unread."""
         return self._request is not None
 
     @property
     def idle(self) -> bool:
-        """Whether nothing has come of a request that was not answered."""
+        """Whether no request is being received, handled or responded to."""
         busy = self.process is not None and self.process.awaiting is not self
         return not (busy or self.buffer or self._request or self.unsent)
 
     def detach(self) -> Any:
-        """As `Connection` does it; the server has one less."""
+        """Remove the connection from the server and the reactor, and return its open socket."""
         self._forget()
         return super().detach()
 
@@ -184,7 +194,7 @@ class HttpConnection(Connection):
             server.ended.set()
 
     def refuse(self, status: int) -> None:
-        """Say why what came is not served, and end the connection, unless that is under way."""
+        """Send an error response and close the connection, unless it is already closing."""
         if self.finishing:
             return
         self.send(protocol_error_response(status))
@@ -193,18 +203,20 @@ class HttpConnection(Connection):
         self.finish()
 
     def _release(self) -> None:
-        """The process that waits for this connection has nothing more to wait for."""
+        """Resume the process if it is waiting for any event on this connection."""
         process = self.process
         if process is not None:
             process.answer(self, None)
             process.answer(_SENT, None)
             process.answer(_MORE, None)
 
-    # Requests.
+    # Request parsing.
 
     def _next(self) -> Request | None:
-        """The next request, whole unless its handler takes the body piece by piece; None if there
-        is more to come. Raises `HttpError`."""
+        """Return the next request, or None if it is incomplete. Raises `HttpError`.
+
+        The request includes its body, unless the route is an upload, which reads it incrementally.
+        """
         request = self._request
         if request is None:
             if not self.buffer:
@@ -223,7 +235,7 @@ class HttpConnection(Connection):
                 self.buffer = self.buffer[end:]
                 return request
             if length > 0 and len(self.buffer) >= end + length and not head.upload:
-                # All of it came at once.
+                # Fast path: the whole body is already in the buffer.
                 request.body = self.buffer[end : end + length]
                 self.buffer = self.buffer[end + length :]
                 return request
@@ -247,14 +259,16 @@ class HttpConnection(Connection):
         return request
 
     def _encourage(self) -> None:
-        """Tell a client that waits for it to send the body."""
+        """Send `100 Continue` if the client is waiting for it."""
         if self._expected and not self.buffer:
             self.send(b"HTTP/1.1 100 Continue\r\n\r\n")
         self._expected = False
 
     def piece(self, me: Process) -> Generator[Any, Any, bytes]:
-        """The next piece of a body that is taken piece by piece; empty when all of it has been.
-        Raises `HttpError`, also when the client does not send the rest."""
+        """Return the next chunk of an upload's body, or `b""` at its end.
+
+        Raises `HttpError` if the body is invalid, or if the client disconnects or times out.
+        """
         while self._request is not None:
             assert self._body is not None
             self._encourage()
@@ -276,22 +290,22 @@ class HttpConnection(Connection):
                     raise HttpError(408)
         return b""
 
-    # The process's side.
+    # Methods for the connection's process.
 
     def respond(self, request: Request, response: Any) -> None:
-        """Send the answer to a request."""
+        """Send the response to `request`, or status 500 if the response is invalid."""
         try:
             self.send(render(response, request))
         except WrongResponse as wrong:
             self.respond_wrong(request, wrong)
 
     def respond_wrong(self, request: Request, wrong: WrongResponse) -> None:
-        """The program has given an answer that cannot be sent."""
+        """Log an invalid response from the program, and send status 500 instead."""
         write_error(f"[mesh-rt] HTTP response refused: {wrong}\n", report=True)
         self.send(render(plain(500), request))
 
     def sent(self, me: Process) -> Generator[Any, Any, None]:
-        """Wait until the client has taken what it was sent, or is gone."""
+        """Wait until the output is flushed or the connection is closed."""
         while self.unsent:
             self.due = monotonic() + STALLED
             me.awaiting = _SENT
@@ -299,7 +313,7 @@ class HttpConnection(Connection):
         self.due = NEVER
 
     def following(self) -> Request | None:
-        """The request after the one that was answered, if it has come; else it is waited for."""
+        """Return the next request if it is already buffered. Otherwise resume reading."""
         if self.buffer or self._request is not None:
             try:
                 request = self._next()
@@ -320,7 +334,7 @@ class HttpConnection(Connection):
 
 @preemptible_in_callback
 def answer(me: Process, connection: HttpConnection, request: Request) -> Generator[Any, Any, None]:
-    """What a process does that answers a client's requests, of which this is the first."""
+    """Run the process of a connection: handle `request` and all subsequent requests."""
     ahead = 0
     server = connection.server
     try:
@@ -370,7 +384,7 @@ def answer(me: Process, connection: HttpConnection, request: Request) -> Generat
                     return
             request = following
     except BaseException:
-        # Somebody has ended the process, perhaps while it answered a request.
+        # The process was terminated, possibly in the middle of a request.
         if connection.idle:
             connection.close()
         else:

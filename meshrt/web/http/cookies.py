@@ -99,8 +99,8 @@ def _error(message: str) -> Panic:
 def find(field: str, name: str) -> str | None:
     """Return the decoded value of the cookie `name` in a `Cookie` field, or None.
 
-    Of several cookies with that name, the first has the longest path and wins. Raises `BadRequest`
-    if the value is not UTF-8.
+    If several cookies have that name, return the first, which has the longest path. Raises
+    `BadRequest` if the value is not UTF-8.
     """
     for pair in field.split(";"):
         found, equals, value = pair.strip(" \t").partition("=")

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 PARTS: Final = 10_000
 """The maximum number of fields and files in a form."""
 
-# The number of bytes that are parsed before other processes get a turn: a few ms at worst.
+# The number of bytes to parse before yielding to other processes. This takes a few ms at worst.
 _WINDOW: Final = 4 << 10
 
 # The number of bytes that are read at a time from the file of an upload.
@@ -107,7 +107,7 @@ class _Multipart:
             if isinstance(event, MultipartSegment):
                 if not event.name:
                     raise MultipartError("A part has no name")
-                # RFC 7578, section 4.7. The program would take the encoded body for the content.
+                # RFC 7578, section 4.7. The program would treat the encoded body as the content.
                 coding = event.header("Content-Transfer-Encoding", "binary").lower()
                 if coding not in ("binary", "8bit", "7bit"):
                     raise MultipartError("A part has a Content-Transfer-Encoding")

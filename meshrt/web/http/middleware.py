@@ -1,4 +1,4 @@
-"""What can be put around all handlers of a router: compression and an access log."""
+"""Built-in middleware: gzip compression and the access log."""
 
 from __future__ import annotations
 
@@ -21,7 +21,8 @@ if TYPE_CHECKING:
     from meshrt.process.core.process import Process
     from meshrt.web.http.request_parser import Request
 
-# Below it packets do not get fewer; above it compression takes so long that others would notice.
+# Body sizes in bytes. Compressing a body below the first size saves no packets. From the second
+# size on, compression runs in a thread, because it would delay other processes.
 _SMALLEST: Final = 1000
 _IN_PLACE: Final = 20_000
 
@@ -30,7 +31,7 @@ _IN_PLACE: Final = 20_000
 def compress(
     me: Process, request: Request, following: Callable[..., Any]
 ) -> Generator[Any, Any, Response]:
-    """Compress the answer, if it is text and the client wants that."""
+    """Compress the response if it is text and the client accepts gzip."""
     response: Response = yield from call(me, following, request)
     if not _accepts_gzip(request):
         return response
@@ -65,7 +66,7 @@ def _accepts_gzip(request: Request) -> bool:
 def access_log(
     me: Process, request: Request, following: Callable[..., Any]
 ) -> Generator[Any, Any, Response]:
-    """Write a line for each request: what was asked, the status, and how long it took."""
+    """Log each request with its method, path, client address, status and duration."""
     begin = monotonic()
 
     def write(status: int) -> None:
@@ -80,6 +81,6 @@ def access_log(
     request.told = write
     response: Response = yield from call(me, following, request)
     if response.status == SWITCHING:
-        # What follows is no HTTP.
+        # Log now, because an upgraded connection bypasses the HTTP response writer.
         request.answered(SWITCHING)
     return response

@@ -38,7 +38,7 @@ CHUNKED: Final = -1
 """The `length` of a body with chunked transfer coding."""
 
 ANY_REQUEST_LINE: Final = b"POST / HTTP/1.1"
-"""The request line that llhttp receives in place of the client's."""
+"""The request line that llhttp receives instead of the client's."""
 
 TOKEN: Final = re.compile(r"[!#$%&'*+\-.^_`|~0-9A-Za-z]+")
 _LINE: Final = re.compile(rf"({TOKEN.pattern}) ([^\x00-\x20\x7f]+) HTTP/([0-9])(?:\.([0-9]))?")
@@ -62,7 +62,7 @@ class HttpError(Exception):
 
 
 class BadRequest(Panic):
-    """A request that a handler cannot read in the way that it asks for.
+    """A request that cannot be decoded in the format that the handler requires.
 
     The server responds with `status` and the message. Outside of a handler, this is a panic.
     """
@@ -178,7 +178,7 @@ class _FieldCollector(dict[str, str]):
 
 
 def valid_text(value: str | bytes, what: str) -> str:
-    """Return `value` as a string. Raise `BadRequest`, which names `what`, if it is not UTF-8."""
+    """Return `value` as a string. If it is not UTF-8, raise `BadRequest` naming `subject`."""
     try:
         return (value.encode() if isinstance(value, str) else value).decode()
     except UnicodeError:
@@ -231,16 +231,16 @@ class Request:
         return f"{self.head.method} {self.head.path}"
 
     def mesh_display(self) -> str:
-        """Return the text form."""
+        """Return the display string."""
         return f"#Request<{self.named}>"
 
 
 class RequestParser:
-    """Parses request heads, and routes them with `route(method, path)`."""
+    """A parser for request heads, which also routes them with `route(method, path)`."""
 
     def __init__(self, route: Callable[[str, str], Target]) -> None:
         self._route = route
-        # Clients vary their headers, but most of them ask for the same few URLs.
+        # Clients vary their headers, but most of them request the same few URLs.
         self._read_line = lru_cache(1000)(self._parse_line)
 
     def read(self, data: bytes) -> tuple[Head, int] | None:

@@ -17,14 +17,14 @@ if TYPE_CHECKING:
 
 
 Fields = tuple[tuple[str, str], ...]
-"""Names and values, in order."""
+"""Header fields as ordered `(name, value)` pairs."""
 
 BODILESS = frozenset({204, 304})
 """The statuses of responses that have no body."""
 
 
 class WrongResponse(Panic):
-    """A response that cannot be sent. The message says why."""
+    """An invalid response that cannot be sent. The message contains the reason."""
 
 
 def encoded(text: str | bytes) -> bytes:
@@ -67,7 +67,7 @@ class Response:
         return self
 
     def with_field(self, name: str, value: str) -> Response:
-        """With one more field."""
+        """Return a copy with an additional header field."""
         from copy import copy
 
         made = copy(self)
@@ -75,16 +75,18 @@ class Response:
         return made
 
     def mesh_display(self) -> str:
-        """Its text form."""
+        """Return the display string."""
         return f"#Response<{self.status}>"
 
 
 class Deferred(Response):
-    """A response that is more than its text. The process `me` of the connection iterates
-    `follow(me, connection, request)`, which sends it."""
+    """A response that sends itself, such as a file, a stream or a protocol upgrade.
+
+    The connection's process sends it by running the generator `follow`.
+    """
 
     __slots__ = ()
 
     def follow(self, me: Process, connection: Any, request: Request) -> Generator[Any, Any, object]:
-        """Send it. True: the connection has been taken over, or must end."""
+        """Send the response. Return True if the connection was upgraded or must be closed."""
         raise NotImplementedError

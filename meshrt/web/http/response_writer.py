@@ -14,7 +14,7 @@ from meshrt.web.http.request_parser import TOKEN, BadRequest, Head, Request
 from meshrt.web.http.response import BODILESS, Fields, Response, WrongResponse, encoded, typed
 
 PACKED: Final = (("Content-Encoding", "gzip"), ("Vary", "Accept-Encoding"))
-"""The fields of a body that is compressed."""
+"""The header fields for a gzip-compressed body."""
 
 REASONS: Final = {status.value: status.phrase for status in HTTPStatus}
 
@@ -22,9 +22,9 @@ _WRONG_VALUE: Final = re.compile(r"[\r\n\0]")
 _SECURE: Final = re.compile(r";\s*secure\s*(?:[;=]|$)", re.I | re.A)
 
 SWITCHING: Final = 101
-"""The status after which a connection speaks another protocol."""
+"""The status `101 Switching Protocols`."""
 
-# These follow from the body and the connection, whatever a handler says.
+# The server derives these fields from the body and the connection, and ignores a handler's values.
 _OWN: Final = frozenset({"content-length", "connection", "transfer-encoding"})
 
 
@@ -66,7 +66,7 @@ def render(response: Response, request: Request) -> bytes:
 def start_of(response: Response, request: Request, framing: str) -> bytes:
     """Serialize the head of a response whose body is sent separately. Raises `WrongResponse`.
 
-    `framing` is the field that says where the body ends, or "" if it ends with the connection.
+    `framing` is the field that delimits the body, or "" if closing the connection delimits it.
     """
     status = response.status
     start = _start(status, response.all_fields, False, request.closing, request.secure, time() // 1)
@@ -84,7 +84,7 @@ def _start(
     status: int, fields: Fields, binary: bool, closing: bool, secure: bool, second: float
 ) -> bytes:
     """Serialize the status line and all fields except the length. `second` is the Unix time."""
-    # A client would take a status below 200 for an interim response, and keep waiting.
+    # A client would treat a status below 200 as an interim response and continue to wait.
     if not 200 <= status <= 999:
         raise WrongResponse(f"there is no status {status}")
     lines = [f"HTTP/1.1 {status} {REASONS.get(status, 'Unknown')}"]

@@ -1,6 +1,8 @@
-"""Files as answers: their types, ranges, and whether the client has them already (RFC 9110,
-sections 13 and 14). Threads read them, so that a slow disk holds up the one who asked and nobody
-else."""
+"""Static files: media types, range requests and conditional requests.
+
+See RFC 9110, sections 13 and 14. Files are read in threads, so a slow disk delays only the request
+that needs the file.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +29,7 @@ if TYPE_CHECKING:
     from meshrt.web.http.connection import HttpConnection
     from meshrt.web.http.request_parser import Request
 
-# How much is read at a time.
+# The number of bytes to read at a time.
 _PIECE: Final = 1 << 18
 
 # Without O_NONBLOCK, opening a named pipe that has no writer would block.
@@ -36,7 +38,7 @@ _READ: Final = os.O_RDONLY | os.O_NONBLOCK
 # O_PATH (Linux) does not need permission to list the directory.
 _SEARCH: Final = os.O_DIRECTORY | getattr(os, "O_PATH", os.O_RDONLY)
 
-# Files that are compressed for clients who like that, up to a size that does not take long.
+# The media types that are compressed, and the maximum size of a file to compress, in bytes.
 TEXTS: Final = ("text/", "application/json", "image/svg+xml")
 _PACKED_AT_MOST: Final = 4 << 20
 
@@ -44,11 +46,11 @@ _RANGE: Final = re.compile(r"bytes=([0-9]{0,18})-([0-9]{0,18})")
 
 _SLASHES: Final = re.compile("//+")
 
-# What stands for itself in a path (RFC 3986, section 3.3). No client encodes these by itself, or
-# decodes others, so none is redirected in a circle.
+# The characters that stay unescaped in a path (RFC 3986, section 3.3). Clients neither encode these
+# nor decode others on their own, so a redirect to the canonical path cannot loop.
 _PLAIN: Final = "/:@!$&'()*+,;="
 
-# What browsers need and not every system knows.
+# Media types that browsers need and that some systems do not define.
 _TYPES: Final = mimetypes.MimeTypes()
 for _type, _ending in (
     ("text/javascript", ".js"),
@@ -64,7 +66,7 @@ for _type, _ending in (
 
 
 def content_type(path: str) -> str:
-    """The type of a file, by the end of its name."""
+    """Return the `Content-Type` for a file, based on its extension."""
     found, coding = _TYPES.guess_type(path)
     if found is None or coding is not None:
         return "application/octet-stream"
@@ -92,14 +94,14 @@ class FileResponse(Deferred):
         self._request: Request | None = None
 
     def compressed(self) -> FileResponse:
-        """The same, compressed if it is text."""
+        """Return a copy that compresses the file if it is text."""
         made = copy(self)
         made._packed = True
         return made
 
     @property
     def _added(self) -> tuple[tuple[str, str], ...]:
-        """What the program says also where the file is not sent."""
+        """The program's header fields that also apply to a response without the file."""
         of_file = ("content-type", "content-disposition", "content-encoding")
         return tuple(field for field in self.fields if field[0].lower() not in of_file)
 
@@ -122,7 +124,7 @@ class FileResponse(Deferred):
     def follow(
         self, me: Process, connection: HttpConnection, request: Request
     ) -> Generator[Any, Any, object]:
-        """Send the part of the file that the client asks for, or 404 if there is no file."""
+        """Send the requested part of the file, or 404 if the file cannot be opened."""
         try:
             file, size, changed = yield from me.trio(
                 to_thread.run_sync, _open, self._path, self._root
@@ -152,7 +154,7 @@ class FileResponse(Deferred):
         """
         type_ = content_type(self._path)
         packed = self._packed and size <= _PACKED_AT_MOST and type_.startswith(TEXTS)
-        # Ranges count the bytes of what the tag is for.
+        # Byte ranges refer to one representation, so the compressed file needs its own ETag.
         tag = f'"{changed:x}-{size:x}{"-gzip" if packed else ""}"'
         fields = (
             ("Content-Type", type_),
@@ -180,7 +182,7 @@ class FileResponse(Deferred):
             size = min(_PIECE, end - first)
             data = yield from me.trio(to_thread.run_sync, _read, file, first, size)
             if not data:
-                # It has become shorter. The client sees that something is missing.
+                # The file was truncated. Closing shows the client that the body is incomplete.
                 connection.close()
                 return
             first += len(data)
@@ -241,7 +243,7 @@ def _read(file: BinaryIO, at: int, size: int) -> bytes:
 
 
 def _is_known(request: Request, tag: str, changed: int) -> bool:
-    """Whether the client has the file as it is."""
+    """Return whether the client's cached copy is current, according to its conditional headers."""
     tags = request.head.fields.get("if-none-match")
     if tags is not None:
         return tags == "*" or tag in [one.strip().removeprefix("W/") for one in tags.split(",")]
@@ -255,8 +257,10 @@ def _is_known(request: Request, tag: str, changed: int) -> bool:
 
 
 def _range(request: Request, size: int, tag: str) -> tuple[int, int] | None:
-    """Where what the client wants begins and ends; None if there is no such part. Several ranges,
-    and those of another version of the file, are answered with all of it."""
+    """Return the start and end offsets of the requested range, or None if it is unsatisfiable.
+
+    A request with multiple ranges or an outdated `If-Range` selects the whole file.
+    """
     found = _RANGE.fullmatch(request.head.fields.get("range", ""))
     if found is None or request.head.fields.get("if-range", tag) != tag or found[0] == "bytes=-":
         return 0, size
@@ -271,27 +275,26 @@ def _range(request: Request, size: int, tag: str) -> tuple[int, int] | None:
 
 
 def _one_spelling(path: str) -> str:
-    """A path with codes for just what needs them, in capitals, and with one slash at a time."""
+    """Return the canonical path: minimal upper-case percent-encoding and no repeated slashes."""
     return _SLASHES.sub("/", quote(unquote_to_bytes(path), safe=_PLAIN))
 
 
 class Folder:
-    """What the route of a folder does: the file that the path of a request means, or
-    `index.html`."""
+    """The route handler that serves the files in a directory, and `index.html` for directories."""
 
     def __init__(self, prefix: str, folder: str) -> None:
         self._prefix = prefix.rstrip("/")
         self._root = os.path.realpath(folder)
 
     def answer(self, me: Process, request: Request) -> Generator[Any, Any, Response]:
-        """The response to `request`."""
+        """Return the requested file, a redirect to its canonical path, or 404."""
         below = request.head.path.removeprefix(self._prefix)
         try:
             name = unquote_to_bytes(below.lstrip("/")).decode()
         except UnicodeDecodeError:
             return plain(404)
         parts = name.split("/")
-        # Names that begin with a dot are the system's, or secrets.
+        # Never serve dotfiles, which often contain configuration or secrets.
         if "\0" in name or "\\" in name or any(part.startswith(".") for part in parts):
             return plain(404)
         found = yield from me.trio(to_thread.run_sync, self._find, parts)
@@ -299,14 +302,14 @@ class Folder:
             return plain(404)
         response: Response = found[0]
         is_index = found[1]
-        # The route knows its prefix in one spelling only.
+        # The route matches its prefix literally, so only the rest of the path is normalized.
         own = self._prefix + _one_spelling(below)
         if is_index and not own.endswith("/"):
             # Relative links in the page must resolve against its directory.
             own += "/"
         if own != request.head.path:
-            # Routes and middleware compare paths as they are written, and may keep some from the
-            # client.
+            # Routes and middleware compare paths literally. Serving another spelling of the path
+            # would bypass their access checks.
             target = f"{own}?{request.head.query}" if request.head.query else own
             return Response(301, "", (("Location", quote(target, safe=f"{_PLAIN}?%")),))
         return response

@@ -1,7 +1,7 @@
-"""Answers that are written piece by piece, such as server-sent events.
+"""Streamed responses, such as server-sent events.
 
-The program's function runs in the process of the connection and is given one with which it writes.
-That waits while the client reads more slowly; when the client is gone the process ends.
+The program's callback runs in the connection's process and receives a `write` function. `write`
+blocks while the client is reading too slowly. The process exits if the client disconnects.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from meshrt.web.http.connection import HttpConnection
     from meshrt.web.http.request_parser import Request
 
-# How much may wait to be sent before the program has to.
+# The high-water mark: `write` blocks when more than this many bytes are buffered.
 _AHEAD: Final = 65536
 
 
@@ -39,8 +39,10 @@ class Streamed(Deferred):
     def follow(
         self, me: Process, connection: HttpConnection, request: Request
     ) -> Generator[Any, Any, object]:
-        """Send the head, then what the function writes. A client that speaks HTTP/1.0 knows no
-        chunks: for it the end of the connection is that of the body."""
+        """Send the head, and then the body that the callback writes.
+
+        HTTP/1.0 has no chunked coding, so for such a client, closing the connection ends the body.
+        """
         if self.status in BODILESS:
             connection.respond(request, Response(self.status, "", self.fields))
             return False
@@ -63,7 +65,7 @@ class Streamed(Deferred):
         try:
             yield from call(me, self._function, Suspending(write))
         except Exception as failure:
-            # The client has to see that something is missing.
+            # Close without the final chunk, so that the client sees an incomplete body.
             report(failure, title=f"[mesh-rt] HTTP handler panicked ({request.named})")
             connection.close()
             return True

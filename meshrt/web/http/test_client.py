@@ -1,4 +1,4 @@
-"""Requests that come from the program itself, for tests of its routes."""
+"""An in-process HTTP client for testing routes without a socket."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 class _Recorder:
-    """Takes what a client would get."""
+    """A fake connection that records the bytes that a client would receive."""
 
     address = ""
     closed = False
@@ -93,7 +93,7 @@ def dispatch_bytes(
         response = rejection(error)
     try:
         if response.status == SWITCHING:
-            # What follows is not HTTP.
+            # After an upgrade, there is no HTTP response to record.
             return HttpBytesResponse(SWITCHING, b"", Map())
         if isinstance(response, Deferred):
             yield from response.follow(me, recorder, request)

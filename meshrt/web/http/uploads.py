@@ -1,4 +1,4 @@
-"""Bodies that are too large for memory: they go into a file, which the handler is told of."""
+"""Uploads: request bodies that are streamed to a temporary file instead of into memory."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 class Upload:
-    """What a route does that takes files."""
+    """The route handler for uploads, which wraps the program's handler."""
 
     def __init__(self, handler: Callable[..., Any]) -> None:
         self._handler = handler
@@ -54,6 +54,6 @@ def _write(file: BinaryIO, data: bytes) -> None:
 
 
 def _remove(path: str) -> None:
-    """Remove a file unless the handler has moved it. For a large file, this takes long."""
+    """Remove a file unless the handler has moved it. This can be slow for a large file."""
     with suppress(OSError):
         os.unlink(path)

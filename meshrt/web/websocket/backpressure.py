@@ -1,8 +1,9 @@
-"""Who says more than the other side reads has to wait.
+"""Backpressure for WebSocket sends.
 
-A little may wait to be read, so that a moment's delay holds up nobody. Then whoever says more waits
-until all of that has been sent. Where no process can be parked
-(`meshrt.process.scheduling.parking`) nobody waits: then there is a limit.
+A small amount of output is buffered, so that a brief delay does not block the sender. Beyond that,
+the sender is parked until the buffer is flushed. A sender that cannot be parked (see
+`meshrt.process.scheduling.parking`) continues, and the peer is disconnected if the buffer exceeds a
+hard limit.
 """
 
 from __future__ import annotations
@@ -24,18 +25,21 @@ if TYPE_CHECKING:
     from meshrt.process.core.timers import Timer
 
 PATIENCE: Final = 10.0
-"""Seconds for which the other side may read nothing, owe a pong, or hold up a room."""
+"""Seconds for which a peer may read nothing, leave a ping without a pong, or block a room."""
 
 UNSENT: Final = 16 << 20
-"""How many bytes may wait to be read where nobody can wait for that."""
+"""The hard limit on buffered output when the sender cannot be parked, in bytes."""
 
 GIVEN_UP: Final = CloseFrame(1008, "does not read", b"")
-"""How a connection ends whose other side does not keep up."""
+"""The close code and reason for a peer that reads too slowly."""
 
 
 class Backlog:
-    """What the other side has yet to take: `since` when there is any (seconds, monotonic; 0 if
-    there is none), and the processes that wait until all of it has been sent."""
+    """The processes that wait for a peer's output buffer to be flushed.
+
+    `since` is the monotonic time, in seconds, at which the buffer became non-empty, or 0 if it is
+    empty.
+    """
 
     __slots__ = ("_waiting", "since")
 
@@ -44,13 +48,13 @@ class Backlog:
         self._waiting: list[Process] = []
 
     def wait(self, me: Process) -> Generator[Any, Any, None]:
-        """Wait until all has been sent, or never will be."""
+        """Wait until the buffer is flushed or the connection is closed."""
         waiting = me.awaiting = self._waiting
         waiting.append(me)
         yield
 
     def clear(self) -> None:
-        """That has happened."""
+        """Mark the buffer as empty and resume all waiting processes."""
         self.since = 0.0
         waiting, self._waiting = self._waiting, []
         for process in waiting:
@@ -58,16 +62,16 @@ class Backlog:
 
 
 class Reader(Protocol):
-    """Who has to keep up."""
+    """A consumer of messages that can apply backpressure."""
 
     backlog: Backlog
 
     @property
     def behind(self) -> int:
-        """How many bytes it has yet to take."""
+        """The number of bytes that are buffered for this consumer."""
 
     def give_up(self) -> None:
-        """It does not keep up: let nobody wait for it any more."""
+        """Drop this consumer because it is too slow, and resume the waiting senders."""
 
 
 class Peer(Reader, Protocol):
@@ -84,11 +88,11 @@ class Peer(Reader, Protocol):
         """Send a text or binary message, and return whether the connection accepted it."""
 
     def leave(self, code: int, reason: str) -> None:
-        """End the connection."""
+        """Start the closing handshake."""
 
 
 def tell(number: int) -> None:
-    """Say that a connection is given up."""
+    """Log that a connection was dropped because its peer is too slow."""
     write_error(
         f"[mesh-rt] WebSocket connection {number} given up: the other side does not read\n",
         report=True,
@@ -96,7 +100,7 @@ def tell(number: int) -> None:
 
 
 def wait(peer: Reader) -> None:
-    """Let the running process wait until the other side has been sent what was said, or is gone."""
+    """Park the running process until the peer's buffer is flushed or the peer disconnects."""
     if parkable() is None:
         _limit(peer)
     else:
@@ -104,8 +108,11 @@ def wait(peer: Reader) -> None:
 
 
 def wait_for_all(peers: Sequence[Reader]) -> None:
-    """As `wait`, for those in a room. They may not hold up the others for long: who has not kept up
-    after `PATIENCE` is given up."""
+    """Wait like `wait` for several members of a room.
+
+    A member that has not caught up after `PEER_TIMEOUT` is dropped, so that it cannot stall the
+    room.
+    """
     if parkable() is None:
         for peer in peers:
             _limit(peer)
@@ -129,11 +136,11 @@ def _steps(me: Process, peer: Reader) -> Generator[Any, Any, None]:
 
 
 def catching_up(me: Process, peers: Sequence[Reader]) -> Generator[Any, Any, None]:
-    """What `wait_for_all` does, for a process that can be told to wait."""
+    """Implement `wait_for_all` as a generator, for callers that can suspend directly."""
     began = monotonic()
 
     def late() -> list[Reader]:
-        # Those with a later backlog have kept up: that is what others have said since.
+        # A peer with a newer backlog has caught up, and has received other messages since.
         return [peer for peer in peers if 0 < peer.backlog.since <= began]
 
     def too_late(_timer: Timer) -> None:
@@ -149,7 +156,7 @@ def catching_up(me: Process, peers: Sequence[Reader]) -> Generator[Any, Any, Non
 
 
 checkpoint: Final = Suspending(lambda me: me.trio(trio.lowlevel.checkpoint))
-"""Parks the running process for one turn of Trio's loop."""
+"""A function that parks the running process for one iteration of Trio's loop."""
 
 _wait: Final = Suspending(_steps)
 _wait_for_all: Final = Suspending(catching_up)

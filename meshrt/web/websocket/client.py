@@ -1,7 +1,7 @@
-"""A connection to a WebSocket server, and the process that runs the program's callbacks for it.
+"""The WebSocket client: outbound connections and the processes that run their callbacks.
 
-`websockets` does the protocol, in a Trio task that reads and one that writes. What comes goes to
-the process as on a server: `message_loop` there is told of nothing else.
+The `websockets` package implements the protocol, with one Trio task for reading and one for
+writing. Incoming messages reach the process through the same `message_loop` as on a server.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ from meshrt.web.websocket.frames import LOST, MESSAGE, CloseFrame, Inbox, memory
 from meshrt.web.websocket.options import Options
 
 HANDSHAKE: Final = 30.0
-"""Seconds until a server must have agreed."""
+"""The timeout for the opening handshake, in seconds."""
 
 _HOLD: Final = "WebSocket connection"
 
@@ -52,15 +52,20 @@ _READ_SIZE: Final = 4096
 # The longest DNS name (RFC 1035). The IDNA encoding of a longer one would stall the node.
 _MAX_HOST: Final = 255
 
-# `websockets` tells the log of connections that were lost. `on_close` tells the program.
+# `websockets` logs lost connections. Disable that, because `on_close` already reports them.
 _silent: Final = logging.Logger("mesh")
 _silent.disabled = True
 
 
 class OutboundConnection:
-    """A connection to a server. `starter` waits until it is there. `number` is by which programs
-    know it; 0 before the handshake and after the end. `inbox` is what its process has not taken,
-    `unsent` how much is to be written; `departing` says that it takes no further message."""
+    """A connection to a WebSocket server. The process `starter` waits until it is established.
+
+    Attributes:
+        number: The connection ID, or 0 before the handshake and after the close.
+        inbox: The messages that the connection's process has not taken yet.
+        unsent: The number of bytes that wait to be written.
+        departing: Whether the program is shutting down, so that no more messages are delivered.
+    """
 
     def __init__(self, starter: Process, on_message: Any, on_close: Any, options: Options) -> None:
         self.number = 0
@@ -82,7 +87,7 @@ class OutboundConnection:
         self._process: Process | None = None
         self.scope = trio.CancelScope()
 
-    # The tasks.
+    # The Trio tasks.
 
     async def run(self, url: str) -> None:
         """Connect to `url`, and exchange messages until the connection closes."""
@@ -96,7 +101,7 @@ class OutboundConnection:
                     self._begin()
                     nursery.start_soon(self._write, socket)
                     ending = await self._read(socket)
-                    # After an invalid message with a full queue behind it, the reader task of
+                    # If an invalid message is followed by a full queue, the reader task of
                     # `websockets` stays paused and would never exit by itself.
                     self.scope.cancel()
         except Exception as error:
@@ -121,7 +126,7 @@ class OutboundConnection:
             while True:
                 message = await socket.recv()
                 if not self.number:
-                    # The process takes no more messages, and the close frame is behind them.
+                    # The process accepts no more messages. Skip them to reach the close frame.
                     continue
                 self._size += memory_size(message)
                 self._deliver(message)
@@ -145,7 +150,7 @@ class OutboundConnection:
                         await socket.aclose(message.code, message.reason)
                         return
                     payload, is_text = message
-                    # The library does not notice a server that stops reading meanwhile.
+                    # `websockets` has no timeout for a server that stops reading during a send.
                     with trio.move_on_after(PATIENCE * (1 + len(payload) // AHEAD)) as patience:
                         await socket.send(payload, text=is_text)
                     if patience.cancelled_caught:
@@ -160,7 +165,7 @@ class OutboundConnection:
         except ConnectionClosed:
             pass
 
-    # The program's side.
+    # Methods for Mesh processes.
 
     def say(self, message: str | bytes) -> bool:
         """Send a text or binary message, and return whether the connection accepted it."""
@@ -180,28 +185,28 @@ class OutboundConnection:
         return self.unsent
 
     def give_up(self) -> None:
-        """The server does not read, or too slowly: end the connection at once."""
+        """Abort the connection because the server reads too slowly or not at all."""
         if not self.scope.cancel_called:
             tell(self.number)
             self._failure = GIVEN_UP
             self.scope.cancel()
 
     def depart(self) -> None:
-        """The program ends: no further message is taken."""
+        """Stop delivering messages because the program is shutting down."""
         self.departing = True
         self.inbox = shutdown.last(self.inbox)
         if self._process is not None:
             self._process.answer(self, None)
 
     def leave(self, code: int, reason: str) -> None:
-        """End the connection, when all that was said has been sent."""
+        """Close the connection after the pending messages have been sent."""
         if not self._is_leaving:
             self._is_leaving = True
             self._outbox.append(CloseFrame(code, reason, b""))
             self._written.set()
 
     def taken(self) -> Inbox:
-        """What has come. From now on more may."""
+        """Remove and return the contents of the inbox, and resume reading."""
         messages, self.inbox = self.inbox, []
         self._size = 0
         self._taken.set()
@@ -225,7 +230,7 @@ def _closing(closed: ConnectionClosed) -> CloseFrame:
     if isinstance(closed.__cause__, TooManyFragments):
         return CloseFrame(1009, "too many fragments", b"")
     if closed.rcvd is not None:
-        # 1005 stands for a close frame without a code.
+        # 1005 represents a close frame without a code.
         code = 1000 if closed.rcvd.code == 1005 else int(closed.rcvd.code)
         return CloseFrame(code, closed.rcvd.reason, b"")
     if closed.sent is not None and closed.sent.code in (1002, 1007, 1009):
@@ -265,7 +270,7 @@ def _connect(url: str, options: Options) -> connect:
         ssl=context,
         subprotocols=[Subprotocol(name) for name in options.protocols] or None,
         create_connection=_create_connection,  # type: ignore[arg-type]
-        # Without compression a frame is as large as it says.
+        # Without compression, the declared length of a frame is its real size.
         compression=None,
         user_agent_header="Mesh",
         open_timeout=HANDSHAKE,
@@ -292,7 +297,7 @@ def start(
     on_close: Callable[..., Any],
     options: Options,
 ) -> Generator[Any, Any, Variant]:
-    """Connect to a server: `Ok` with the number of the connection, or `Err(text)`."""
+    """Connect to a server. Return `Ok(connection ID)` or `Err(message)`."""
     link = OutboundConnection(me, on_message, on_close, options)
     scheduler.nursery.start_soon(link.run, url)
     me.awaiting = link
@@ -321,7 +326,7 @@ def _talk(
         else:
             yield from call(me, on_close, number, ending.code, ending.reason)
         if link.departing and link.unsent:
-            # The program would end without it.
+            # Flush the output, or the program could exit before it is sent.
             yield from link.backlog.wait(me)
     except BaseException as end:
         link.end(*close_reason(end))

@@ -1,7 +1,7 @@
-"""A client's WebSocket connection, and the process that runs the program's callbacks for it.
+"""WebSocket server connections, and the process that runs the callbacks of each.
 
-The reactor's side reads frames, and answers pings and closes by itself; the process takes messages,
-and the end of the connection, from one list in order.
+The reactor callbacks parse frames and respond to pings without involving the process. They append
+messages, and finally the close event, to an inbox that the process consumes in order.
 """
 
 from __future__ import annotations
@@ -51,13 +51,13 @@ if TYPE_CHECKING:
     from meshrt.sockets.reactor import Reactor
 
 HANDSHAKE: Final = 5.0
-"""Seconds that a handshake may take."""
+"""The timeout for the opening handshake, in seconds."""
 
 QUIET: Final = 30.0
-"""Seconds between two pings."""
+"""The heartbeat interval: seconds between two pings."""
 
-# Python has room for so many bytes at hand; for more it asks the system, and gives back what is
-# left.
+# The initial read size, in bytes. CPython's small-object allocator serves a buffer of this size,
+# whereas a larger one needs `malloc` and is then shrunk with `realloc`.
 _LITTLE: Final = 448
 
 
@@ -79,7 +79,7 @@ class Callbacks:
 
 
 def parameters(function: Callable[..., Any]) -> int:
-    """How many arguments a function value takes."""
+    """Return the number of required parameters of a function value."""
     from inspect import signature
 
     if function.__class__ is Suspending:
@@ -96,7 +96,7 @@ def report_refusal(reason: str) -> None:
 
 
 class Server:
-    """What the connections of a server have in common."""
+    """The state that the connections of a server share."""
 
     __slots__ = ("callbacks", "parser", "reactor")
 
@@ -107,9 +107,14 @@ class Server:
 
 
 class WebSocketConnection(Connection):
-    """A client that speaks WebSocket. `number` is by which programs know it; 0 before the handshake
-    and after the end. `inbox` is what its process has not taken, of about `size` bytes; `departing`
-    says that it takes no further message."""
+    """The server's side of a WebSocket connection.
+
+    Attributes:
+        number: The connection ID, or 0 before the handshake and after the close.
+        inbox: The messages that the connection's process has not taken yet.
+        size: The approximate size of `inbox`, in bytes.
+        departing: Whether the program is shutting down, so that no more messages are delivered.
+    """
 
     __slots__ = (
         "_decoder",
@@ -141,20 +146,22 @@ class WebSocketConnection(Connection):
         self.backlog = Backlog()
         self.departing = False
         self._decoder = Decoder()
-        # How many bytes are asked for where a message begins.
+        # The size of the first read of a message, in bytes.
         self._expected = _LITTLE
-        # Whether a frame or message has begun to come.
+        # Whether a frame or a fragmented message is partially received.
         self._inside = False
-        # The ping that was not answered yet.
+        # The payload of the ping that awaits its pong.
         self._ping = b""
         # Whether a close frame was sent.
         self._leaving = False
 
-    # The reactor's side.
+    # Reactor callbacks.
 
     def ready(self, events: int) -> None:
-        """As `Connection` does it, and without a detour what is done for nearly every message: it
-        is a short text, has come alone, and the process waits for it."""
+        """Handle socket events, with a fast path for the common case.
+
+        The fast path applies when one short text message arrives while the process is waiting.
+        """
         process = self.process
         if (
             events != READ
@@ -186,7 +193,7 @@ class WebSocketConnection(Connection):
             scheduler.wake()
 
     def received(self) -> None:
-        """More has come: of the handshake, or frames."""
+        """Parse new input: first the handshake, and then frames."""
         process = self.process
         if process is None:
             self._shake_hands()
@@ -207,7 +214,7 @@ class WebSocketConnection(Connection):
             self.send(decoder.pongs)
             decoder.pongs = b""
             if len(self.unsent) > CHUNK:
-                # Who asks for signs of life has to read them.
+                # Stop reading from a client that sends pings without reading the pongs.
                 self.watch(False)
         if self._ping and decoder.pong == self._ping:
             self._ping = b""
@@ -253,10 +260,10 @@ class WebSocketConnection(Connection):
             self.process.answer(self, None)
 
     def flushed(self) -> None:
-        """The client has read what it was sent."""
+        """Resume reading and wake the blocked senders, now that the output is flushed."""
         if self.size <= MESSAGE and not self._leaving:
             self.watch(True)
-            # It has to read that first, before it can answer a ping.
+            # Postpone the heartbeat: the client must read that output before it sees a ping.
             self.due = monotonic() + QUIET
         self.backlog.clear()
 
@@ -269,18 +276,17 @@ class WebSocketConnection(Connection):
             self._wake()
 
     def lost(self) -> None:
-        """The socket is closed."""
+        """Report the closed socket to the process, and wake the blocked senders."""
         self.inbox.append(LOST)
         self._wake()
         self.backlog.clear()
 
     def overdue(self, now: float) -> None:
-        """A ping is due, or its answer was; or the client reads nothing, or has not done its part
-        of the end."""
+        """Send a ping, or handle the timeout of a handshake, a write or a pong."""
         if not self.number or self._leaving:
             self.close()
         elif self.unsent:
-            # The system tells of room only when there is much of it.
+            # The kernel reports writability only when much buffer space is free, so try a write.
             self._flush()
             if self.due > now:
                 return
@@ -297,21 +303,24 @@ class WebSocketConnection(Connection):
             self.due = now + PATIENCE
             self.send(frame(PING, self._ping))
         else:
-            # What the client has sent is not read at present.
+            # Reading is paused, so a pong would not be seen.
             self.due = now + PATIENCE
 
     def _fall_behind(self) -> None:
-        """From now on the client has to read."""
+        """Record that output is pending, and start the write timeout."""
         self.backlog.since = now = monotonic()
         self.due = now + PATIENCE
 
     def finish(self, lingering: bool = True) -> None:
-        """As `Connection` does it; then all has been sent, or it is called again."""
+        """Close gracefully, and wake the blocked senders once the output is flushed.
+
+        If output is still pending, this is called again after the flush.
+        """
         super().finish(lingering)
         if not self.unsent:
             self.backlog.clear()
 
-    # The program's side.
+    # Methods for Mesh processes.
 
     def say(self, message: str | bytes) -> bool:
         """Send a text or binary message, and return whether the connection accepted it."""
@@ -330,7 +339,7 @@ class WebSocketConnection(Connection):
             try:
                 sent = transmit(data)
             except OSError:
-                # `send` meets it again, and knows what it means.
+                # `send` below gets the same error and handles it.
                 sent = 0
             if sent == size + 2:
                 return True
@@ -342,31 +351,31 @@ class WebSocketConnection(Connection):
 
     @property
     def behind(self) -> int:
-        """How many bytes the client has yet to take."""
+        """The number of bytes that wait to be written."""
         return len(self.unsent)
 
     def give_up(self) -> None:
-        """The client does not read, or too slowly: close the connection."""
+        """Close the connection because the client reads too slowly or not at all."""
         if not self.closed:
             tell(self.number)
             self.inbox.append(GIVEN_UP)
             self.close()
 
     def depart(self) -> None:
-        """The program ends: no further message is taken."""
+        """Stop delivering messages because the program is shutting down."""
         self.departing = True
         self.inbox = shutdown.last(self.inbox)
         self._wake()
 
     def leave(self, code: int, reason: str) -> None:
-        """End the connection: the client answers, and then it is closed."""
+        """Start the closing handshake. The socket closes after the client's close frame."""
         if not self._leaving and not self.closed:
             self.send(close_frame(code, reason))
             self._leaving = True
             self.due = monotonic() + PATIENCE
 
     def taken(self) -> Inbox:
-        """What has come. From now on more may."""
+        """Remove and return the contents of the inbox, and resume reading."""
         messages, self.inbox = self.inbox, []
         self.size = 0
         if not self.reading:
@@ -374,7 +383,7 @@ class WebSocketConnection(Connection):
         return messages
 
     def end(self, answer: bytes) -> None:
-        """It is over for the program; `answer` is for the client, if it is still there."""
+        """Unregister and close the connection. `payload` is for the close frame, if one is due."""
         if self.number:
             del PEERS[self.number]
             rooms.leave_all(self.number)
@@ -392,7 +401,7 @@ class WebSocketConnection(Connection):
 def run_connection(
     me: Process, connection: WebSocketConnection, head: Head
 ) -> Generator[Any, Any, None]:
-    """What the process of a connection does."""
+    """Run the process of a connection: call `on_connect`, the message loop and `on_close`."""
     callbacks = connection.server.callbacks
     number = connection.number
     shutdown.begin(connection)
@@ -421,7 +430,7 @@ def run_connection(
         else:
             yield from call(me, callbacks.close, number, ending.code, ending.reason)
         if connection.departing and connection.unsent:
-            # The program would end without it.
+            # Flush the output, or the program could exit before it is sent.
             yield from connection.backlog.wait(me)
     except BaseException as end:
         code, reason = close_reason(end)
@@ -432,21 +441,27 @@ def run_connection(
 
 
 def close_reason(end: BaseException) -> tuple[int, str]:
-    """Code and reason for the other side of a connection whose process ends by an exception: the
-    program ends, or somebody has ended the process, or `on_close` has failed."""
+    """Return the close code and reason for a connection whose process exits with an exception.
+
+    The code is 1001 if the program is shutting down, and 1011 if the process was terminated or
+    `on_close` panicked.
+    """
     leaving = scheduler.ending or isinstance(end, SystemExit)
     return (1001, "") if leaving else (1011, "internal error")
 
 
 class Messages(Protocol):
-    """What a connection has for its process. One that waits is answered with a message, or with
-    None when there is something in `inbox`. `departing`: no further message is to be taken."""
+    """The source of messages for a connection's process.
+
+    A waiting process is resumed with a message, or with None when `inbox` has entries. `departing`
+    is true when no more messages should be delivered.
+    """
 
     inbox: Inbox
     departing: bool
 
     def taken(self) -> Inbox:
-        """What has come."""
+        """Remove and return the contents of the inbox."""
 
 
 @preemptible_in_callback

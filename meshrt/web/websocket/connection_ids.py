@@ -1,5 +1,4 @@
-"""The numbers by which programs know WebSocket connections: never used twice, valid in all
-processes of the node."""
+"""WebSocket connection IDs. An ID is never reused, and is valid in every process of the node."""
 
 from __future__ import annotations
 
@@ -13,16 +12,16 @@ if TYPE_CHECKING:
     from meshrt.web.websocket.backpressure import Peer
 
 AHEAD = 1 << 20
-"""How many bytes may wait to be read before whoever says more has to wait."""
+"""The high-water mark: a sender blocks when more than this many bytes are buffered for the peer."""
 
 PEERS: dict[int, Peer] = per_run({})
-"""The connections that are open."""
+"""The open connections, by ID."""
 
 _numbers = count(1)
 
 
 def enter(peer: Peer) -> int:
-    """The number of a new connection."""
+    """Register a new connection and return its ID."""
     number = next(_numbers)
     PEERS[number] = peer
     return number
@@ -37,9 +36,10 @@ def encode(text: str) -> bytes:
 
 
 def send(number: int, message: str | bytes) -> int:
-    """Send a text or binary message, waiting while the peer is behind.
+    """Send a text or binary message, waiting while the peer's output buffer is full.
 
-    Returns 0, or -1 if the connection is closed."""
+    Returns 0, or -1 if the connection is closed.
+    """
     peer = PEERS.get(number)
     if peer is None:
         return -1

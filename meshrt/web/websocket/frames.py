@@ -1,4 +1,4 @@
-"""Frames of WebSocket, strictly (RFC 6455, section 5)."""
+"""WebSocket frame encoding and strict parsing (RFC 6455, section 5)."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from typing import Final
 try:
     from websockets.speedups import apply_mask
 except ImportError:
-    # There is no wheel with C code for this machine.
+    # The C extension is not available on this platform.
     from websockets.utils import apply_mask
 
 MESSAGE: Final = 16 << 20
-"""How many bytes a message may have, in one frame or many."""
+"""The maximum size of a message across all of its frames, in bytes."""
 
 CONTINUATION, TEXT, BINARY, CLOSE, PING, PONG = 0, 1, 2, 8, 9, 10
 
@@ -22,7 +22,7 @@ _UTF8: Final = getincrementaldecoder("utf-8")
 
 
 class ProtocolError(Exception):
-    """The peer broke the protocol: the connection ends with this code and reason."""
+    """A protocol violation by the peer. The connection closes with this code and reason."""
 
     def __init__(self, code: int, reason: str) -> None:
         self.code = code
@@ -30,10 +30,11 @@ class ProtocolError(Exception):
 
 
 class CloseFrame:
-    """The closing of a connection.
+    """The close event of a connection.
 
-    `code` and `reason` are for the program. `answer` is the payload of the close frame that the
-    peer gets."""
+    `code` and `reason` are reported to the program. `payload` is the body of the close frame that
+    is sent to the peer.
+    """
 
     __slots__ = ("answer", "code", "reason")
 
@@ -44,7 +45,7 @@ class CloseFrame:
 
 
 def failure(code: int, reason: str) -> CloseFrame:
-    """Return a closing that tells the peer and the program the same code and reason."""
+    """Return a close event that reports the same code and reason to the peer and the program."""
     return CloseFrame(code, reason, code.to_bytes(2, "big") + reason.encode())
 
 
@@ -52,7 +53,7 @@ LOST: Final = CloseFrame(1006, "", b"")
 """The connection broke without a close frame. The code is never sent (section 7.4.1)."""
 
 Inbox = list[str | bytes | CloseFrame]
-"""Text messages, binary messages and the closing, in order of arrival."""
+"""Text messages, binary messages and the close event, in order of arrival."""
 
 
 def memory_size(message: str | bytes | CloseFrame) -> int:
@@ -61,7 +62,7 @@ def memory_size(message: str | bytes | CloseFrame) -> int:
 
 
 def short_text(data: bytes) -> str | None:
-    """The text of a short message, if `data` is that and nothing else, as most of the time."""
+    """Decode `data` if it is exactly one short text frame, the common case. Else return None."""
     size = len(data) - 6
     if 0 < size < 126 and data[1] == 128 + size and data[0] == 128 | TEXT:
         try:
@@ -72,8 +73,12 @@ def short_text(data: bytes) -> str | None:
 
 
 class Decoder:
-    """Reads the frames of a client. `pongs` are answers to its pings, to be sent and taken away;
-    `pong` is what its last pong said."""
+    """An incremental parser for the frames that a client sends.
+
+    Attributes:
+        pongs: Encoded replies to the client's pings. The caller sends and clears them.
+        pong: The payload of the client's most recent pong.
+    """
 
     __slots__ = ("_fragments", "_held", "_kind", "_missing", "_validator", "pong", "pongs")
 
@@ -91,7 +96,7 @@ class Decoder:
 
     @property
     def inside(self) -> bool:
-        """Whether a frame, or a message of several, has begun and not ended."""
+        """Whether a frame or a fragmented message is partially received."""
         return bool(self._held or self._kind)
 
     def read(self, data: bytes, messages: Inbox) -> None:
@@ -182,7 +187,7 @@ def _closing(payload: bytes) -> CloseFrame:
     if not payload:
         return CloseFrame(1000, "", b"")
     code = int.from_bytes(payload[:2], "big")
-    # Others are no codes, or only tell why there was no close frame.
+    # All other codes are unassigned, or are reserved and must not appear in a close frame.
     valid = 1000 <= code <= 1003 or 1007 <= code <= 1014 or 3000 <= code <= 4999
     if len(payload) == 1 or not valid:
         raise ProtocolError(1002, "protocol error")
@@ -192,12 +197,12 @@ def _closing(payload: bytes) -> CloseFrame:
         raise ProtocolError(1007, "invalid UTF-8") from None
 
 
-# The beginnings of short frames with text.
+# Precomputed headers of short text frames, indexed by payload length.
 SHORT_TEXT: Final = [bytes((128 | TEXT, size)) for size in range(126)]
 
 
 def frame(kind: int, payload: bytes) -> bytes:
-    """A frame of a server: whole and unmasked."""
+    """Encode an unfragmented, unmasked server frame with the opcode `kind`."""
     size = len(payload)
     if size < 126:
         return (SHORT_TEXT[size] if kind == TEXT else bytes((128 | kind, size))) + payload
@@ -207,5 +212,5 @@ def frame(kind: int, payload: bytes) -> bytes:
 
 
 def close_frame(code: int, reason: str) -> bytes:
-    """The frame that ends a connection."""
+    """Encode a close frame. The reason is truncated to 123 bytes."""
     return frame(CLOSE, code.to_bytes(2, "big") + reason.encode("utf-8", "replace")[:123])

@@ -1,4 +1,4 @@
-"""The HTTP request that a WebSocket connection begins with (RFC 6455, section 4.2)."""
+"""The server's side of the WebSocket opening handshake (RFC 6455, section 4.2)."""
 
 from __future__ import annotations
 

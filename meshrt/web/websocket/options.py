@@ -58,7 +58,7 @@ class Options:
         return changed
 
     def mesh_display(self) -> str:
-        """Return the text form."""
+        """Return the display string."""
         return "#WsOptions"
 
 

@@ -1,7 +1,7 @@
 """Origin checks against cross-site WebSocket hijacking (RFC 6455, section 10.2).
 
 A browser lets any page open a WebSocket to any server, and sends the user's cookies with the
-handshake. Only the `Origin` header tells the server which site the page belongs to.
+handshake. Only the `Origin` header identifies the site that the page belongs to.
 """
 
 from __future__ import annotations

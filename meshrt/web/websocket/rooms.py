@@ -1,8 +1,9 @@
-"""Rooms: WebSocket connections that hear the same. A room exists while somebody is in it.
+"""Rooms: groups of WebSocket connections that receive the same broadcasts.
 
-Each node knows its own members. A process of its own, whose global name has the node's name in it,
-hears what is said on other nodes: they find it in the registry that all of them have. Now and then
-who says much asks them to answer when their members have kept up.
+A room exists while it has members. Each node tracks its own members and runs a listener process for
+broadcasts from other nodes. The listener is in the global registry under a name that includes the
+node's name. For backpressure, a busy sender periodically waits until each listener acknowledges
+that its members have caught up.
 """
 
 from __future__ import annotations
@@ -35,7 +36,7 @@ _COPIED_AT_ONCE: Final = 4 << 20
 
 
 class _Question:
-    """Whether the members of a room on another node have kept up."""
+    """A pending request for another node to acknowledge that its room members have caught up."""
 
     behind = 0
 
@@ -44,7 +45,7 @@ class _Question:
         self.backlog.since = monotonic()
 
     def give_up(self) -> None:
-        """That node is slow, or gone."""
+        """Stop waiting for a node that is slow or disconnected."""
         self.backlog.clear()
 
 
@@ -54,7 +55,7 @@ class _Relay:
     Attributes:
         listener: The process that receives broadcasts from other nodes.
         known_as: The name of this node when the listener was started.
-        said: The number of characters sent to other nodes since the last backpressure request.
+        sent: The number of characters sent to other nodes since the last backpressure request.
         waiting: The processes that wait until the listener is registered, or None once it is.
     """
 
@@ -73,14 +74,16 @@ _relay: Final = per_run(_Relay())
 _rooms: Final[dict[str, dict[int, None]]] = per_run({})
 _rooms_of: Final[dict[int, set[str]]] = per_run({})
 
-# The backpressure requests that other nodes have not answered yet.
+# The backpressure requests that other nodes have not acknowledged yet.
 _questions: Final[dict[int, _Question]] = per_run({})
 _numbers: Final = count()
 
 
 def join(me: Process, number: int, room: str) -> Generator[Any, Any, int]:
-    """Put a connection into a room: 0, or -1 if there is no such connection. What is said in the
-    room from then on, on whatever node, reaches it."""
+    """Add a connection to a room. Return 0, or -1 if the connection does not exist.
+
+    After this returns, the connection receives the room's broadcasts from every node.
+    """
     if number not in PEERS:
         return -1
     _rooms.setdefault(room, {})[number] = None
@@ -94,7 +97,7 @@ def join(me: Process, number: int, room: str) -> Generator[Any, Any, int]:
 
 
 def leave(number: int, room: str) -> int:
-    """Take a connection out of a room: 0, or -1 if there is no such connection."""
+    """Remove a connection from a room. Return 0, or -1 if the connection does not exist."""
     if number not in PEERS:
         return -1
     if room in _rooms_of.get(number, ()):
@@ -104,7 +107,7 @@ def leave(number: int, room: str) -> int:
 
 
 def leave_all(number: int) -> None:
-    """The connection has ended."""
+    """Remove a closed connection from all of its rooms."""
     for room in _rooms_of.pop(number, ()):
         _take_out(number, room)
 
@@ -119,7 +122,8 @@ def _take_out(number: int, room: str) -> None:
 def broadcast(room: str, message: str | bytes, *, but: int = 0) -> int:
     """Send a text or binary message to the members of a room on all nodes, except to `but`.
 
-    Returns the number of this node's members that did not get it."""
+    Returns the number of this node's members that did not get it.
+    """
     _listen()
     if _relay.known_as:
         api = sys.modules["meshrt.node.api"]
@@ -137,7 +141,7 @@ def _wait_for_others(room: str) -> None:
     api = sys.modules["meshrt.node.api"]
     for node in api.nodes():
         listener = api.whereis(_name_at(node))
-        # Others have no rooms, and would not answer.
+        # A node without a listener has no rooms and would never reply.
         if listener is not NULL_PID:
             number = next(_numbers)
             asked[number] = _questions[number] = _Question()
@@ -150,7 +154,7 @@ def _wait_for_others(room: str) -> None:
 
 
 def _answer(me: Process, room: str, asking: Pid, number: int) -> Generator[Any, Any, None]:
-    """A process of its own does this: other rooms do not wait for this one."""
+    """Reply once the room has caught up. Runs in its own process, so other rooms do not wait."""
     yield from catching_up(me, _behind(room))
     asking.send(number)
 
@@ -182,7 +186,7 @@ def _name_at(node: str) -> str:
 
 
 def _listen() -> None:
-    """Hear the others, if this program is a node by now."""
+    """Start, restart or stop the listener to match the current name of this node."""
     api = sys.modules.get("meshrt.node.api")
     name = "" if api is None else api.self_name()
     if name == _relay.known_as and (
@@ -200,7 +204,7 @@ def _listen() -> None:
 
 
 def _go_on() -> None:
-    """Nobody has to wait any more."""
+    """Resume the processes that wait for the listener to be registered."""
     waiting, _relay.waiting = _relay.waiting, None
     for process in waiting or ():
         process.answer(waiting, None)

@@ -1,4 +1,4 @@
-"""WebSocket connections on the port of an HTTP server, behind its routes and middleware."""
+"""WebSocket routes, which share the port, router and middleware of an HTTP server."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _HANDSHAKE_FIELDS: Final = frozenset(
 
 
 class Upgrade(Deferred):
-    """The connection goes on as a WebSocket one."""
+    """The response that upgrades an HTTP connection to WebSocket."""
 
     __slots__ = ("_callbacks",)
 

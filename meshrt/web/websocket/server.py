@@ -1,4 +1,4 @@
-"""A WebSocket server."""
+"""The standalone WebSocket server."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from meshrt.web.websocket.connection import Callbacks, Server, WebSocketConnecti
 
 
 def serve(callbacks: Callbacks, port: int, tls: ssl.SSLContext | None = None) -> None:
-    """Listen on `port` from now on. Raises `StartupFailure` if the port cannot be opened."""
+    """Start listening on `port`. Raises `StartupFailure` if the port cannot be opened."""
     server = Server(current_reactor(), callbacks)
 
     def connected(stream: Any) -> None:
-        # It has nearly always said something by now.
+        # The handshake has usually arrived already, so read without waiting for an event.
         WebSocketConnection(server, stream).ready(READ)
 
     kind = "WebSocket" if tls is None else "WebSocket TLS"

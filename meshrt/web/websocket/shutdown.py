@@ -1,7 +1,7 @@
-"""What becomes of WebSocket connections when the program ends.
+"""Graceful shutdown of WebSocket connections.
 
-As with requests: the message that is being handled is handled to its end, no other is taken, and
-then `on_close` is called. All of that has the time that `before_shutdown` gives.
+As with HTTP requests, the message in progress is handled to completion and later messages are
+dropped. Then `on_close` is called. All of this must fit in the grace period of `before_shutdown`.
 """
 
 from __future__ import annotations
@@ -18,14 +18,14 @@ if TYPE_CHECKING:
     from typing import Protocol
 
     class Conversation(Protocol):
-        """A connection whose process runs callbacks of the program."""
+        """A connection whose process runs the program's callbacks."""
 
         def depart(self) -> None:
-            """Take no further message: the program ends."""
+            """Stop delivering messages because the program is shutting down."""
 
 
 AWAY: Final = 1001
-"""The code of an end because one side goes away."""
+"""The close code "going away"."""
 
 _conversations: Final[set[Any]] = per_run(set())
 # Exists once the shutdown has begun, and is set when the last connection has closed.
@@ -33,25 +33,25 @@ _ended: Final[RunLocal[trio.Event]] = RunLocal()
 
 
 def begin(conversation: Conversation) -> None:
-    """A process runs callbacks for a connection, until `over`."""
+    """Register a connection whose callbacks the shutdown must wait for."""
     if _finish not in scheduler.last_hooks:
-        # The first of this program.
+        # This is the first connection of this program run.
         scheduler.before_shutdown(_finish)
     _conversations.add(conversation)
     if _ended.value is not None:
-        # Its handshake was under way.
+        # The shutdown began during this connection's handshake.
         conversation.depart()
 
 
 def over(conversation: Conversation) -> None:
-    """It does no longer."""
+    """Unregister a connection whose callbacks have finished."""
     _conversations.discard(conversation)
     if _ended.value is not None and not _conversations:
         _ended.value.set()
 
 
 def last(inbox: Inbox) -> Inbox:
-    """Return the inbox of a connection whose program stops: only its closing remains."""
+    """Return the inbox to use during shutdown, which contains only a close event."""
     closings = (entry for entry in inbox if entry.__class__ is CloseFrame)
     return [next(closings, failure(AWAY, ""))]
 
