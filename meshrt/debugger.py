@@ -26,7 +26,7 @@ from meshrt.system.offload import OFFLOAD
 RUNTIME: Final = ("meshrt", "meshrt.*", "trio.*", "outcome.*", "greenlet.*", "_frozen_importlib*")
 """The modules that the debugger steps over."""
 
-_MOMENT: Final = 10
+_POLL_MS: Final = 10
 """The interval at which a process polls whether it can resume, in milliseconds."""
 
 _sleep: Final = Suspending(lambda me, ms: me.sleep(ms))
@@ -118,7 +118,7 @@ def await_turn() -> None:
         if parkable() is None:
             # Waiting without parking would also block the stopped process.
             return
-        _sleep(_MOMENT)
+        _sleep(_POLL_MS)
 
 
 def go_on_under_debugpy() -> None:
@@ -135,11 +135,11 @@ def go_on_under_debugpy() -> None:
         return
     disable_fast_send()
     PARKS.add(pydevd.PyDB.do_wait_suspend.__code__)
-    set_inputhook(_let_others_go_on)
+    set_inputhook(_park_stopped_process)
     debugger.gui_in_use = True
 
 
-def _let_others_go_on() -> None:
+def _park_stopped_process() -> None:
     """Park the stopped process until the debugger has a command to handle."""
     import pydevd
     from _pydevd_bundle.pydevd_constants import (  # type: ignore[import-not-found]
@@ -156,7 +156,7 @@ def _let_others_go_on() -> None:
     scheduler.at_breakpoint += 1
     try:
         while not wanted.is_set():
-            _sleep(_MOMENT)
+            _sleep(_POLL_MS)
     finally:
         scheduler.at_breakpoint -= 1
 

@@ -45,7 +45,7 @@ class LineReader:
     must be called from a standard library function that is declared with `parks=True`.
     """
 
-    __slots__ = ("_close", "_come", "_ended", "_last", "_reading", "_reads", "read")
+    __slots__ = ("_buffered", "_close", "_ended", "_last", "_reading", "_reads", "read")
 
     def __init__(
         self, read: Callable[[int], bytes], close: Callable[[], object] = _nothing
@@ -53,7 +53,7 @@ class LineReader:
         self.read = read
         self._close = close
         # The raw bytes of the buffered complete lines, and those lines that are still unread.
-        self._come: tuple[bytes, deque[Line]] = (b"", deque())
+        self._buffered: tuple[bytes, deque[Line]] = (b"", deque())
         # The incomplete last line.
         self._last = bytearray()
         self._reads = 0
@@ -66,7 +66,7 @@ class LineReader:
             # Read the state before the buffer, because a thread may be adding lines.
             reads, ended = self._reads, self._ended
             try:
-                return self._come[1].popleft()
+                return self._buffered[1].popleft()
             except IndexError:
                 if ended:
                     return None
@@ -74,17 +74,17 @@ class LineReader:
 
     def ahead(self) -> str | None:
         """Return the next line without consuming it, or None if no line is buffered."""
-        come = self._come[1]
-        return readable(come[0]) if come else None
+        buffered = self._buffered[1]
+        return readable(buffered[0]) if buffered else None
 
-    def texts_come(self) -> Iterator[str]:
+    def buffered_lines(self) -> Iterator[str]:
         """Iterate over the buffered lines without waiting for more.
 
         The iterator raises IndexError after the last one, and ValueError at invalid UTF-8."""
-        come = self._come[1]
+        buffered = self._buffered[1]
         # This pops the lines lazily and in C.
-        lines: Iterator[Any] = iter(come.popleft, None)
-        return map(text_of, lines) if bytes in set(map(type, come)) else lines
+        lines: Iterator[Any] = iter(buffered.popleft, None)
+        return map(text_of, lines) if bytes in set(map(type, buffered)) else lines
 
     def rest(self) -> str:
         """Return the remaining input unchanged. Raises OSError, and ValueError at invalid UTF-8."""
@@ -95,14 +95,14 @@ class LineReader:
         pieces: list[bytes] = []
         while True:
             reads, ended = self._reads, self._ended
-            pieces.append(self._rest_of_come())
+            pieces.append(self._take_buffered())
             if ended:
                 return b"".join(pieces)
             OFFLOAD.wait(self._fill, reads)
 
-    def _rest_of_come(self) -> bytes:
+    def _take_buffered(self) -> bytes:
         """Consume the buffered lines and return their raw bytes."""
-        data, lines = self._come
+        data, lines = self._buffered
         pieces = data.split(b"\n")
         taken = len(pieces) - data.endswith(b"\n") - len(lines)
         lines.clear()
@@ -119,7 +119,7 @@ class LineReader:
                 self._last += chunk[:end]
                 data = bytes(self._last)
                 self._last.clear()
-                self._come = data, deque(_lines_of(data))
+                self._buffered = data, deque(_lines_of(data))
             self._last += chunk[end:]
             if not chunk:
                 self._ended = True
@@ -134,7 +134,7 @@ def texts_of(reader: LineReader, name: str) -> Iterator[str]:
         while (line := reader.next()) is not None:
             yield text_of(line)
             try:  # noqa: SIM105 - contextlib costs every program 3 ms at its start
-                yield from reader.texts_come()
+                yield from reader.buffered_lines()
             except IndexError:
                 pass
     except (OSError, ValueError) as error:

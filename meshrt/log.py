@@ -22,13 +22,13 @@ _OWN_KEYS: Final = ("time", "level", "message")
 # A value that needs no quotes after `name=`.
 _PLAIN: Final = re.compile(r"[^\s\"=\\]+")
 
-_least = -1
+_min_level = -1
 
 
 def set_level(level: str) -> None:
     """Set the minimum level that is logged."""
-    global _least
-    _least = _LEVELS.index(level)
+    global _min_level
+    _min_level = _LEVELS.index(level)
 
 
 def write(level: str, text: str, fields: str = "{}") -> None:
@@ -36,10 +36,10 @@ def write(level: str, text: str, fields: str = "{}") -> None:
 
     `fields` is the text of a JSON object.
     """
-    if _least < 0:
+    if _min_level < 0:
         asked = os.environ.get("MESH_LOG", "")
         set_level(asked if asked in _LEVELS else "info")
-    if _LEVELS.index(level) < _least:
+    if _LEVELS.index(level) < _min_level:
         return
     if os.environ.get("MESH_LOG_FORMAT") == "json":
         line = f'{{"time":"{_now()}","level":"{level}","message":{json_string(text)}'

@@ -14,7 +14,7 @@ from typing import Any, Final
 from meshrt.multicore.driver import Cores
 from meshrt.process.core.suspending import Suspending
 
-LEAST: Final = 0.001
+MIN_SECONDS: Final = 0.001
 """The minimum CPU time of work that is worth offloading, in seconds."""
 
 BRIEF: Final = 0.05
@@ -22,7 +22,7 @@ BRIEF: Final = 0.05
 
 # The total job time, past and expected, that justifies starting the workers, in seconds. Starting
 # them takes about half as long.
-_WORTH: Final = 0.25
+_STARTUP_THRESHOLD: Final = 0.25
 
 # One in `_SAMPLE` short jobs is timed. After `_UNKNOWN` jobs without a measurement, jobs are
 # assumed to be short.
@@ -59,7 +59,7 @@ class CostEstimate:
         Short jobs are still sampled occasionally. A large burst of jobs of which none has run yet
         is also assumed to be short.
         """
-        if self.seconds >= LEAST / 10:
+        if self.seconds >= MIN_SECONDS / 10:
             return False
         self.calls += 1
         return self.calls % _SAMPLE != 0 if self.here else self.calls > _UNKNOWN
@@ -71,7 +71,7 @@ class CostEstimate:
         The elapsed time of a running job is a lower bound. It is ignored if earlier jobs were
         short, because the running job has then probably been preempted.
         """
-        if self.began is None or 0 < self.here < LEAST / 10:
+        if self.began is None or 0 < self.here < MIN_SECONDS / 10:
             return self.here
         return max(self.here, thread_time() - self.began)
 
@@ -81,7 +81,7 @@ class CostEstimate:
         The growth of the estimate is capped, because an outlier may include other processes or a
         garbage collection.
         """
-        self.here = min(seconds, 4 * self.here + LEAST / 10) if self.here else seconds
+        self.here = min(seconds, 4 * self.here + MIN_SECONDS / 10) if self.here else seconds
 
     def learn(self, there: float, sending: float) -> None:
         """Record the duration of a call in a worker, and the local cost of sending it."""
@@ -92,9 +92,9 @@ class CostEstimate:
         """Return whether it pays to offload this number of calls."""
         seconds = self.seconds
         together = seconds * calls
-        if self.stays or seconds < 2 * self.sending or together < LEAST:
+        if self.stays or seconds < 2 * self.sending or together < MIN_SECONDS:
             return False
-        return cores.pool.workers > 0 or together + cores.missed > _WORTH
+        return cores.pool.workers > 0 or together + cores.missed > _STARTUP_THRESHOLD
 
 
 # Keyed by the identity of the code object, which is faster than comparing by equality.

@@ -29,10 +29,10 @@ _GRACE: Final = 0.02
 _IDLE: Final = 60.0
 
 # Offloading is disabled after this many consecutive workers die without completing a batch.
-_MOST_FAILURES: Final = 3
+_MAX_FAILURES: Final = 3
 
 # The number of concurrent jobs that counts as a burst.
-_MANY: Final = 300
+_BURST: Final = 300
 
 
 class Cores:
@@ -55,7 +55,7 @@ class Cores:
         self._idle = trio.lowlevel.ParkingLot()
         self._failures = 0
         self._timer: Any = None
-        self._asked: dict[Batch, trio.CancelScope] = {}
+        self._cancel_scopes: dict[Batch, trio.CancelScope] = {}
 
     def job_ended(self, _job: object) -> None:
         """Record that a portable job has finished."""
@@ -69,7 +69,7 @@ class Cores:
         This is true once per burst. Without the measurement, every job would be serialized or given
         a waiting task before the first worker could reply.
         """
-        if self._is_probed or self.jobs < _MANY:
+        if self._is_probed or self.jobs < _BURST:
             return False
         self._is_probed = True
         return True
@@ -80,20 +80,20 @@ class Cores:
         if self._idle:
             self._idle.unpark()
         else:
-            self._hire()
-        self.look()
+            self._start_workers()
+        self.run_due_batches()
 
     def withdraw(self, batch: Batch) -> None:
         """Cancel a batch. If a worker is running it, that worker is killed after a grace period."""
-        if not self.pool.withdraw(batch) and batch in self._asked:
-            self._asked[batch].deadline = trio.current_time() + _GRACE
+        if not self.pool.withdraw(batch) and batch in self._cancel_scopes:
+            self._cancel_scopes[batch].deadline = trio.current_time() + _GRACE
 
     def done_here(self) -> None:
         """Record the completion of a batch that `deliver` returned for local execution."""
         self.pool.done_here()
-        self.look()
+        self.run_due_batches()
 
-    def look(self) -> None:
+    def run_due_batches(self) -> None:
         """Start the batches that are due to run locally, and schedule the next check."""
         now = monotonic()
         while (batch := self.pool.take_here(now)) is not None:
@@ -101,14 +101,14 @@ class Cores:
         if self._timer is not None:
             scheduler.timers.cancel(self._timer)
             self._timer = None
-        due = self.pool.next_look()
+        due = self.pool.next_check()
         if due is not None:
-            self._timer = scheduler.timers.start(due, lambda _timer: self.look())
+            self._timer = scheduler.timers.start(due, lambda _timer: self.run_due_batches())
             scheduler.wake()
 
     # Workers.
 
-    def _hire(self) -> None:
+    def _start_workers(self) -> None:
         """Start the task that runs the workers, unless it is running or workers are disabled."""
         if not self._serving and self.count:
             self._serving = self.pool.starting = True
@@ -126,7 +126,7 @@ class Cores:
             self.pool.starting = False
             async with trio.open_nursery() as nursery:
                 for _ in range(self.count):
-                    nursery.start_soon(self._employ, fork_server, nursery, name="worker")
+                    nursery.start_soon(self._run_worker, fork_server, nursery, name="worker")
         except (WorkerExited, OSError):
             self._fail()
         finally:
@@ -134,22 +134,22 @@ class Cores:
             if fork_server is not None:
                 fork_server.end()
         if self.pool.waiting:
-            self._hire()
-            scheduler.hooks.in_turn(self.look)
+            self._start_workers()
+            scheduler.hooks.in_turn(self.run_due_batches)
 
     def _fail(self) -> None:
         """Count a worker failure, and disable offloading after repeated failures."""
         self._failures += 1
-        if self._failures >= _MOST_FAILURES:
+        if self._failures >= _MAX_FAILURES:
             self.count = 0
 
-    async def _employ(self, fork_server: ForkServer, nursery: trio.Nursery) -> None:
+    async def _run_worker(self, fork_server: ForkServer, nursery: trio.Nursery) -> None:
         """Serve one worker slot: fork a worker when a batch arrives, and replace it if it exits."""
         self.pool.workers += 1
         try:
             while self.count and (batch := await self._next()) is not None:
                 try:
-                    worker = fork_server.divide()
+                    worker = fork_server.fork()
                 except WorkerExited:
                     self._fail()
                     self._do_here(batch)
@@ -170,44 +170,44 @@ class Cores:
 
         `in_flight` holds the one or two batches that the worker has. It is running the first.
         """
-        asked = deque([first])
+        in_flight = deque([first])
         try:
             await worker.ask(first)
             while True:
-                if not asked:
+                if not in_flight:
                     batch = await self._next()
                     if batch is None:
                         return
-                    asked.append(batch)
+                    in_flight.append(batch)
                     await worker.ask(batch)
-                await self._ask_ahead(worker, asked)
-                reply = await self._reply(worker, asked[0])
-                batch = asked.popleft()
+                await self._send_ahead(worker, in_flight)
+                reply = await self._reply(worker, in_flight[0])
+                batch = in_flight.popleft()
                 self.pool.heard(monotonic())
                 self._failures = 0
                 try:
                     # Refill the worker first, so that it is not idle while the reply is decoded.
-                    await self._ask_ahead(worker, asked)
+                    await self._send_ahead(worker, in_flight)
                 finally:
                     if not batch.abandoned:
                         self._deliver(batch, reply)
         finally:
-            if asked:
-                batch = asked.popleft()
-                self.pool.restore_skipped(asked)
+            if in_flight:
+                batch = in_flight.popleft()
+                self.pool.restore_skipped(in_flight)
                 if not batch.abandoned:
                     self._do_here(batch)
 
-    async def _ask_ahead(self, worker: Worker, asked: deque[Batch]) -> None:
+    async def _send_ahead(self, worker: Worker, in_flight: deque[Batch]) -> None:
         """Send the next batch, if this worker should get one.
 
         A second batch is pipelined if the first is short and the queue has enough for all workers.
         The worker then stays busy even when this OS process is slow to respond.
         """
-        if not asked or (len(asked) == 1 and asked[0].brief and self.pool.has_plenty):
+        if not in_flight or (len(in_flight) == 1 and in_flight[0].brief and self.pool.has_plenty):
             batch = self.pool.take(monotonic())
             if batch is not None:
-                asked.append(batch)
+                in_flight.append(batch)
                 await worker.ask(batch)
 
     async def _next(self) -> Batch | None:
@@ -215,7 +215,7 @@ class Cores:
         while (batch := self.pool.take(monotonic())) is None:
             with trio.move_on_after(_IDLE) as scope:
                 await self._idle.park()
-            if scope.cancelled_caught and not self._asked:
+            if scope.cancelled_caught and not self._cancel_scopes:
                 return None
         return batch
 
@@ -226,13 +226,13 @@ class Cores:
         expires.
         """
         with trio.CancelScope() as scope:
-            self._asked[batch] = scope
+            self._cancel_scopes[batch] = scope
             if batch.abandoned:
                 scope.deadline = trio.current_time() + _GRACE
             try:
                 return await worker.reply()
             finally:
-                del self._asked[batch]
+                del self._cancel_scopes[batch]
         raise WorkerExited(wanted=True)
 
     def _deliver(self, batch: Batch, reply: Any) -> None:

@@ -23,7 +23,7 @@ import trio
 
 import meshrt
 from meshrt.multicore.pool import Batch
-from meshrt.multicore.protocol import FUNCTIONS_KEPT, HEADER, WorkerExited, frame
+from meshrt.multicore.protocol import FUNCTION_CACHE_SIZE, HEADER, WorkerExited, frame
 from meshrt.multicore.serialization import NotPortable, encode
 
 # The code that the fork server runs. It inherits `sys.path`, so it does not need `site`.
@@ -115,7 +115,7 @@ class ForkServer:
         await self._connection.send(_program())
         await self._connection.receive()
 
-    def divide(self) -> Worker:
+    def fork(self) -> Worker:
         """Fork a new worker. Raises `WorkerExited`."""
         worker = Worker()
         ends = [worker.connection.far.fileno(), worker.connection.life.fileno()]
@@ -146,7 +146,7 @@ class Worker:
         function = None
         if batch.key not in self.functions:
             function = batch.function
-            self.functions = [*self.functions, batch.key][-FUNCTIONS_KEPT:]
+            self.functions = [*self.functions, batch.key][-FUNCTION_CACHE_SIZE:]
         await self.connection.send((batch.key, function, batch.calls))
 
     async def reply(self) -> Any:

@@ -11,7 +11,7 @@ from time import thread_time
 from typing import Any, Final
 
 from meshrt.crash_report import WorkerPanic
-from meshrt.multicore.cost_model import BRIEF, LEAST, CostEstimate, cost_estimate_of
+from meshrt.multicore.cost_model import BRIEF, MIN_SECONDS, CostEstimate, cost_estimate_of
 from meshrt.multicore.driver import Cores, program_cores
 from meshrt.multicore.pool import Batch, new_key
 from meshrt.multicore.portable_functions import is_portable
@@ -43,7 +43,11 @@ def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[A
     if known.is_brief():
         # Measurements since the job was started show that it is short.
         return (yield from call(me, function))
-    asked = known.seconds > LEAST and known.is_worth(cores, cores.jobs) and not cores.wants_probe()
+    asked = (
+        known.seconds > MIN_SECONDS
+        and known.is_worth(cores, cores.jobs)
+        and not cores.wants_probe()
+    )
     if asked:
         outcome = yield from _ask(me, cores, known, function)
         if outcome is not None:
@@ -57,7 +61,7 @@ def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[A
         seconds = thread_time() - began
         known.note(seconds)
         known.began = None
-        if seconds > LEAST:
+        if seconds > MIN_SECONDS:
             cores.missed += seconds
         if asked:
             cores.done_here()
@@ -69,10 +73,10 @@ _ONE: Final = Suspending(_run)
 class _Reply:
     """The pending reply to a batch that a process waits for."""
 
-    __slots__ = ("asker", "has_come", "known", "value")
+    __slots__ = ("has_come", "known", "value", "waiter")
 
-    def __init__(self, asker: Process, known: CostEstimate) -> None:
-        self.asker = asker
+    def __init__(self, waiter: Process, known: CostEstimate) -> None:
+        self.waiter = waiter
         self.known = known
         self.value: Any = None
         self.has_come = False
@@ -84,7 +88,7 @@ class _Reply:
         if self.is_outcome:
             # Update the estimate now, because thousands of jobs may run before the waiting process.
             self.known.learn(reply[0], self.known.sending)
-        self.asker.answer(self, None)
+        self.waiter.answer(self, None)
 
     @property
     def is_outcome(self) -> bool:

@@ -11,7 +11,7 @@ from time import monotonic, thread_time
 from typing import Any, Final
 
 from meshrt.crash_report import WorkerPanic, report
-from meshrt.multicore.cost_model import BRIEF, LEAST, cost_estimate_of
+from meshrt.multicore.cost_model import BRIEF, MIN_SECONDS, cost_estimate_of
 from meshrt.multicore.driver import program_cores
 from meshrt.multicore.pool import Batch, new_key
 from meshrt.multicore.portable_functions import is_portable
@@ -24,7 +24,7 @@ from meshrt.values.collections.list import List
 
 # The target duration and the minimum duration of a batch, in seconds.
 _BATCH: Final = 0.02
-_LEAST_BATCH: Final = 0.003
+_MIN_BATCH: Final = 0.003
 
 # The maximum local CPU time for serializing one batch, in seconds.
 _SENDING: Final = 0.005
@@ -111,7 +111,7 @@ class _Mapping:
                 self.late.append((at, pid))
         seconds = thread_time() - began
         known.here = seconds / (last - first)
-        if seconds > LEAST:
+        if seconds > MIN_SECONDS:
             self.cores.missed += seconds
 
     def share(self) -> Generator[Any, Any, None]:
@@ -150,7 +150,7 @@ class _Mapping:
         first, left = self.next, len(self.items) - self.next
         seconds = self.known.seconds
         # Batches shrink towards the end, so that all workers finish at about the same time.
-        size = max(left // (2 * self.cores.count or 1), int(_LEAST_BATCH / seconds), 1)
+        size = max(left // (2 * self.cores.count or 1), int(_MIN_BATCH / seconds), 1)
         most = int(_SENDING / self.known.sending) if self.known.sending else _FIRST_CALLS
         last = first + min(size, max(1, int(_BATCH / seconds)), max(1, most), left)
         began = thread_time()

@@ -15,7 +15,7 @@ from math import log2
 from typing import Any, Final
 
 # Seconds without progress in any worker before a batch runs locally.
-PATIENCE: Final = 1.0
+STALL_TIMEOUT: Final = 1.0
 
 
 _keys = count(1)
@@ -72,22 +72,22 @@ class Pool:
         self.workers = 0
         self.starting = False
         self.here = 0
-        self._heard = 0.0
+        self._last_progress = 0.0
 
     def submit(self, batch: Batch, now: float) -> None:
         """Append a batch to the queue."""
         if not self.waiting:
-            self._heard = now
+            self._last_progress = now
         self.waiting.append(batch)
 
     def take(self, now: float) -> Batch | None:
         """Return the next batch for an idle worker, or None if the queue is empty."""
-        self._heard = now
+        self._last_progress = now
         return self.waiting.popleft() if self.waiting else None
 
     def heard(self, now: float) -> None:
         """Record that a worker has finished a batch."""
-        self._heard = now
+        self._last_progress = now
 
     def restore_skipped(self, batches: Iterable[Batch]) -> None:
         """Requeue the batches that a worker had not started when it exited."""
@@ -109,7 +109,7 @@ class Pool:
 
     def take_here(self, now: float) -> Batch | None:
         """Return the next batch if it should run locally, and otherwise None."""
-        if not self.waiting or self.here >= self._most_here(now):
+        if not self.waiting or self.here >= self._max_local(now):
             return None
         self.here += 1
         return self.waiting.popleft()
@@ -118,15 +118,15 @@ class Pool:
         """Record that a local batch has finished."""
         self.here -= 1
 
-    def next_look(self) -> float | None:
+    def next_check(self) -> float | None:
         """Return the time at which to call `take_here` again, or None if the queue is empty."""
         if not self.waiting:
             return None
-        return self._heard + PATIENCE * (1 << self.here) - self._ahead()
+        return self._last_progress + STALL_TIMEOUT * (1 << self.here) - self._ahead()
 
-    def _most_here(self, now: float) -> int:
-        quiet = (now - self._heard + self._ahead()) / PATIENCE
+    def _max_local(self, now: float) -> int:
+        quiet = (now - self._last_progress + self._ahead()) / STALL_TIMEOUT
         return 1 + int(log2(quiet)) if quiet >= 1 else 0
 
     def _ahead(self) -> float:
-        return 0 if self.workers and not self.starting else PATIENCE
+        return 0 if self.workers and not self.starting else STALL_TIMEOUT

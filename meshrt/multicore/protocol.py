@@ -19,7 +19,7 @@ from typing import Any, Final
 HEADER: Final = 8
 """The size of the little-endian length prefix, in bytes."""
 
-FUNCTIONS_KEPT: Final = 16
+FUNCTION_CACHE_SIZE: Final = 16
 """The capacity of a worker's function cache, which evicts the oldest entry first."""
 
 

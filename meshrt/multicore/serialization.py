@@ -29,7 +29,7 @@ from meshrt.values.collections.set import Set
 from meshrt.values.decimal import Decimal, decimal_of
 
 # The default CPU time limit for serializing a value, in seconds.
-_PATIENCE: Final = 0.02
+_ENCODE_TIMEOUT: Final = 0.02
 
 
 class NotPortable(Exception):
@@ -41,14 +41,14 @@ class _DeadlineBuffer:
 
     __slots__ = ("due", "parts")
 
-    def __init__(self, patience: float) -> None:
+    def __init__(self, timeout: float) -> None:
         self.parts: list[bytes] = []
-        self.due = thread_time() + patience
+        self.due = thread_time() + timeout
 
     def write(self, data: bytes) -> None:
         self.parts.append(bytes(data))
         if thread_time() > self.due:
-            raise NotPortable("it takes too long to write down")
+            raise NotPortable("serialization timed out")
 
 
 class _Pickler(pickle.Pickler):
@@ -59,17 +59,17 @@ class _Pickler(pickle.Pickler):
         return reduce(value)
 
 
-def encode(value: object, patience: float = _PATIENCE) -> bytes:
+def encode(value: object, timeout: float = _ENCODE_TIMEOUT) -> bytes:
     """Serialize a value.
 
     Raises `NotPortable` if that is impossible or takes more than `timeout` seconds of CPU time.
     """
-    sheet = _DeadlineBuffer(patience)
+    buffer = _DeadlineBuffer(timeout)
     try:
-        _Pickler(sheet, pickle.HIGHEST_PROTOCOL).dump(value)
+        _Pickler(buffer, pickle.HIGHEST_PROTOCOL).dump(value)
     except (pickle.PicklingError, AttributeError, RecursionError, TypeError, ValueError) as error:
         raise NotPortable(str(error)) from None
-    return b"".join(sheet.parts)
+    return b"".join(buffer.parts)
 
 
 # Unpickling is safe here, because the input comes from `encode` in the same program.

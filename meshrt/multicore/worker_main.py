@@ -23,7 +23,7 @@ from typing import Any, Final, NoReturn
 
 from meshrt.crash_report import export_panic
 from meshrt.loader import install
-from meshrt.multicore.protocol import FUNCTIONS_KEPT, HEADER, frame
+from meshrt.multicore.protocol import FUNCTION_CACHE_SIZE, HEADER, frame
 from meshrt.multicore.serialization import decode, encode
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import NORMAL
@@ -33,7 +33,7 @@ from meshrt.system.gc_tuning import set_collector
 from meshrt.system.recursion_limit import allow_recursion
 
 # The CPU time limit for serializing results, in seconds. The parent needs as long to decode them.
-_PATIENCE: Final = 0.1
+_ENCODE_TIMEOUT: Final = 0.1
 
 
 class NeedsScheduler(BaseException):
@@ -139,14 +139,14 @@ def answer(
     try:
         if function is not None:
             functions[key] = decode(function)
-            if len(functions) > FUNCTIONS_KEPT:
+            if len(functions) > FUNCTION_CACHE_SIZE:
                 functions.popitem(last=False)
         arguments = decode(calls)
         called = functions[key]
         start = thread_time()
         outcomes = [_outcome(called, given) for given in arguments]
         seconds = thread_time() - start
-        return seconds, encode(outcomes, _PATIENCE)
+        return seconds, encode(outcomes, _ENCODE_TIMEOUT)
     except (NeedsScheduler, Exception):
         # This is not a panic: the function, its arguments or its result is not portable.
         return 0.0, None

@@ -78,7 +78,7 @@ class _Call:
 
     def start(self) -> None:
         self.task = self.loop.create_task(self.run())
-        self.task.add_done_callback(self.tell)
+        self.task.add_done_callback(self.report)
 
     async def run(self) -> Outcome[Any]:
         try:
@@ -90,9 +90,9 @@ class _Call:
 
     def cancel(self) -> None:
         self.task.cancel()
-        self.loop.call_later(_GRACE, self.tell, self.task)
+        self.loop.call_later(_GRACE, self.report, self.task)
 
-    def tell(self, task: asyncio.Task[Outcome[Any]]) -> None:
+    def report(self, task: asyncio.Task[Outcome[Any]]) -> None:
         """Pass the result to Trio when the task finishes or its grace period expires."""
         result: Outcome[Any] = Error(RuntimeError("the asyncio task was cancelled"))
         if task.done() and not task.cancelled():

@@ -46,10 +46,10 @@ if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_note_fork)
 
 
-def _refuse_in_fork() -> None:
+def _reject_forked_child() -> None:
     if _forked:
         raise RuntimeError(
-            "Mesh processes do not go on in a forked program: start others with "
+            "Mesh processes do not survive a fork: start child processes with "
             "multiprocessing's `spawn`, or fork before the first call that needs processes"
         )
 
@@ -57,7 +57,7 @@ def _refuse_in_fork() -> None:
 def ensure() -> TrioToken:
     """Return the scheduler's Trio token, starting the scheduler in a thread if necessary."""
     global _started, _thread
-    _refuse_in_fork()
+    _reject_forked_child()
     token = scheduler.token
     if token is not None:
         return token
@@ -105,7 +105,7 @@ def stop() -> None:
     thread = _thread
     if thread is None:
         return
-    not_in_their_thread()
+    reject_scheduler_thread()
     _started.result()
     _end()
     enable_preemption()
@@ -130,7 +130,7 @@ def running() -> Iterator[None]:
         stop()
 
 
-def not_in_their_thread() -> None:
+def reject_scheduler_thread() -> None:
     """Raise RuntimeError in the scheduler's thread, where a blocking wait would deadlock."""
     if scheduler.token is not None and threading.get_ident() == scheduler.thread:
         raise RuntimeError("this thread runs the Mesh processes and cannot wait for them")
@@ -145,9 +145,9 @@ def run(function: Callable[..., R], *arguments: Any, stop: Callable[[], object] 
     Ctrl-C and SIGTERM stop the processes and exit with status 130 or 143. If `stop` is given, it is
     called first, in a separate thread, and `function` has 10 seconds to return.
     """
-    _refuse_in_fork()
+    _reject_forked_child()
     if scheduler.token is not None:
-        raise RuntimeError("Mesh processes run already: call `run` before what needs them")
+        raise RuntimeError("Mesh processes are already running: call `run` before using them")
     result: Future[R] = Future()
 
     def work() -> None:

@@ -21,14 +21,14 @@ from meshrt.process.core.reason import KILLED, ExitSignal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import call
-from meshrt.python.embedding import enable_preemption, ensure, not_in_their_thread
+from meshrt.python.embedding import enable_preemption, ensure, reject_scheduler_thread
 from meshrt.python.errors import MeshPanic
 from meshrt.python.exception_mapping import raised
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 R = TypeVar("R")
 
-_ENDED: Final = "the Mesh processes have ended"
+_ENDED: Final = "the Mesh runtime has stopped"
 
 
 def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any) -> Future[R]:
@@ -97,7 +97,7 @@ def _finish(future: Future[Any], failure: BaseException) -> None:
 
 def in_process(convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any) -> R:
     """Submit a call like `submit`, and block until its result is available."""
-    not_in_their_thread()
+    reject_scheduler_thread()
     future = submit(convert, function, *arguments)
     try:
         return future.result()

@@ -19,7 +19,7 @@ from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.python.dynamic_convert import plain
-from meshrt.python.embedding import not_in_their_thread
+from meshrt.python.embedding import reject_scheduler_thread
 from meshrt.python.exception_mapping import panic_of
 from meshrt.python.inbound_calls import awaited, in_process
 from meshrt.python.pid_handle import PidHandle
@@ -41,7 +41,7 @@ class Inbox:
         """Return the next message as a Python value. An interrupted call consumes no message.
 
         Raises `queue.Empty` if no message arrives within `timeout` seconds."""
-        not_in_their_thread()
+        reject_scheduler_thread()
         message = self._post.take()
         try:
             if wait([message], timeout).done:

@@ -45,7 +45,7 @@ def managed(
             else:
                 manager.__exit__(failure.__class__, failure, failure.__traceback__)
 
-    worker, _ = worker_of(me, keeps=True)
+    worker, _ = worker_of(me, pins=True)
     try:
         value = yield from in_thread(me, _site, enter)
         try:

@@ -27,9 +27,9 @@ def read_class(reader: PatternReader, start: int, depth: int = 1) -> tuple[CharS
     """Parse a class after its opening bracket at `start`. Return it and whether it is negated."""
     if depth > 100:
         reader.fail("character classes are nested too deeply", start, start + 1)
-    reader.skip_blanks()
+    reader.skip_whitespace()
     negated = reader.accept("^")
-    reader.skip_blanks()
+    reader.skip_whitespace()
     result = _operand(reader, start, depth, first=True)
     while not reader.accept("]"):
         operator = next((op for op in _OPERATORS if reader.accept(op)), None)
@@ -51,7 +51,7 @@ def _operand(reader: PatternReader, start: int, depth: int, first: bool) -> Char
     if first and not items and reader.accept("]"):
         items.append(CharSet(single("]")))
     while True:
-        reader.skip_blanks()
+        reader.skip_whitespace()
         following = reader.peek()
         if not following:
             reader.fail("unclosed character class", start, start + 1)
@@ -72,11 +72,11 @@ def _item(reader: PatternReader, depth: int) -> CharSet:
         chars, negated = read_class(reader, start, depth + 1)
         return complement(chars, reader.flags.unicode_fold) if negated else chars
     first = _character(reader)
-    reader.skip_blanks()
+    reader.skip_whitespace()
     hyphen = reader.at
     # A hyphen before the closing bracket, or in the operator `--`, does not start a range.
     is_range = reader.accept("-")
-    reader.skip_blanks()
+    reader.skip_whitespace()
     if not is_range or reader.peek() in ("]", "-"):
         reader.at = hyphen
         return first if isinstance(first, CharSet) else CharSet(single(first))

@@ -217,7 +217,7 @@ def _known(name: str) -> bool:
 _everything = b""
 _found: dict[tuple[str, bool], Ranges] = {}
 # Bound the cache, because a program may compile any number of untrusted patterns.
-_MOST_FOUND = 256
+_MAX_CACHED = 256
 
 
 def _ranges(inside: str, fold: bool) -> Ranges:
@@ -239,7 +239,7 @@ def _ranges(inside: str, fold: bool) -> Ranges:
             first, last = ord(text[0]), ord(text[-1])
             # The input has no surrogates, so a range may span the gap from U+D7FF to U+E000.
             found.append((first, last))
-    if len(_found) >= _MOST_FOUND:
+    if len(_found) >= _MAX_CACHED:
         _found.clear()
     _found[inside, fold] = found
     return found

@@ -100,20 +100,20 @@ def _repeated(node: Repeat, body: str) -> str:
 def _quantifiers(node: Repeat) -> list[str]:
     """Return the quantifier for each emitted copy of the repetition's body."""
     lazy = "" if node.greedy else "?"
-    least, most = node.least, node.most
-    if most is None and least <= 1:
-        return [f"{'+' if least else '*'}{lazy}"]
-    if (least, most) == (0, 1):
+    min_count, max_count = node.min_count, node.max_count
+    if max_count is None and min_count <= 1:
+        return [f"{'+' if min_count else '*'}{lazy}"]
+    if (min_count, max_count) == (0, 1):
         return [f"?{lazy}"]
-    largest = least if most is None else most
+    largest = min_count if max_count is None else max_count
     if largest > 20 * _COUNT:
         raise TooLarge
     if largest <= _COUNT:
-        return [f"{{{least},{'' if most is None else most}}}{lazy}"]
-    quantifiers = [f"{{{count}}}" for count in _chunks(least)]
-    if most is None:
+        return [f"{{{min_count},{'' if max_count is None else max_count}}}{lazy}"]
+    quantifiers = [f"{{{count}}}" for count in _chunks(min_count)]
+    if max_count is None:
         return [*quantifiers, f"*{lazy}"]
-    return quantifiers + [f"{{0,{count}}}{lazy}" for count in _chunks(most - least)]
+    return quantifiers + [f"{{0,{count}}}{lazy}" for count in _chunks(max_count - min_count)]
 
 
 def _chunks(count: int) -> list[int]:

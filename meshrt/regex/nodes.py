@@ -43,12 +43,12 @@ class Alternate(Node):
 class Repeat(Node):
     """A repetition of `body`. `max_count` is None if it is unbounded."""
 
-    __slots__ = ("body", "greedy", "least", "most")
+    __slots__ = ("body", "greedy", "max_count", "min_count")
 
-    def __init__(self, body: Node, least: int, most: int | None, greedy: bool) -> None:
+    def __init__(self, body: Node, min_count: int, max_count: int | None, greedy: bool) -> None:
         self.body = body
-        self.least = least
-        self.most = most
+        self.min_count = min_count
+        self.max_count = max_count
         self.greedy = greedy
 
 

@@ -28,14 +28,14 @@ __mesh_preemptible__ = True
 
 
 # A pattern with more positions compiles to over 10 MB, and RE2 would log a warning to stderr.
-_MOST_POSITIONS = 400_000
+_MAX_POSITIONS = 400_000
 
 # RE2 holds the GIL while it compiles, for 1 to 2 µs per instruction, so a thread would not help.
 # A pattern with more instructions runs on the Pike VM, which can be preempted.
 _MAX_RE2_INSTRUCTIONS = 100_000
 
 # A search that may visit more positions than this, at 25 ns each, runs in a thread.
-_QUICKLY_SEARCHED = 4_000_000
+_MAX_INLINE_WORK = 4_000_000
 
 # After `_OFTEN` searches, it pays to load `re` for a pattern of at most `_SHORT` characters. A long
 # input counts as one more search for every `_LINE` characters.
@@ -129,7 +129,7 @@ class Regex:
         """
         forms = self._compiled()
         # The Pike VM can be preempted, and needs no thread.
-        if forms.positions * len(text) <= _QUICKLY_SEARCHED or forms.uses_pike_vm(text):
+        if forms.positions * len(text) <= _MAX_INLINE_WORK or forms.uses_pike_vm(text):
             return how(text, *more)
         result: T = OFFLOAD.call(how, text, *more)
         return result
@@ -268,7 +268,7 @@ class _Forms:
         self.pattern = pattern
         estimate = estimate_size(pattern)
         self.positions = estimate.positions
-        if estimate.positions > _MOST_POSITIONS:
+        if estimate.positions > _MAX_POSITIONS:
             raise TooLarge
         is_large = estimate.instructions > _MAX_RE2_INSTRUCTIONS
         self.needs_pike_vm = is_large or pattern.unicode_boundary

@@ -111,10 +111,10 @@ class PikeVM:
 
     def _repeat(self, node: Repeat) -> None:
         code = self._code
-        if node.most is None:
+        if node.max_count is None:
             # Compile x* as (x+)?, which preserves the priorities when x matches the empty string.
-            skip = self._add(SPLIT) if not node.least else None
-            for _ in range(node.least - 1):
+            skip = self._add(SPLIT) if not node.min_count else None
+            for _ in range(node.min_count - 1):
                 self._compile(node.body)
             start = len(code)
             self._compile(node.body)
@@ -123,10 +123,10 @@ class PikeVM:
             if skip is not None:
                 self._choose(skip, start, len(code), node.greedy)
             return
-        for _ in range(node.least):
+        for _ in range(node.min_count):
             self._compile(node.body)
         splits: list[int] = []
-        for _ in range(node.most - node.least):
+        for _ in range(node.max_count - node.min_count):
             splits.append(self._add(SPLIT))
             self._compile(node.body)
         for split in splits:

@@ -24,11 +24,11 @@ __mesh_preemptible__ = True
 _LENGTHS: Final = (1 << 18, 1 << 16, 1 << 14, 1 << 12, 1024, 512, 256, 192, 128, 96, 64, 48, 32)
 
 # The step limit for worst-case input, which takes a few milliseconds.
-_MOST_STEPS: Final = 1_000_000
+_MAX_STEPS: Final = 1_000_000
 
 # The lower step limit for cases that ordinary input may reach: anchored patterns and unclosed
 # brackets.
-_MOST_IN_VAIN: Final = 50_000
+_MAX_TYPICAL_STEPS: Final = 50_000
 
 _ASSERTIONS: Final = {"start": r"\A", "end": r"\Z", "word": r"\b", "ascii word": r"\b"}
 
@@ -85,7 +85,7 @@ class Simple:
         for first, last in self.brackets:
             closed = max(text.rfind(last), 0)
             steps += text.count(first, closed) * (len(text) - closed)
-        return steps <= _MOST_IN_VAIN
+        return steps <= _MAX_TYPICAL_STEPS
 
 
 def for_lines(pattern: Pattern) -> Simple | None:
@@ -111,7 +111,7 @@ def _longest(node: Node) -> int:
     """Return the maximum input length for which `node` is fast even in the worst case."""
     for length in _LENGTHS:
         steps = _before(node, _Rest(0), length).steps
-        if length * steps <= _MOST_STEPS or (_is_anchored(node) and steps <= _MOST_IN_VAIN):
+        if length * steps <= _MAX_STEPS or (_is_anchored(node) and steps <= _MAX_TYPICAL_STEPS):
             return length
     return 0
 
@@ -130,7 +130,7 @@ def _brackets(node: Node) -> tuple[str, str] | None:
     match _without_groups(node):
         case [
             Chars() as first,
-            Repeat(body=Chars() as inside, least=0 | 1, most=None),
+            Repeat(body=Chars() as inside, min_count=0 | 1, max_count=None),
             Chars() as last,
         ]:
             opening, closing = _codes(first), _codes(last)
@@ -166,9 +166,10 @@ def _written(node: Node) -> str:
         case Group():
             return f"({_written(node.body)})"
         case Repeat(body=Chars()):
-            most = "" if node.most is None else node.most
-            return f"{_written(node.body)}{{{node.least},{most}}}{'' if node.greedy else '?'}"
-        case Repeat(least=0, most=1) if not _may_be_empty(node.body):
+            max_count = "" if node.max_count is None else node.max_count
+            lazy = "" if node.greedy else "?"
+            return f"{_written(node.body)}{{{node.min_count},{max_count}}}{lazy}"
+        case Repeat(min_count=0, max_count=1) if not _may_be_empty(node.body):
             return f"(?:{_written(node.body)}){'?' if node.greedy else '??'}"
         case Assertion() if node.kind in _ASSERTIONS:
             return _ASSERTIONS[node.kind]
@@ -192,10 +193,10 @@ def _before(node: Node, rest: _Rest, length: int) -> _Rest:
             codes = _codes(body)
             if not rest.steps:
                 # Nothing after the repetition can fail, so it never backtracks.
-                return _Rest(node.least + 1, codes if node.least else _ANY)
-            most = length if node.most is None else min(node.most, length)
-            tries = 1 if codes.isdisjoint(rest.first) else max(most - node.least, 0) + 1
-            return _Rest(most + tries * rest.steps, codes if node.least else _ANY)
+                return _Rest(node.min_count + 1, codes if node.min_count else _ANY)
+            max_count = length if node.max_count is None else min(node.max_count, length)
+            tries = 1 if codes.isdisjoint(rest.first) else max(max_count - node.min_count, 0) + 1
+            return _Rest(max_count + tries * rest.steps, codes if node.min_count else _ANY)
         case Repeat():
             return _Rest(1 + _before(node.body, rest, length).steps + rest.steps)
     return _Rest(1 + rest.steps)
@@ -218,7 +219,7 @@ def _may_be_empty(node: Node) -> bool:
         case Group():
             return _may_be_empty(node.body)
         case Repeat():
-            return not node.least
+            return not node.min_count
     return not isinstance(node, Chars)
 
 

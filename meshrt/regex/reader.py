@@ -40,10 +40,10 @@ def _shown(pattern: str, message: str, start: int, stop: int) -> str:
 class Flags:
     """The flags in effect at a position in a pattern."""
 
-    __slots__ = ("blanks", "dot_all", "fold", "lines", "swap", "unicode")
+    __slots__ = ("dot_all", "fold", "lines", "swap", "unicode", "verbose")
 
     def __init__(self) -> None:
-        self.fold = self.lines = self.dot_all = self.swap = self.blanks = False
+        self.fold = self.lines = self.dot_all = self.swap = self.verbose = False
         self.unicode = True
 
     @property
@@ -88,9 +88,9 @@ class PatternReader:
         is_ascii_fold = self.flags.fold and not self.flags.unicode
         return classes.with_ascii_cases(chars) if is_ascii_fold else chars
 
-    def skip_blanks(self) -> None:
+    def skip_whitespace(self) -> None:
         """Skip whitespace and comments if the flag `x` is set."""
-        if not self.flags.blanks:
+        if not self.flags.verbose:
             return
         while self.peek():
             if self.peek().isspace():

@@ -58,7 +58,7 @@ def _weigh(node: Node, unicode: bool) -> tuple[int, int]:
         return positions + 1, instructions + 2
     if isinstance(node, Repeat):
         positions, instructions = _weigh(node.body, unicode)
-        times = max(node.least, node.most or 0, 1)
+        times = max(node.min_count, node.max_count or 0, 1)
         return (positions + 1) * times, (instructions + 1) * times
     return 1, 1
 

@@ -15,11 +15,11 @@ __all__ = ["RegexSyntaxError", "parse"]
 
 __mesh_preemptible__ = True
 
-_DEEPEST = 120
+_MAX_DEPTH = 120
 _MAX_LENGTH = 100_000
 _MAX_STACKED_REPETITIONS = 8
 _LARGEST_COUNT = 0xFFFF_FFFF
-_FLAGS = {"i": "fold", "m": "lines", "s": "dot_all", "U": "swap", "u": "unicode", "x": "blanks"}
+_FLAGS = {"i": "fold", "m": "lines", "s": "dot_all", "U": "swap", "u": "unicode", "x": "verbose"}
 _NAME_START = frozenset("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_")
 _NAME = _NAME_START | frozenset("0123456789.[]")
 
@@ -59,7 +59,7 @@ class _Parser(PatternReader):
     def _sequence(self) -> Node:
         parts: list[Node] = []
         while True:
-            self.skip_blanks()
+            self.skip_whitespace()
             following = self.peek()
             if not following or following in "|)":
                 return parts[0] if len(parts) == 1 else Concat(parts)
@@ -72,34 +72,34 @@ class _Parser(PatternReader):
 
     def _repeated(self, node: Node) -> Node:
         for _ in range(_MAX_STACKED_REPETITIONS + 1):
-            self.skip_blanks()
+            self.skip_whitespace()
             start = self.at
             if self.accept("*"):
-                least, most = 0, None
+                min_count, max_count = 0, None
             elif self.accept("+"):
-                least, most = 1, None
+                min_count, max_count = 1, None
             elif self.accept("?"):
-                least, most = 0, 1
+                min_count, max_count = 0, 1
             elif self.accept("{"):
-                least, most = self._counts(start)
+                min_count, max_count = self._counts(start)
             else:
                 return node
             greedy = not self.accept("?")
-            node = Repeat(node, least, most, greedy != self.flags.swap)
+            node = Repeat(node, min_count, max_count, greedy != self.flags.swap)
         self.fail("too many repetition operators in a row", start, self.at)
 
     def _counts(self, start: int) -> tuple[int, int | None]:
-        least = self._count(start)
-        most: int | None = least
+        min_count = self._count(start)
+        max_count: int | None = min_count
         if self.accept(","):
-            most = None if self.peek() == "}" else self._count(start)
+            max_count = None if self.peek() == "}" else self._count(start)
         if not self.accept("}"):
             self.fail("unclosed counted repetition", start, self.at)
-        if most is not None and most < least:
+        if max_count is not None and max_count < min_count:
             self.fail(
                 "invalid repetition count range, the start must be <= the end", start, self.at
             )
-        return least, most
+        return min_count, max_count
 
     def _count(self, start: int) -> int:
         while self.peek().isspace():
@@ -174,8 +174,8 @@ class _Parser(PatternReader):
 
     def _group(self, start: int) -> Node | None:
         self._depth += 1
-        if self._depth > _DEEPEST:
-            self.fail(f"exceeds the maximum nesting of {_DEEPEST} groups", start, start + 1)
+        if self._depth > _MAX_DEPTH:
+            self.fail(f"exceeds the maximum nesting of {_MAX_DEPTH} groups", start, start + 1)
         before = self.flags.copy()
         number = 0
         if self.accept("?"):

@@ -119,9 +119,9 @@ class Connection:
             self.buffer = self.buffer + data if self.buffer else data
             self.received()
         else:
-            self.came(data)
+            self.handle_read(data)
 
-    def came(self, data: bytes) -> None:
+    def handle_read(self, data: bytes) -> None:
         """Process the result of a read. Empty `data` means EOF."""
         if self._discard:
             self._discard -= len(data)

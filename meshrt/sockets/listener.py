@@ -18,7 +18,7 @@ from meshrt.values.panic import StartupFailure
 
 # The length of the accept queue, and the maximum number of connections accepted per event.
 _BACKLOG: Final = 1024
-_ROUND: Final = 64
+_ACCEPT_BATCH: Final = 64
 
 _NO_IPV6: Final = {errno.EAFNOSUPPORT, errno.EADDRNOTAVAIL}
 
@@ -103,7 +103,7 @@ class Listener:
 
     def ready(self, _events: int) -> None:
         """Accept a batch of pending connections."""
-        for _ in range(_ROUND):
+        for _ in range(_ACCEPT_BATCH):
             try:
                 descriptor, _address = self._stream._accept()  # type: ignore[attr-defined]
             except BlockingIOError:
@@ -121,9 +121,9 @@ class Listener:
             if self._tls is None:
                 self._connected(stream)
             else:
-                self._shake(stream, self._tls)
+                self._start_handshake(stream, self._tls)
 
-    def _shake(self, stream: socket.socket, tls: ssl.SSLContext) -> None:
+    def _start_handshake(self, stream: socket.socket, tls: ssl.SSLContext) -> None:
         try:
             wrapped = tls.wrap_socket(stream, server_side=True, do_handshake_on_connect=False)
         except OSError:

@@ -32,7 +32,7 @@ BROKEN: Final = 8 | 16
 NEVER: Final = inf
 
 # The maximum time in seconds between two checkpoints, at which timers and other Trio tasks run.
-_WAIT: Final = 0.002
+_TIME_SLICE: Final = 0.002
 
 # Seconds between two scans for expired deadlines.
 _SWEEP: Final = 1.0
@@ -64,9 +64,9 @@ class Reactor:
         self._waiting: _Epoll | _Tasks = _Epoll(self) if hasattr(select, "epoll") else _Tasks(self)
         self._sweeping: Timer | None = None
 
-    def add(self, descriptor: int, who: Handler, events: int) -> None:
+    def add(self, descriptor: int, handler: Handler, events: int) -> None:
         """Register a socket, so that `handler` is called whenever it is ready for `events`."""
-        self._watched[descriptor] = who
+        self._watched[descriptor] = handler
         self._waiting.add(descriptor, events)
         if self._sweeping is None:
             self._sweep_later()
@@ -75,9 +75,9 @@ class Reactor:
         """Set the events to wait for on a registered socket."""
         self._waiting.change(descriptor, events)
 
-    def replace(self, descriptor: int, who: Handler) -> None:
+    def replace(self, descriptor: int, handler: Handler) -> None:
         """Replace the handler of a registered socket."""
-        self._watched[descriptor] = who
+        self._watched[descriptor] = handler
 
     def remove(self, descriptor: int) -> None:
         """Unregister a socket. It must still be open."""
@@ -88,12 +88,12 @@ class Reactor:
         """Dispatch each `(descriptor, event mask)` pair to its handler."""
         watched = self._watched
         for descriptor, event in events:
-            who = watched.get(descriptor)
-            if who is not None:
+            handler = watched.get(descriptor)
+            if handler is not None:
                 try:
-                    who.ready(event)
+                    handler.ready(event)
                 except Exception as failure:
-                    _fail(who, failure)
+                    _fail(handler, failure)
 
     def _sweep_later(self) -> None:
         self._sweeping = scheduler.timers.start(monotonic() + _SWEEP, self._sweep)
@@ -101,23 +101,23 @@ class Reactor:
     def _sweep(self, _timer: Timer) -> None:
         self._sweeping = None
         now = monotonic()
-        for who in [who for who in self._watched.values() if who.due <= now]:
+        for handler in [handler for handler in self._watched.values() if handler.due <= now]:
             try:
-                who.overdue(now)
+                handler.overdue(now)
             except Exception as failure:
-                _fail(who, failure)
+                _fail(handler, failure)
         if self._watched:
             self._sweep_later()
 
     async def close(self) -> None:
         """Close all registered sockets at shutdown."""
-        for who in list(self._watched.values()):
-            who.close()
+        for handler in list(self._watched.values()):
+            handler.close()
 
 
-def _fail(who: Handler, failure: Exception) -> None:
+def _fail(handler: Handler, failure: Exception) -> None:
     report(failure)
-    who.close()
+    handler.close()
 
 
 class _Epoll:
@@ -162,12 +162,12 @@ class _Epoll:
                     await trio.lowlevel.wait_readable(descriptor)
                     now = monotonic()
                     polling.slept(now - began)
-                    due = now + _WAIT
+                    due = now + _TIME_SLICE
                     continue
             scheduler.hooks.in_turn(serve, events)
             if scheduler.parked is None or monotonic() > due:
                 await trio.lowlevel.checkpoint()
-                due = monotonic() + _WAIT
+                due = monotonic() + _TIME_SLICE
 
     def pending(self) -> object:
         """Return a true value if any socket is ready."""

@@ -25,17 +25,17 @@ def context(certificate: str, key: str) -> ssl.SSLContext:
 
     If they cannot be loaded, report the reason on standard error and raise `StartupFailure`.
     """
-    made = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    made.minimum_version = ssl.TLSVersion.TLSv1_2
-    made.set_alpn_protocols(["http/1.1"])
+    server_context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    server_context.minimum_version = ssl.TLSVersion.TLSv1_2
+    server_context.set_alpn_protocols(["http/1.1"])
     try:
         # Prevent OpenSSL from prompting for the password of an encrypted key.
-        made.load_cert_chain(certificate, key, password=_no_password)
+        server_context.load_cert_chain(certificate, key, password=_no_password)
     except (OSError, ValueError) as failure:
         why = str(failure) if isinstance(failure, ssl.SSLError) else system_text(failure)
         write_error(f"[mesh-rt] Failed to load TLS certificates: {why}\n", report=True)
         raise StartupFailure from None
-    return made
+    return server_context
 
 
 def _no_password() -> str:
@@ -86,13 +86,16 @@ class EncryptedSocket:
 class Handshake:
     """A server-side TLS handshake in progress. Calls `on_success(socket)` when it completes."""
 
-    __slots__ = ("_agreed", "_reactor", "_stream", "due")
+    __slots__ = ("_on_success", "_reactor", "_stream", "due")
 
     def __init__(
-        self, reactor: Reactor, stream: ssl.SSLSocket, agreed: Callable[[EncryptedSocket], object]
+        self,
+        reactor: Reactor,
+        stream: ssl.SSLSocket,
+        on_success: Callable[[EncryptedSocket], object],
     ) -> None:
         self.due = monotonic() + HANDSHAKE
-        self._agreed = agreed
+        self._on_success = on_success
         self._reactor = reactor
         self._stream = stream
         reactor.add(stream.fileno(), self, READ)
@@ -110,7 +113,7 @@ class Handshake:
             self.close()
         else:
             self._reactor.remove(self._stream.fileno())
-            self._agreed(EncryptedSocket(self._stream))
+            self._on_success(EncryptedSocket(self._stream))
 
     def overdue(self, _now: float) -> None:
         """Abort the handshake after a timeout."""

@@ -92,7 +92,7 @@ def _run(url: str, work: Work) -> Any:
     results: list[Any] = []
 
     def main(me: Process) -> Generator[Any, Any, None]:
-        opened: Any = yield from open_pool(me, url, 1, 2, _TIMEOUT, patient=True)
+        opened: Any = yield from open_pool(me, url, 1, 2, _TIMEOUT, no_read_timeout=True)
         if opened.__class__ is Err:
             results.append(opened)
             return
@@ -136,17 +136,17 @@ def _step(
         return result if result.__class__ is Err else (yield from running.execute(me, pool, record))
 
     def work(me: Process, pool: Pool) -> Running:
-        lent: Any = yield from pool.checkout(me)
-        if lent.__class__ is Err:
-            return lent
-        session = lent._0.session
+        checkout: Any = yield from pool.checkout(me)
+        if checkout.__class__ is Err:
+            return checkout
+        session = checkout._0.session
         if session.dialect == "sqlite":
             # Rebuilding a table drops the old one, which would cascade to the rows that reference
             # it.
             yield from session.execute(me, "PRAGMA foreign_keys = OFF", ())
         inside = Suspending(lambda me, _: alone(me, session))
-        result = yield from lent._0.transact(me, inside)
-        yield from pool.checkin(me, lent._0)
+        result = yield from checkout._0.transact(me, inside)
+        yield from pool.checkin(me, checkout._0)
         if result.__class__ is Err and _needs_no_transaction(result._0):
             return (yield from step(me, pool))
         return result
@@ -173,12 +173,12 @@ class _OneTransaction:
         self.dialect: Dialect = session.dialect
 
     def query(self, me: Process, sql: str, parameters: Sequence[str]) -> Running:
-        return (yield from self._alone(me, self._session.query(me, sql, parameters)))
+        return (yield from self._with_savepoint(me, self._session.query(me, sql, parameters)))
 
     def execute(self, me: Process, sql: str, parameters: Sequence[str]) -> Running:
-        return (yield from self._alone(me, self._session.execute(me, sql, parameters)))
+        return (yield from self._with_savepoint(me, self._session.execute(me, sql, parameters)))
 
-    def _alone(self, me: Process, statement: Running) -> Running:
+    def _with_savepoint(self, me: Process, statement: Running) -> Running:
         """Run a statement under a savepoint, so that its failure does not abort the transaction."""
         nested = Nested(self._session)
         yield from nested.execute(me, "BEGIN", ())

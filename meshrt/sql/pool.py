@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 # Seconds of idle time after which a connection gets a health check before use. A close by the
 # server is detected anyway, but a connection that a router has silently dropped is not.
-_TRUSTED: Final = 5.0
+_HEALTH_CHECK_AFTER: Final = 5.0
 
 _CLOSED: Final = Err("pool is closed")
 _TIMEOUT: Final = Err("pool checkout timeout")
@@ -62,13 +62,13 @@ class Pool:
     """The Mesh type `PoolHandle`. Create it with `open_pool`."""
 
     def __init__(
-        self, dialect: Dialect, opener: Opener, least: int, most: int, timeout: int
+        self, dialect: Dialect, opener: Opener, min_size: int, max_size: int, timeout: int
     ) -> None:
         self.dialect: Final[Dialect] = dialect
         self.checkouts: dict[Session, tuple[Process, ref[_Checkout]]] = {}
         self._open = opener
-        self._least = least
-        self._most = most
+        self._min_size = min_size
+        self._max_size = max_size
         self._seconds = timeout / 1000
         self._count = 0
         self._closed = False
@@ -89,7 +89,7 @@ class Pool:
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
         """Run `Connection.query` on a temporarily checked-out connection."""
-        session = self._at_hand() or (yield from self._take(me))
+        session = self._take_idle() or (yield from self._take(me))
         if isinstance(session, Err):
             return session
         try:
@@ -101,7 +101,7 @@ class Pool:
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
         """Run `Connection.execute` on a temporarily checked-out connection."""
-        session = self._at_hand() or (yield from self._take(me))
+        session = self._take_idle() or (yield from self._take(me))
         if isinstance(session, Err):
             return session
         try:
@@ -111,9 +111,7 @@ class Pool:
 
     def run(self, _me: Process, sql: str) -> Generator[Any, Any, Variant]:
         """Reject BEGIN, COMMIT and ROLLBACK, which need a specific connection."""
-        return Err(
-            f"{sql}: this is a pool; `Repo.transaction` gives a function one of its connections"
-        )
+        return Err(f"{sql}: expected a connection, not a pool; use `Repo.transaction`")
         yield
 
     @preemptible_in_callback
@@ -128,7 +126,7 @@ class Pool:
 
     def checkout(self, me: Process) -> Generator[Any, Any, Variant]:
         """Return `Ok` with a connection for exclusive use until it is checked in, or `Err`."""
-        session = self._at_hand() or (yield from self._take(me))
+        session = self._take_idle() or (yield from self._take(me))
         if isinstance(session, Err):
             return session
         if me not in self._borrowers:
@@ -160,11 +158,11 @@ class Pool:
 
     # Connections.
 
-    def _at_hand(self) -> Session | None:
+    def _take_idle(self) -> Session | None:
         """Take the most recently used idle connection, if it needs no health check."""
         if self._idle:
             session, since = self._idle[-1]
-            if session.usable and monotonic() - since < _TRUSTED:
+            if session.usable and monotonic() - since < _HEALTH_CHECK_AFTER:
                 self._idle.pop()
                 return session
         return None
@@ -175,24 +173,24 @@ class Pool:
         while not self._closed:
             if self._idle:
                 session, since = self._idle.pop()
-                if (yield from self._works(me, session, since, due)):
+                if (yield from self._is_healthy(me, session, since, due)):
                     return session
                 continue
-            if self._count < self._most:
+            if self._count < self._max_size:
                 self._count += 1
             else:
                 given: Any = yield from self._waiters.wait(me, due)
                 if given is None:
                     return _TIMEOUT
                 if given is not _VACANCY:
-                    lent: Session = given
-                    return lent
+                    granted: Session = given
+                    return granted
                 if self._closed:
                     break
             return (yield from self._opened(me, due))
         return _CLOSED
 
-    def _works(
+    def _is_healthy(
         self, me: Process, session: Session, since: float, due: float
     ) -> Generator[Any, Any, bool]:
         """Return whether an idle connection is healthy, and discard it otherwise."""
@@ -200,7 +198,9 @@ class Pool:
         try:
             if session.usable:
                 now = monotonic()
-                works = now - since < _TRUSTED or (yield from session.test(me, due - now))
+                works = now - since < _HEALTH_CHECK_AFTER or (
+                    yield from session.test(me, due - now)
+                )
         finally:
             if not works:
                 session.close()
@@ -246,7 +246,7 @@ class Pool:
 
     def fill(self, me: Process) -> Generator[Any, Any, Err | None]:
         """Open the minimum number of connections. Return None on success, and otherwise `Err`."""
-        for _ in range(self._least):
+        for _ in range(self._min_size):
             result: Any = yield from self._open(me, self._seconds)
             if isinstance(result, Err):
                 self.close()
@@ -265,23 +265,31 @@ class Pool:
 
 
 def open_pool(
-    me: Process, url: str, least: int, most: int, timeout: int, *, patient: bool = False
+    me: Process,
+    url: str,
+    min_size: int,
+    max_size: int,
+    timeout: int,
+    *,
+    no_read_timeout: bool = False,
 ) -> Generator[Any, Any, Variant]:
     """Open a pool for a PostgreSQL URL or for `sqlite:PATH`. Return `Ok(pool)` or `Err`.
 
     `timeout` is the checkout timeout in milliseconds. With `no_read_timeout`, statements may run
     indefinitely.
     """
-    least = max(least, 0)
-    most = max(most, least, 1)
+    min_size = max(min_size, 0)
+    max_size = max(max_size, min_size, 1)
     if url.startswith("sqlite:"):
         path = url.removeprefix("sqlite:")
         if path in ("", ":memory:"):
             # Each connection would have a separate database.
-            least = most = 1
-        pool = Pool("sqlite", _sqlite(path), least, most, max(timeout, 100))
+            min_size = max_size = 1
+        pool = Pool("sqlite", _sqlite(path), min_size, max_size, max(timeout, 100))
     else:
-        pool = Pool("postgresql", _postgres(url, patient), least, most, max(timeout, 100))
+        pool = Pool(
+            "postgresql", _postgres(url, no_read_timeout), min_size, max_size, max(timeout, 100)
+        )
     failure = yield from pool.fill(me)
     return Ok(pool) if failure is None else failure
 
@@ -295,15 +303,15 @@ def _sqlite(path: str) -> Opener:
     return opener
 
 
-def _postgres(url: str, patient: bool) -> Opener:
+def _postgres(url: str, no_read_timeout: bool) -> Opener:
     def opener(me: Process, seconds: float) -> Generator[Any, Any, Variant]:
         from meshrt.sql.postgres.lazy_open import is_conninfo, open_session
 
         if not is_conninfo(url):
             return _UNKNOWN
         opened = yield from open_session(me, url, seconds)
-        if patient and isinstance(opened, Ok):
-            opened._0.patience = inf
+        if no_read_timeout and isinstance(opened, Ok):
+            opened._0.read_timeout = inf
         return opened
 
     return opener

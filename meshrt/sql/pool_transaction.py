@@ -19,9 +19,9 @@ if TYPE_CHECKING:
 @preemptible_in_callback
 def in_transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Running:
     """Check out a connection, call `function` with it in a transaction, and return the result."""
-    lent: Any = yield from pool.checkout(me)
-    if lent.__class__ is Err:
-        return lent
+    checkout: Any = yield from pool.checkout(me)
+    if checkout.__class__ is Err:
+        return checkout
     given: list[Any] = []
 
     @preemptible_in_callback
@@ -33,8 +33,8 @@ def in_transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Run
         given.append(result)
         return result
 
-    result = yield from lent._0.transact(me, Suspending(body))
-    yield from pool.checkin(me, lent._0)
+    result = yield from checkout._0.transact(me, Suspending(body))
+    yield from pool.checkin(me, checkout._0)
     if result.__class__ is Err and given and given[0].__class__ is not Err:
         return Err("transaction: COMMIT failed")
     return result

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from meshrt.sql.execute import Running
 
 # A statement can have at most 32,766 parameters in SQLite, and 65,535 in PostgreSQL.
-_MOST_KEYS = 30_000
+_MAX_KEYS = 30_000
 
 
 class Association(NamedTuple):
@@ -122,7 +122,7 @@ def _load(me: Process, pool: Pool, association: Association, rows: Iterator[Map]
         return Err(f"Repo.preload: {mismatch}")
     relatives: dict[str | None, list[Map]] = {}
     left = iter(keys)
-    while some := [*islice(left, _MOST_KEYS)]:
+    while some := [*islice(left, _MAX_KEYS)]:
         listing = join(", ", map(parameter, some))
         source = f"SELECT * FROM {qualified(association.table)}"
         condition = f" WHERE {identifier(association.other_key)} IN ("

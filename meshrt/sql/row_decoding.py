@@ -49,7 +49,7 @@ def loaded_column(row: Map, name: str, shape: tuple[str, ...]) -> Any:
     """
     value = row[name]
     if not _has_shape(value, shape):
-        raise Panic(f"Map.get: {name} is no {_shown(shape)}")
+        raise Panic(f"Map.get: {name} is not a {_shown(shape)}")
     return value
 
 

@@ -110,7 +110,7 @@ def timeout(request: int, ms: int) -> int:
     until the body starts.
 
     Example: Http.send(Http.timeout(Http.build(:get, "http://localhost"), 0))
-        == Err("TIMEOUT: no answer within 0 ms")
+        == Err("TIMEOUT: no response within 0 ms")
     """
     from meshrt.web.client.requests import REQUESTS
 

@@ -72,13 +72,17 @@ START = "import meshc.importer as m; shop = m.install('shop'); from meshrt.pytho
             (
                 0,
                 "256\n",
-                "RuntimeError: Mesh processes do not go on in a forked program: start others with "
+                "RuntimeError: Mesh processes do not survive a fork: start child processes with "
                 "multiprocessing's `spawn`, or fork before the first call that needs processes",
             ),
         ),
         (
             "shop.slow(1); run(print)",
-            (1, "", "RuntimeError: Mesh processes run already: call `run` before what needs them"),
+            (
+                1,
+                "",
+                "RuntimeError: Mesh processes are already running: call `run` before using them",
+            ),
         ),
         (
             "shop.slow(1); stop(); print(run(shop.slow, 1)); print(shop.slow(2))",

@@ -211,7 +211,7 @@ assert instance.gui_in_use is False
 
 debugger.go_on_under_debugpy()
 assert pydevd.PyDB.do_wait_suspend.__code__ in PARKS
-assert get_inputhook() is debugger._let_others_go_on
+assert get_inputhook() is debugger._park_stopped_process
 
 # The loop in which a stopped thread waits must call the input hook.
 loop = pydevd.PyDB._do_wait_suspend.__code__

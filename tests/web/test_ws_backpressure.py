@@ -19,7 +19,7 @@ LONG = "x" * 100_000
 LAUNCHER = """
 import sys
 from meshrt.web.websocket import backpressure
-backpressure.PATIENCE = float(sys.argv[2])
+backpressure.PEER_TIMEOUT = float(sys.argv[2])
 from meshc.cli import main
 sys.exit(main(["run", sys.argv[1]]))
 """
@@ -50,7 +50,7 @@ def test_who_speaks_waits_for_clients_that_read(server: Program) -> None:
 def test_a_client_that_does_not_read_is_given_up(server: Program, how: str) -> None:
     with Peer(port_of(server)) as peer:
         peer.say(how)
-        server.error("WebSocket connection 1 given up: the other side does not read")
+        server.error("WebSocket connection 1 dropped: the peer is not reading")
         server.expect("left 1008 [does not read]")
 
 
@@ -59,5 +59,5 @@ def test_one_client_does_not_hold_up_a_room(server: Program) -> None:
     with Peer(port), Peer(port) as other:
         other.say("broadcast")
         assert [other.heard() for _ in range(401)] == [LONG] * 400 + ["done"]
-        server.error("WebSocket connection 1 given up")
+        server.error("WebSocket connection 1 dropped")
         server.expect("left 1008 [does not read]")

@@ -3,7 +3,7 @@
 libpq reads the connection string, the `PG*` environment variables and the service file. Its
 non-blocking interface leaves two things to the caller: name resolution, which would block, and
 `connect_timeout` (PostgreSQL manual, "Database Connection Control Functions"). The blocking
-interface is no alternative, because psycopg holds the GIL while it runs.
+interface cannot be used, because psycopg holds the GIL while it runs.
 """
 
 from __future__ import annotations

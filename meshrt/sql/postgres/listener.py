@@ -121,7 +121,7 @@ def _forward(
         me.stop_timer()
         if event is TIMEOUT:
             if not (yield from session.test(me, _HEARTBEAT_TIMEOUT)):
-                me.send(Err("the server does not answer"))
+                me.send(Err("the server is not responding"))
             continue
         if not isinstance(event, Ok | Err):
             break

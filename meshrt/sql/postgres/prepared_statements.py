@@ -19,7 +19,7 @@ from typing import Final
 # The number of uses at which a statement is prepared, the maximum number of prepared statements,
 # and the maximum number of other statements whose uses are counted.
 _USES: Final = 5
-_MOST: Final = 100
+_MAX_PREPARED: Final = 100
 _COUNTED: Final = 1_000
 
 # Prefixes of the command tags of statements that may invalidate prepared statements.
@@ -32,7 +32,7 @@ _QUERY: Final = re.compile(r"\s*select\b", re.IGNORECASE)
 # drop digits, and a text would be compared case-sensitively with a citext column.
 _EXACT: Final = frozenset((16, 20, 21, 23, 2950))
 
-DOUBTFUL: Final = (b"0A", b"22", b"26", b"42")
+STALE_PLAN_ERRORS: Final = (b"0A", b"22", b"26", b"42")
 """The SQLSTATE classes that a stale prepared statement can cause.
 
 In order: the result columns have changed, a value does not fit the old type, the statement is
@@ -65,7 +65,7 @@ class Plans:
                 self._uses.clear()
             self._uses[sql] = uses
             return False
-        if len(self.names) >= _MOST:
+        if len(self.names) >= _MAX_PREPARED:
             self.forget()
         return True
 

@@ -32,7 +32,7 @@ BYTEA: Final = 17
 
 _FLOATS: Final = (700, 701, 1021, 1022)
 
-_NOT_UTF8: Final = Err("read query: a text in the result is not valid UTF-8")
+_NOT_UTF8: Final = Err("read query: a string in the result is not valid UTF-8")
 _ROUNDED: Final = Err(
     "read query: the server rounds floats, and a connection pooler does not keep the setting that "
     "prevents it: run ALTER ROLE ... SET extra_float_digits = 3"

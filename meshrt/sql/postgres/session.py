@@ -20,7 +20,7 @@ from psycopg import OperationalError, pq
 
 from meshrt.process import Process, scheduler
 from meshrt.sockets.reactor import NEVER, READ, WRITE, current_reactor
-from meshrt.sql.postgres.prepared_statements import DOUBTFUL, Plans
+from meshrt.sql.postgres.prepared_statements import STALE_PLAN_ERRORS, Plans
 from meshrt.sql.postgres.results import BYTEA, count, rows
 from meshrt.sql.wait_queue import WaitQueue
 from meshrt.values import Err, Ok, Variant
@@ -29,9 +29,9 @@ from meshrt.values.sql_strings import NULL, Blob
 
 # Timeouts in seconds: for a read during a statement, for a read after a cancellation, and for
 # sending the cancel request.
-_SILENCE: Final = 30.0
-_STOPPING: Final = 10.0
-_TELLING: Final = 3.0
+_READ_TIMEOUT: Final = 30.0
+_DRAIN_TIMEOUT: Final = 10.0
+_CANCEL_TIMEOUT: Final = 3.0
 
 _BAD: Final = int(pq.ConnStatus.BAD)
 _IDLE: Final = int(pq.TransactionStatus.IDLE)
@@ -69,11 +69,11 @@ class PostgresSession:
     """
 
     __slots__ = (
-        "_asked",
         "_connection",
         "_copying",
         "_ending",
         "_floats_in_doubt",
+        "_in_flight",
         "_number",
         "_plans",
         "_process",
@@ -85,8 +85,8 @@ class PostgresSession:
         "_taken",
         "_waiters",
         "due",
-        "patience",
         "pooled",
+        "read_timeout",
         "subscriber",
         "usable",
     )
@@ -100,7 +100,7 @@ class PostgresSession:
         self._waiters: WaitQueue[bool] = WaitQueue(lambda _turn: self._settle())
         self._taken = False
         # Whether a request is in flight. `_process` waits for its `_result`.
-        self._asked = False
+        self._in_flight = False
         self._process: Process | None = None
         self._result: Result | None = None
         self._copying = False
@@ -113,7 +113,7 @@ class PostgresSession:
         self._rounds_floats = False
         self.subscriber: Callable[[Variant], object] | None = None
         self.usable = True
-        self.patience = _SILENCE
+        self.read_timeout = _READ_TIMEOUT
         self.due = NEVER
         self._reactor = current_reactor()
         self._reactor.add(self._number, self, READ)
@@ -122,9 +122,9 @@ class PostgresSession:
 
     def start(self, me: Process, seconds: float) -> Generator[Any, Any, Variant]:
         """Probe the server's settings within `seconds`. Return `Ok(self)` or `Err`."""
-        usual, self.patience = self.patience, min(seconds, self.patience)
+        usual, self.read_timeout = self.read_timeout, min(seconds, self.read_timeout)
         found: Any = yield from self.query(me, _PROBE, ())
-        self.patience = usual
+        self.read_timeout = usual
         if isinstance(found, Err):
             # A server that lacks these functions, such as PgBouncer's console, is still usable.
             self.pooled = True
@@ -164,11 +164,11 @@ class PostgresSession:
 
     def test(self, me: Process, seconds: float) -> Generator[Any, Any, bool]:
         """Run a health check, and return whether the server responds within `seconds`."""
-        usual, self.patience = self.patience, seconds
+        usual, self.read_timeout = self.read_timeout, seconds
         try:
             result = yield from self._run(me, "SELECT 1", ())
         finally:
-            self.patience = usual
+            self.read_timeout = usual
         return not isinstance(result, Err)
 
     def reset(self) -> None:
@@ -210,7 +210,7 @@ class PostgresSession:
             connection = self._connection
             for setting in self._wrong_settings():
                 connection.send_query_params(setting, [])
-                self._ask(me)
+                self._await_response(me)
                 answer: Result | Err = yield
                 if isinstance(answer, Err) or answer.status != _COMMAND:
                     return answer
@@ -221,10 +221,10 @@ class PostgresSession:
             if name is None or types or connection.transaction_status != _IDLE:
                 return (yield from self._unprepared(me, sql, values, types))
             connection.send_query_prepared(name, values)
-            self._ask(me)
+            self._await_response(me)
             result: Result | Err = yield
             state = _state(result)
-            if state.startswith(DOUBTFUL):
+            if state.startswith(STALE_PLAN_ERRORS):
                 result = yield from self._unprepared(me, sql, values, None)
                 if _state(result) != state:
                     self._plans.forget()
@@ -232,7 +232,7 @@ class PostgresSession:
         except OperationalError as error:
             if self._connection.status == _BAD:
                 self.close()
-            return Err(f"send query: {_waiters(error)}")
+            return Err(f"send query: {_reason(error)}")
         except UnicodeEncodeError:
             return Err("send query: the statement or a parameter is not valid Unicode")
         finally:
@@ -267,7 +267,7 @@ class PostgresSession:
                 return last
         formats = types and [int(oid != 0) for oid in types]
         connection.send_query_params(sql.encode(), values, types, formats)
-        self._ask(me)
+        self._await_response(me)
         result: Result | Err = yield
         if not isinstance(result, Err) and result.status == _COMMAND:
             tag = result.command_status or b""
@@ -283,33 +283,33 @@ class PostgresSession:
         if plans.discarded:
             plans.discarded = False
             connection.send_query_params(b"DEALLOCATE ALL", [])
-            self._ask(me)
+            self._await_response(me)
             cleared: Result | Err = yield
             if isinstance(cleared, Err):
                 return cleared
         name = plans.new_name()
         connection.send_prepare(name, sql.encode())
-        self._ask(me)
+        self._await_response(me)
         prepared: Result | Err = yield
         if isinstance(prepared, Err) or prepared.status != _COMMAND:
             return prepared
         connection.send_describe_prepared(name)
-        self._ask(me)
+        self._await_response(me)
         result: Result | Err = yield
         if not isinstance(result, Err) and result.status == _COMMAND:
             plans.prepared(sql, name, map(result.param_type, range(result.nparams)))
         return result
 
-    def _ask(self, me: Process) -> None:
+    def _await_response(self, me: Process) -> None:
         """Flush the queued request. The process receives the response from its next `yield`."""
-        self._send(self.patience)
+        self._send(self.read_timeout)
         self._process = me
         me.awaiting = self
         scheduler.operations += 1
 
     def _send(self, seconds: float) -> None:
         """Flush libpq's output buffer, and set a read timeout of `seconds`."""
-        self._asked = True
+        self._in_flight = True
         self.due = monotonic() + seconds
         if self._connection.flush():
             self._reactor.change(self._number, READ | WRITE)
@@ -328,10 +328,10 @@ class PostgresSession:
         if self._process is not None:
             # The process was killed while it waited for the response.
             self._answer(None)
-        if self._asked:
+        if self._in_flight:
             if not self._stopping and self.usable:
                 self._stopping = True
-                self.due = monotonic() + _STOPPING
+                self.due = monotonic() + _DRAIN_TIMEOUT
                 scheduler.nursery.start_soon(self._stop, self._connection.get_cancel())
         elif self._stopping:
             # The cancel request is still in flight, and must not hit another statement.
@@ -349,23 +349,23 @@ class PostgresSession:
 
     async def _stop(self, cancel: pq.abc.PGcancel) -> None:
         """Send a cancel request for the running statement, even during shutdown."""
-        with suppress(OperationalError), trio.move_on_after(_TELLING) as scope:
+        with suppress(OperationalError), trio.move_on_after(_CANCEL_TIMEOUT) as scope:
             scope.shield = True
             await trio.to_thread.run_sync(cancel.cancel, abandon_on_cancel=True)
         scheduler.hooks.in_turn(self._stopped)
 
     def _stopped(self) -> None:
         self._stopping = False
-        if not self._asked:
+        if not self._in_flight:
             self._settle()
 
     def _roll_back(self) -> None:
-        self._asked = True
+        self._in_flight = True
         try:
             self._connection.send_query_params(b"ROLLBACK", [])
-            self._send(_STOPPING)
+            self._send(_DRAIN_TIMEOUT)
         except OperationalError as error:
-            self._lose(_waiters(error))
+            self._lose(_reason(error))
 
     # Reactor callbacks.
 
@@ -381,7 +381,7 @@ class PostgresSession:
                 result = connection.get_result()
                 if result is None:
                     self._pass_notifications()
-                    if self._asked:
+                    if self._in_flight:
                         self._answered()
                     return
                 if self._result is None:
@@ -390,10 +390,10 @@ class PostgresSession:
                     connection.put_copy_end(b"not supported")
                     connection.flush()
                 self._copying = result.status == _COPY_OUT
-            if self._asked:
-                self.due = monotonic() + self.patience
+            if self._in_flight:
+                self.due = monotonic() + self.read_timeout
         except OperationalError as error:
-            self._lose(_waiters(error))
+            self._lose(_reason(error))
         except UnicodeDecodeError:
             self._lose("a notification is not valid UTF-8")
 
@@ -412,7 +412,7 @@ class PostgresSession:
 
     def _answered(self) -> None:
         result, self._result = self._result, None
-        self._asked = False
+        self._in_flight = False
         self.due = NEVER
         if self._process is None:
             self._settle()
@@ -421,10 +421,10 @@ class PostgresSession:
 
     def overdue(self, now: float) -> None:
         if self._process is None:
-            self._lose("the server does not answer")
+            self._lose("the server is not responding")
         else:
             # The resumed process releases the connection, which cancels the statement.
-            self.due = now + _STOPPING
+            self.due = now + _DRAIN_TIMEOUT
             self._answer(Err("read query: timed out"))
 
     def close(self) -> None:
@@ -445,7 +445,7 @@ class PostgresSession:
                 self._pass_notifications()
             self.subscriber(Err(reason))
         self._connection.finish()
-        asked, self._asked = self._asked, False
+        asked, self._in_flight = self._in_flight, False
         if self._process is not None:
             self._answer(Err(f"read query: {reason}"))
         elif asked:
@@ -459,7 +459,7 @@ def _state(result: Result | Err) -> bytes:
     return result.error_field(pq.DiagnosticField.SQLSTATE) or b""
 
 
-def _waiters(error: OperationalError) -> str:
+def _reason(error: OperationalError) -> str:
     """Return the first line of a libpq error, without psycopg's prefix or the hints after it."""
     line = str(error).strip().partition("\n")[0]
     return line.partition(" failed: ")[2] or line

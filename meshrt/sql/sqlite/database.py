@@ -21,17 +21,17 @@ from meshrt.values import Err, Ok, Variant
 from meshrt.values.sql_strings import NULL, Blob
 
 # The busy timeout: how long a statement waits for another connection's lock, in milliseconds.
-_PATIENCE: Final = 5_000
+_BUSY_TIMEOUT_MS: Final = 5_000
 
 # The time budget in seconds for a query that runs inline, and the number of SQLite VM instructions
 # between two checks of that budget.
-_BRIEF: Final = 0.001
+_INLINE_BUDGET: Final = 0.001
 _INSTRUCTIONS: Final = 1_000
 
 # A query that exceeds the budget does not run inline again for this multiple of its CPU time. The
 # second constant limits how many such queries are remembered.
-_REST: Final = 20
-_MOST_LENGTHY: Final = 1_000
+_BACKOFF_FACTOR: Final = 20
+_MAX_SLOW_QUERIES: Final = 1_000
 
 _NOT_IN_PLACE: Final = (sqlite3.SQLITE_INTERRUPT, sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED)
 
@@ -65,7 +65,7 @@ class Database:
         self.strict: Final = strict
         path = to_os(path)
         self._connection = sqlite3.connect(
-            path, timeout=_PATIENCE / 1000, isolation_level=None, check_same_thread=False
+            path, timeout=_BUSY_TIMEOUT_MS / 1000, isolation_level=None, check_same_thread=False
         )
         # An in-memory database has no file.
         self._path = os.path.abspath(path) if path not in ("", ":memory:") else None
@@ -75,9 +75,9 @@ class Database:
         if strict:
             self._connection.execute("PRAGMA foreign_keys = ON").close()
         self._aborted = False
-        self._patient = True
+        self._waits_for_locks = True
         self._until = inf
-        self._lengthy: dict[str, float] = {}
+        self._slow_queries: dict[str, float] = {}
 
     def close(self) -> None:
         """Close the database, rolling back any open transaction."""
@@ -128,7 +128,7 @@ class Database:
             found = self._read(sql, parameters)
             self._wait_for_locks(True)
             return self._rows(found, parameters)
-        except (sqlite3.Error, _Refused) as error:
+        except (sqlite3.Error, _StatementError) as error:
             return Err(str(error))
 
     def select_in_place(self, sql: str, parameters: Sequence[str]) -> Table | Variant | None:
@@ -139,23 +139,23 @@ class Database:
         try:
             found = self._read(sql, parameters)
             now = monotonic()
-            if not found.selects or found.calls or self._lengthy.get(sql, 0.0) > now:
+            if not found.selects or found.calls or self._slow_queries.get(sql, 0.0) > now:
                 return None
             self._wait_for_locks(False)
-            self._until = now + _BRIEF
+            self._until = now + _INLINE_BUDGET
             began = thread_time()
             try:
                 return self._rows(found, parameters)
             finally:
                 self._until = inf
                 took = thread_time() - began
-                if took > _BRIEF:
-                    self._remember(sql, now + _REST * took)
+                if took > _INLINE_BUDGET:
+                    self._remember(sql, now + _BACKOFF_FACTOR * took)
         except sqlite3.Error as error:
             if getattr(error, "sqlite_errorcode", 0) & 0xFF in _NOT_IN_PLACE:
                 return None
             return Err(str(error))
-        except _Refused as error:
+        except _StatementError as error:
             return Err(str(error))
 
     def execute(self, sql: str, parameters: Sequence[str]) -> Variant:
@@ -178,7 +178,7 @@ class Database:
             if connection.total_changes == before:
                 return Ok(0)
             return Ok(connection.execute("SELECT changes()").fetchone()[0])
-        except (sqlite3.Error, _Refused) as error:
+        except (sqlite3.Error, _StatementError) as error:
             return Err(str(error))
 
     def _begin(self) -> Variant:
@@ -195,21 +195,21 @@ class Database:
     def _read(self, sql: str, parameters: Sequence[str]) -> Statement:
         """Scan a statement. Raises `_StatementError` if it cannot run with these parameters."""
         if self.closed:
-            raise _Refused("connection is closed")
+            raise _StatementError("connection is closed")
         if self._aborted:
-            raise _Refused("current transaction is aborted")
+            raise _StatementError("current transaction is aborted")
         if "\0" in sql:
-            raise _Refused("SQL contains null byte")
+            raise _StatementError("SQL contains null byte")
         for parameter in parameters:
             if "\0" in parameter and not isinstance(parameter, Blob):
-                raise _Refused("parameter contains null byte")
+                raise _StatementError("parameter contains null byte")
         found = statement(sql, self.strict)
         if not found.alone:
-            raise _Refused("cannot run several statements at once")
+            raise _StatementError("cannot run several statements at once")
         if len(parameters) > found.parameters and not self.strict:
-            raise _Refused("column index out of range")
+            raise _StatementError("column index out of range")
         if len(parameters) != found.parameters:
-            raise _Refused(
+            raise _StatementError(
                 f"the statement has {found.parameters} parameter(s), {len(parameters)} given"
             )
         return found
@@ -222,9 +222,9 @@ class Database:
             exact_numbers(connection, found.text, values)
             return connection.execute(found.text, values)
         except InexactNumber as error:
-            raise _Refused(str(error)) from None
+            raise _StatementError(str(error)) from None
         except UnicodeEncodeError:
-            raise _Refused("the statement or a parameter is not valid Unicode") from None
+            raise _StatementError("the statement or a parameter is not valid Unicode") from None
         except sqlite3.Error:
             self._aborted = self.strict and was_open and not connection.in_transaction
             raise
@@ -236,22 +236,24 @@ class Database:
         finally:
             cursor.close()
 
-    def _wait_for_locks(self, patient: bool) -> None:
+    def _wait_for_locks(self, enabled: bool) -> None:
         """Enable or disable the busy timeout."""
-        if patient is not self._patient:
-            self._connection.execute(f"PRAGMA busy_timeout = {_PATIENCE if patient else 0}").close()
-            self._patient = patient
+        if enabled is not self._waits_for_locks:
+            self._connection.execute(
+                f"PRAGMA busy_timeout = {_BUSY_TIMEOUT_MS if enabled else 0}"
+            ).close()
+            self._waits_for_locks = enabled
 
     def _is_late(self) -> bool:
         return monotonic() > self._until
 
     def _remember(self, sql: str, until: float) -> None:
-        if len(self._lengthy) >= _MOST_LENGTHY:
-            self._lengthy.clear()
-        self._lengthy[sql] = until
+        if len(self._slow_queries) >= _MAX_SLOW_QUERIES:
+            self._slow_queries.clear()
+        self._slow_queries[sql] = until
 
 
-class _Refused(Exception):
+class _StatementError(Exception):
     """An error that this module detects, worded like SQLite's C API where that has an
     equivalent.
     """
@@ -261,8 +263,9 @@ def _decoded(text: bytes) -> str:
     try:
         return text.decode()
     except UnicodeDecodeError:
-        raise _Refused(
-            "a text in the result is not valid UTF-8: select CAST(column AS BLOB) to read its bytes"
+        raise _StatementError(
+            "a string in the result is not valid UTF-8: "
+            "select CAST(column AS BLOB) to read its bytes"
         ) from None
 
 

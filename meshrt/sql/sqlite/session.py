@@ -84,7 +84,7 @@ class _Worker:
         finally:
             scheduler.operations -= 1
             if request.result is None:
-                self._give_up(request)
+                self._cancel(request)
         return result.unwrap()
 
     def post(self, call: Callable[..., Any], *arguments: Any) -> None:
@@ -112,7 +112,7 @@ class _Worker:
             self.database = result._0
         return result
 
-    def _give_up(self, request: _Request) -> None:
+    def _cancel(self, request: _Request) -> None:
         with self._lock:
             request.process = None
             request.wanted = False

@@ -17,7 +17,7 @@ from functools import lru_cache
 from typing import Final
 
 # Longer statements are not cached, because generated SQL tends to be large and rarely repeated.
-_KEPT: Final = 5_000
+_MAX_CACHED_LENGTH: Final = 5_000
 
 # A literal with a doubled quote is scanned as two adjacent literals. Double-quoted identifiers are
 # scanned whole, because they may be rewritten.
@@ -92,7 +92,7 @@ class Statement:
 
 def statement(sql: str, strict: bool = False) -> Statement:
     """Scan the first statement of `sql`. If `strict`, double quotes always denote identifiers."""
-    return _read(sql, strict) if len(sql) > _KEPT else _read_and_keep(sql, strict)
+    return _read(sql, strict) if len(sql) > _MAX_CACHED_LENGTH else _read_cached(sql, strict)
 
 
 def _read(sql: str, strict: bool) -> Statement:
@@ -143,7 +143,7 @@ def _read(sql: str, strict: bool) -> Statement:
     return Statement("".join(pieces), highest, selects, calls, alone)
 
 
-_read_and_keep: Final = lru_cache(500)(_read)
+_read_cached: Final = lru_cache(500)(_read)
 
 
 def tokens(sql: str) -> tuple[list[str], dict[int, list[int]]]:

@@ -45,7 +45,7 @@ def text_of(failure: BaseException) -> str:
         if isinstance(cause, socket.gaierror):
             return f"DNS_FAILURE: {cause.strerror or cause}"
         if isinstance(cause, UnicodeError) and "idna" in str(cause):
-            return "DNS_FAILURE: that is no name of a host"
+            return "DNS_FAILURE: invalid host name"
         if isinstance(cause, ssl.SSLError):
             return f"TLS_ERROR: {_tls_text(cause)}"
         if isinstance(cause, OSError) and cause.errno is not None:
@@ -57,7 +57,7 @@ def text_of(failure: BaseException) -> str:
 
 def timed_out(ms: int) -> str:
     """Return the error message for a request that timed out after `ms` milliseconds."""
-    return f"TIMEOUT: no answer within {ms} ms"
+    return f"TIMEOUT: no response within {ms} ms"
 
 
 def _causes(failure: BaseException) -> Iterator[BaseException]:

@@ -21,7 +21,7 @@ from meshrt.web.client.pool import Pool
 from meshrt.web.client.requests import Request
 from meshrt.web.headers import combine
 
-MOST_BODY: Final = 64 << 20
+MAX_BODY: Final = 64 << 20
 """The maximum decompressed size of a body that is read into memory, in bytes."""
 
 # Bytes that are decoded to text between two checkpoints.
@@ -31,7 +31,7 @@ _TEXT_STEP: Final = 1 << 20
 @cache
 def one_shot() -> Pool:
     """Return the shared pool that closes each connection after one request."""
-    return Pool(kept=0)
+    return Pool(max_idle=0)
 
 
 async def send(pool: Pool, request: Request) -> Variant:
@@ -92,8 +92,8 @@ async def _receive(pool: Pool, request: Request) -> HttpBytesResponse:
         aclosing(BodyReader(response)) as reader,
     ):
         while piece := await reader.read():
-            if body.tell() + len(piece) > MOST_BODY:
-                raise RequestError(f"the body is larger than {MOST_BODY >> 20} MiB")
+            if body.tell() + len(piece) > MAX_BODY:
+                raise RequestError(f"the body is larger than {MAX_BODY >> 20} MiB")
             body.write(piece)
     headers = combine((_text(name), _text(value)) for name, value in response.headers.raw)
     return HttpBytesResponse(response.status_code, body.getvalue(), headers)

@@ -19,7 +19,7 @@ from meshrt.web.client.redirects import redirect
 from meshrt.web.client.requests import NUMBERS, Request
 from meshrt.web.client.trailing_bytes import CheckedBody
 
-MOST_REDIRECTS: Final = 10
+MAX_REDIRECTS: Final = 10
 
 _NAME: Final = re.compile(r"[!#$%&'*+\-.^_`|~0-9A-Za-z]+")
 _CONTROL: Final = re.compile(r"[\0\n\v\f\r]")
@@ -28,7 +28,7 @@ _CONTROL: Final = re.compile(r"[\0\n\v\f\r]")
 _LAST_PORT: Final = 65535
 
 # These headers are derived from the body. Values that the program sets are ignored.
-_OWN_FIELDS: Final = frozenset({"content-length", "transfer-encoding"})
+_FRAMING_FIELDS: Final = frozenset({"content-length", "transfer-encoding"})
 
 
 class _NoCookies(CookieJar):
@@ -44,9 +44,9 @@ class Pool:
     The number of active connections is unlimited, so a slow response never blocks other requests.
     """
 
-    def __init__(self, kept: int) -> None:
+    def __init__(self, max_idle: int) -> None:
         h11_limits.install()
-        self._limits = httpx2.Limits(max_connections=None, max_keepalive_connections=kept)
+        self._limits = httpx2.Limits(max_connections=None, max_keepalive_connections=max_idle)
         self._clients: dict[str, httpx2.AsyncClient] = {}
         self.is_closed = False
 
@@ -56,7 +56,7 @@ class Pool:
         Redirects are followed unless the request disables that. Raises RequestError and
         httpx2.HTTPError."""
         message = _message(self._client("http"), request)
-        for _ in range(MOST_REDIRECTS + 1):
+        for _ in range(MAX_REDIRECTS + 1):
             if self.is_closed:
                 raise RequestError(CLOSED)
             _move_credentials(message)
@@ -68,7 +68,7 @@ class Pool:
             await response.aclose()
             url = _parse_url(str(response.next_request.url))
             message = redirect(message, response.status_code, url)
-        raise RequestError(f"more than {MOST_REDIRECTS} redirects")
+        raise RequestError(f"more than {MAX_REDIRECTS} redirects")
 
     async def close(self) -> None:
         """Close all connections. Requests in flight fail."""
@@ -103,7 +103,7 @@ def make_pool() -> int:
     if _close_all not in scheduler.shutdown_hooks:
         scheduler.at_shutdown(_close_all)
     handle = next(NUMBERS)
-    POOLS[handle] = Pool(kept=_KEPT)
+    POOLS[handle] = Pool(max_idle=_MAX_IDLE)
     return handle
 
 
@@ -116,7 +116,7 @@ async def _close_all() -> None:
 
 # The maximum number of idle connections in a pool that the program creates. Each expires after 5
 # seconds, a common keep-alive timeout of servers.
-_KEPT: Final = 100
+_MAX_IDLE: Final = 100
 
 _CLIENT: Final = ssl.PROTOCOL_TLS_CLIENT
 
@@ -150,7 +150,7 @@ def _message(client: httpx2.AsyncClient, request: Request) -> httpx2.Request:
         raise RequestError(f"unsupported method: {_on_one_line(request.method)}")
     for name, value in request.headers:
         if _NAME.fullmatch(name) is None:
-            raise RequestError(f'"{_on_one_line(name)}" is no name of a header')
+            raise RequestError(f'"{_on_one_line(name)}" is not a valid header name')
         if _CONTROL.search(value):
             raise RequestError(
                 f"the header {name} has a line break or a control character in its value"
@@ -159,7 +159,7 @@ def _message(client: httpx2.AsyncClient, request: Request) -> httpx2.Request:
         fields: list[Any] = [
             (name.encode(), value.strip(" \t").encode())
             for name, value in request.headers
-            if name.lower() not in _OWN_FIELDS
+            if name.lower() not in _FRAMING_FIELDS
         ]
         content = request.body if isinstance(request.body, bytes) else request.body.encode()
     except UnicodeEncodeError:

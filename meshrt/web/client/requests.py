@@ -19,8 +19,8 @@ DEFAULT_TIMEOUT: Final = 30_000
 NUMBERS: Final = count(1 << 32)
 
 # The memory budget for requests that have been sent, and the overhead of each request, in bytes.
-_MOST_SENT: Final = 32 << 20
-_SMALL: Final = 1000
+_MAX_SENT_BYTES: Final = 32 << 20
+_OVERHEAD: Final = 1000
 
 
 class Request:
@@ -57,7 +57,7 @@ class Request:
     @property
     def size(self) -> int:
         """The approximate memory use, in bytes."""
-        return _SMALL + len(self.url) + len(self.body)
+        return _OVERHEAD + len(self.url) + len(self.body)
 
 
 def escape(text: str) -> str:
@@ -75,12 +75,12 @@ def escape(text: str) -> str:
 class Requests:
     """The table of a program's requests, by handle."""
 
-    def __init__(self, most_sent: int = _MOST_SENT) -> None:
+    def __init__(self, max_sent_bytes: int = _MAX_SENT_BYTES) -> None:
         self._known: dict[int, Request] = {}
         # The sizes of the requests that have been sent, the most recent last.
         self._sent: dict[int, int] = {}
         self._size = 0
-        self._most_sent = most_sent
+        self._max_sent_bytes = max_sent_bytes
 
     def add(self, request: Request) -> int:
         """Store `request` and return its handle."""
@@ -98,7 +98,7 @@ class Requests:
         if request is not None:
             self._size += request.size - self._sent.pop(handle, 0)
             self._sent[handle] = request.size
-            while self._size > self._most_sent and len(self._sent) > 1:
+            while self._size > self._max_sent_bytes and len(self._sent) > 1:
                 oldest = next(iter(self._sent))
                 self._size -= self._sent.pop(oldest)
                 del self._known[oldest]

@@ -30,7 +30,7 @@ from meshrt.web.client.requests import NUMBERS, Request
 
 # The number of bytes that are decoded at a time. The decoder may have buffered 3 bytes of a split
 # character, so a chunk has at most 8192 bytes.
-_PIECE: Final = 8192 - 3
+_CHUNK_SIZE: Final = 8192 - 3
 
 _STREAMS: Final[dict[int, Stream]] = per_run({})
 
@@ -90,16 +90,16 @@ class Stream:
         if not self._is_cancelled:
             with trio.CancelScope() as self._waiting:
                 try:
-                    piece = await self._read_piece()
+                    piece = await self._read_chunk()
                 except (httpx2.HTTPError, httpx2.StreamError, RequestError) as failure:
                     self.failure = text_of(failure)
                     self.outcome = Err(self.failure)
         return "" if self._is_cancelled else piece
 
-    async def _read_piece(self) -> str | bytes:
+    async def _read_chunk(self) -> str | bytes:
         assert self._response is not None and self._reader is not None
         while True:
-            data = await self._reader.read(_PIECE)
+            data = await self._reader.read(_CHUNK_SIZE)
             piece = data if self._decoder is None else self._decoder.decode(data, not data)
             if not (piece or data or self._is_cancelled):
                 self.outcome = Ok(self._response.status_code)
@@ -172,7 +172,7 @@ def _run(
     if on_done is not None:
         yield from call(me, on_done, stream.outcome)
     elif stream.failure:
-        write_error(f"[mesh-rt] Http.stream broke off: {stream.failure}\n", report=True)
+        write_error(f"[mesh-rt] Http.stream failed: {stream.failure}\n", report=True)
 
 
 def cancel(handle: int) -> None:

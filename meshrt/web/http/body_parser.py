@@ -67,11 +67,11 @@ class Chunked(Body):
     line by line.
     """
 
-    __slots__ = ("_events", "_in_trailers", "_most", "_overhead", "_parser", "_scout")
+    __slots__ = ("_events", "_in_trailers", "_overhead", "_parser", "_remaining", "_scout")
 
-    def __init__(self, most: int = BODY) -> None:
+    def __init__(self, limit: int = BODY) -> None:
         super().__init__()
-        self._most = most
+        self._remaining = limit
         self._overhead = 0
         self._in_trailers = False
         # Fragments of content, and b"" for each chunk header. The callbacks are built-in functions,
@@ -107,11 +107,11 @@ class Chunked(Body):
         events = self._events
         content = b"".join(events)
         self._data += content
-        self._most -= len(content)
+        self._remaining -= len(content)
         self._overhead += len(piece) - len(content) - _CHUNK_FRAMING * events.count(b"")
         # Unused framing allowance does not accumulate, apart from a chunk's final line break.
         self._overhead = max(self._overhead, -_CHUNK_FRAMING)
-        if self._most < 0:
+        if self._remaining < 0:
             raise HttpError(413)
         if self._overhead > HEAD:
             raise HttpError(431 if self._in_trailers and not events else 400)

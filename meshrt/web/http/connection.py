@@ -34,14 +34,14 @@ if TYPE_CHECKING:
 IDLE: Final = 30.0
 """The idle timeout before the first byte and between two requests, in seconds."""
 
-WHOLE: Final = 60.0
+REQUEST_TIMEOUT: Final = 60.0
 """The timeout for receiving a complete head, and again for the body, in seconds.
 
 It starts with the first byte, and a client cannot extend it by sending data slowly.
 """
 
 # The number of pipelined requests that are handled before yielding to other processes.
-_IN_A_ROW: Final = 32
+_PIPELINE_BATCH: Final = 32
 
 _GENERATOR: Final = types.GeneratorType
 
@@ -225,7 +225,7 @@ class HttpConnection(Connection):
             if found is None:
                 if not self._begun:
                     self._begun = True
-                    self.due = monotonic() + WHOLE
+                    self.due = monotonic() + REQUEST_TIMEOUT
                 return None
             self._begun = False
             head, end = found
@@ -248,8 +248,8 @@ class HttpConnection(Connection):
                 self._body = FixedLengthBody(length)
             if head.upload:
                 return request
-            self.due = monotonic() + WHOLE
-            self._encourage()
+            self.due = monotonic() + REQUEST_TIMEOUT
+            self._send_continue()
         assert self._body is not None
         self.buffer = self.buffer[self._body.take(self.buffer) :]
         if not self._body.whole:
@@ -258,7 +258,7 @@ class HttpConnection(Connection):
         self._request = self._body = None
         return request
 
-    def _encourage(self) -> None:
+    def _send_continue(self) -> None:
         """Send `100 Continue` if the client is waiting for it."""
         if self._expected and not self.buffer:
             self.send(b"HTTP/1.1 100 Continue\r\n\r\n")
@@ -271,7 +271,7 @@ class HttpConnection(Connection):
         """
         while self._request is not None:
             assert self._body is not None
-            self._encourage()
+            self._send_continue()
             self.buffer = self.buffer[self._body.take(self.buffer) :]
             data = self._body.drain()
             if self._body.whole:
@@ -281,7 +281,7 @@ class HttpConnection(Connection):
             if self._request is not None:
                 if self.ended or self.closed:
                     raise HttpError(400)
-                self.due = monotonic() + WHOLE
+                self.due = monotonic() + REQUEST_TIMEOUT
                 self.watch(True)
                 me.awaiting = _MORE
                 yield
@@ -301,7 +301,7 @@ class HttpConnection(Connection):
 
     def respond_wrong(self, request: Request, wrong: WrongResponse) -> None:
         """Log an invalid response from the program, and send status 500 instead."""
-        write_error(f"[mesh-rt] HTTP response refused: {wrong}\n", report=True)
+        write_error(f"[mesh-rt] invalid HTTP response: {wrong}\n", report=True)
         self.send(render(plain(500), request))
 
     def sent(self, me: Process) -> Generator[Any, Any, None]:
@@ -312,7 +312,7 @@ class HttpConnection(Connection):
             yield
         self.due = NEVER
 
-    def following(self) -> Request | None:
+    def next_request(self) -> Request | None:
         """Return the next request if it is already buffered. Otherwise resume reading."""
         if self.buffer or self._request is not None:
             try:
@@ -370,19 +370,19 @@ def answer(me: Process, connection: HttpConnection, request: Request) -> Generat
             if request.closing:
                 connection.finish(lingering=connection.expecting)
                 return
-            following = connection.following()
-            if following is not None:
+            next_request = connection.next_request()
+            if next_request is not None:
                 ahead += 1
-                if ahead % _IN_A_ROW == 0:
+                if ahead % _PIPELINE_BATCH == 0:
                     yield me.yield_turn()
             else:
                 if connection.closed:
                     return
                 me.awaiting = connection
-                following = yield
-                if following is None:
+                next_request = yield
+                if next_request is None:
                     return
-            request = following
+            request = next_request
     except BaseException:
         # The process was terminated, possibly in the middle of a request.
         if connection.idle:

@@ -14,7 +14,7 @@ from meshrt.json.encode import json_string
 from meshrt.process.core.suspending import call
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Response, encoded
-from meshrt.web.http.response_writer import PACKED, SWITCHING
+from meshrt.web.http.response_writer import GZIP_FIELDS, SWITCHING
 from meshrt.web.http.static_files import TEXTS, FileResponse
 
 if TYPE_CHECKING:
@@ -24,15 +24,15 @@ if TYPE_CHECKING:
 # Body sizes in bytes. Compressing a body below the first size saves no packets. From the second
 # size on, compression runs in a thread, because it would delay other processes.
 _SMALLEST: Final = 1000
-_IN_PLACE: Final = 20_000
+_MAX_INLINE_SIZE: Final = 20_000
 
 
 @preemptible_in_callback
 def compress(
-    me: Process, request: Request, following: Callable[..., Any]
+    me: Process, request: Request, next_handler: Callable[..., Any]
 ) -> Generator[Any, Any, Response]:
     """Compress the response if it is text and the client accepts gzip."""
-    response: Response = yield from call(me, following, request)
+    response: Response = yield from call(me, next_handler, request)
     if not _accepts_gzip(request):
         return response
     if response.__class__ is FileResponse:
@@ -47,11 +47,11 @@ def compress(
     ):
         return response
     data = encoded(body)
-    if len(data) < _IN_PLACE:
+    if len(data) < _MAX_INLINE_SIZE:
         packed = gzip.compress(data, 5)
     else:
         packed = yield from me.trio(to_thread.run_sync, gzip.compress, data, 5)
-    return Response(response.status, packed, (*response.all_fields, *PACKED))
+    return Response(response.status, packed, (*response.all_fields, *GZIP_FIELDS))
 
 
 def _accepts_gzip(request: Request) -> bool:
@@ -64,7 +64,7 @@ def _accepts_gzip(request: Request) -> bool:
 
 @preemptible_in_callback
 def access_log(
-    me: Process, request: Request, following: Callable[..., Any]
+    me: Process, request: Request, next_handler: Callable[..., Any]
 ) -> Generator[Any, Any, Response]:
     """Log each request with its method, path, client address, status and duration."""
     begin = monotonic()
@@ -78,8 +78,8 @@ def access_log(
             f'{{"from":{address},"ms":{ms:.1f},"status":{status}}}',
         )
 
-    request.told = write
-    response: Response = yield from call(me, following, request)
+    request.on_status = write
+    response: Response = yield from call(me, next_handler, request)
     if response.status == SWITCHING:
         # Log now, because an upgraded connection bypasses the HTTP response writer.
         request.answered(SWITCHING)

@@ -177,12 +177,12 @@ class _FieldCollector(dict[str, str]):
         self[key] = text
 
 
-def valid_text(value: str | bytes, what: str) -> str:
+def valid_text(value: str | bytes, subject: str) -> str:
     """Return `value` as a string. If it is not UTF-8, raise `BadRequest` naming `subject`."""
     try:
         return (value.encode() if isinstance(value, str) else value).decode()
     except UnicodeError:
-        raise BadRequest(f"{what} is not valid UTF-8") from None
+        raise BadRequest(f"{subject} is not valid UTF-8") from None
 
 
 class Request:
@@ -194,13 +194,13 @@ class Request:
         closing: Whether the connection closes after the response.
         origin: The connection.
         secure: Whether the connection uses TLS.
-        told: A callback that receives the status of the response.
+        on_status: A callback that receives the status of the response.
     """
 
-    __slots__ = ("body", "closing", "file", "head", "origin", "secure", "told")
+    __slots__ = ("body", "closing", "file", "head", "on_status", "origin", "secure")
 
     file: str
-    told: Callable[[int], object] | None
+    on_status: Callable[[int], object] | None
 
     def __init__(self, head: Head, origin: Any, secure: bool = False) -> None:
         self.head = head
@@ -208,7 +208,7 @@ class Request:
         self.origin = origin
         self.secure = secure
         self.body = b""
-        self.told = None
+        self.on_status = None
 
     def text(self) -> str:
         """Return the body as a string. Raises `BadRequest` if it is not UTF-8."""
@@ -221,9 +221,9 @@ class Request:
 
     def answered(self, status: int) -> None:
         """Report the status that the client receives."""
-        told, self.told = self.told, None
-        if told is not None:
-            told(status)
+        on_status, self.on_status = self.on_status, None
+        if on_status is not None:
+            on_status(status)
 
     @property
     def named(self) -> str:

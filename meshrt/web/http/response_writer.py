@@ -13,7 +13,7 @@ from meshrt.crash_report import report
 from meshrt.web.http.request_parser import TOKEN, BadRequest, Head, Request
 from meshrt.web.http.response import BODILESS, Fields, Response, WrongResponse, encoded, typed
 
-PACKED: Final = (("Content-Encoding", "gzip"), ("Vary", "Accept-Encoding"))
+GZIP_FIELDS: Final = (("Content-Encoding", "gzip"), ("Vary", "Accept-Encoding"))
 """The header fields for a gzip-compressed body."""
 
 REASONS: Final = {status.value: status.phrase for status in HTTPStatus}
@@ -55,7 +55,7 @@ def render(response: Response, request: Request) -> bytes:
     start = _start(status, response.fields, binary, request.closing, request.secure, time() // 1)
     if isinstance(body, str):
         body = body.encode() if body.isascii() else encoded(body)
-    if request.told is not None:
+    if request.on_status is not None:
         request.answered(status)
     if status in BODILESS:
         return start + b"\r\n"
@@ -86,7 +86,7 @@ def _start(
     """Serialize the status line and all fields except the length. `second` is the Unix time."""
     # A client would treat a status below 200 as an interim response and continue to wait.
     if not 200 <= status <= 999:
-        raise WrongResponse(f"there is no status {status}")
+        raise WrongResponse(f"invalid status code {status}")
     lines = [f"HTTP/1.1 {status} {REASONS.get(status, 'Unknown')}"]
     if not any(name.lower() == "date" for name, _ in fields):
         lines.append(date_field(second))
@@ -100,9 +100,9 @@ def field_lines(fields: Fields, secure: bool) -> bytes:
     lines = []
     for name, value in fields:
         if TOKEN.fullmatch(name) is None:
-            raise WrongResponse(f"{name!r} is no name of a header")
+            raise WrongResponse(f"{name!r} is not a valid header name")
         if _WRONG_VALUE.search(value):
-            raise WrongResponse(f"header {name} has a line break or a NUL in it")
+            raise WrongResponse(f"header {name} contains a line break or a NUL character")
         lower = name.lower()
         if secure and lower == "set-cookie" and not _SECURE.search(value):
             value += "; Secure"

@@ -22,7 +22,7 @@ from trio import to_thread
 from meshrt.library import parks
 from meshrt.system.offload import OFFLOAD
 from meshrt.web.http.response import Deferred, Response
-from meshrt.web.http.response_writer import PACKED, plain, start_of
+from meshrt.web.http.response_writer import GZIP_FIELDS, plain, start_of
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from meshrt.web.http.request_parser import Request
 
 # The number of bytes to read at a time.
-_PIECE: Final = 1 << 18
+_CHUNK_SIZE: Final = 1 << 18
 
 # Without O_NONBLOCK, opening a named pipe that has no writer would block.
 _READ: Final = os.O_RDONLY | os.O_NONBLOCK
@@ -40,7 +40,7 @@ _SEARCH: Final = os.O_DIRECTORY | getattr(os, "O_PATH", os.O_RDONLY)
 
 # The media types that are compressed, and the maximum size of a file to compress, in bytes.
 TEXTS: Final = ("text/", "application/json", "image/svg+xml")
-_PACKED_AT_MOST: Final = 4 << 20
+_MAX_COMPRESSED_SIZE: Final = 4 << 20
 
 _RANGE: Final = re.compile(r"bytes=([0-9]{0,18})-([0-9]{0,18})")
 
@@ -153,7 +153,7 @@ class FileResponse(Deferred):
         There are no offsets if the response has no body, or if the body is the compressed file.
         """
         type_ = content_type(self._path)
-        packed = self._packed and size <= _PACKED_AT_MOST and type_.startswith(TEXTS)
+        packed = self._packed and size <= _MAX_COMPRESSED_SIZE and type_.startswith(TEXTS)
         # Byte ranges refer to one representation, so the compressed file needs its own ETag.
         tag = f'"{changed:x}-{size:x}{"-gzip" if packed else ""}"'
         fields = (
@@ -163,10 +163,10 @@ class FileResponse(Deferred):
             ("Accept-Ranges", "bytes"),
             *self.fields,
         )
-        if _is_known(request, tag, changed):
+        if _is_not_modified(request, tag, changed):
             return Response(304, "", (*fields[1:3], *self._added)), None
         if packed:
-            return Response(200, "", (*fields, *PACKED)), None
+            return Response(200, "", (*fields, *GZIP_FIELDS)), None
         part = _range(request, size, tag)
         if part is None:
             return Response(416, "", (("Content-Range", f"bytes */{size}"), *self._added)), None
@@ -179,7 +179,7 @@ class FileResponse(Deferred):
         self, me: Process, connection: HttpConnection, file: BinaryIO, first: int, end: int
     ) -> Generator[Any, Any, None]:
         while first < end and not connection.closed:
-            size = min(_PIECE, end - first)
+            size = min(_CHUNK_SIZE, end - first)
             data = yield from me.trio(to_thread.run_sync, _read, file, first, size)
             if not data:
                 # The file was truncated. Closing shows the client that the body is incomplete.
@@ -242,7 +242,7 @@ def _read(file: BinaryIO, at: int, size: int) -> bytes:
     return file.read(size)
 
 
-def _is_known(request: Request, tag: str, changed: int) -> bool:
+def _is_not_modified(request: Request, tag: str, changed: int) -> bool:
     """Return whether the client's cached copy is current, according to its conditional headers."""
     tags = request.head.fields.get("if-none-match")
     if tags is not None:
@@ -274,7 +274,7 @@ def _range(request: Request, size: int, tag: str) -> tuple[int, int] | None:
     return int(first), min(size, int(last) + 1) if last else size
 
 
-def _one_spelling(path: str) -> str:
+def _canonical_path(path: str) -> str:
     """Return the canonical path: minimal upper-case percent-encoding and no repeated slashes."""
     return _SLASHES.sub("/", quote(unquote_to_bytes(path), safe=_PLAIN))
 
@@ -303,7 +303,7 @@ class Folder:
         response: Response = found[0]
         is_index = found[1]
         # The route matches its prefix literally, so only the rest of the path is normalized.
-        own = self._prefix + _one_spelling(below)
+        own = self._prefix + _canonical_path(below)
         if is_index and not own.endswith("/"):
             # Relative links in the page must resolve against its directory.
             own += "/"

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from meshrt.web.http.request_parser import Request
 
 # The high-water mark: `write` blocks when more than this many bytes are buffered.
-_AHEAD: Final = 65536
+_HIGH_WATER_MARK: Final = 65536
 
 
 class Streamed(Deferred):
@@ -57,7 +57,7 @@ class Streamed(Deferred):
             data = encoded(piece)
             if data:
                 connection.send(b"%x\r\n%b\r\n" % (len(data), data) if chunked else data)
-            if len(connection.unsent) > _AHEAD:
+            if len(connection.unsent) > _HIGH_WATER_MARK:
                 yield from connection.sent(me)
             return not connection.closed
 

@@ -80,7 +80,7 @@ def dispatch_bytes(
     except HttpError:
         read = None
     if read is None:
-        raise Panic(f"HTTP.dispatch: {method} {target} is no request")
+        raise Panic(f"HTTP.dispatch: {method} {target} is not a valid request")
     asked, _ = read
     # A response to an HTTP/1.0 client is never chunked.
     asked.old = True

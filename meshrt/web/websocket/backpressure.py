@@ -24,13 +24,13 @@ if TYPE_CHECKING:
     from meshrt.process.core.process import Process
     from meshrt.process.core.timers import Timer
 
-PATIENCE: Final = 10.0
+PEER_TIMEOUT: Final = 10.0
 """Seconds for which a peer may read nothing, leave a ping without a pong, or block a room."""
 
 UNSENT: Final = 16 << 20
 """The hard limit on buffered output when the sender cannot be parked, in bytes."""
 
-GIVEN_UP: Final = CloseFrame(1008, "does not read", b"")
+SLOW_PEER: Final = CloseFrame(1008, "does not read", b"")
 """The close code and reason for a peer that reads too slowly."""
 
 
@@ -91,10 +91,10 @@ class Peer(Reader, Protocol):
         """Start the closing handshake."""
 
 
-def tell(number: int) -> None:
+def report_slow_peer(number: int) -> None:
     """Log that a connection was dropped because its peer is too slow."""
     write_error(
-        f"[mesh-rt] WebSocket connection {number} given up: the other side does not read\n",
+        f"[mesh-rt] WebSocket connection {number} dropped: the peer is not reading\n",
         report=True,
     )
 
@@ -147,7 +147,7 @@ def catching_up(me: Process, peers: Sequence[Reader]) -> Generator[Any, Any, Non
         for peer in late():
             peer.give_up()
 
-    timer = scheduler.timers.start(began + PATIENCE, too_late)
+    timer = scheduler.timers.start(began + PEER_TIMEOUT, too_late)
     try:
         while behind := late():
             yield from behind[0].backlog.wait(me)

@@ -35,9 +35,9 @@ from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.client import errors
 from meshrt.web.websocket import rooms, shutdown
-from meshrt.web.websocket.backpressure import GIVEN_UP, PATIENCE, Backlog, tell
-from meshrt.web.websocket.connection import QUIET, close_reason, message_loop, parameters
-from meshrt.web.websocket.connection_ids import AHEAD, PEERS, encode, enter
+from meshrt.web.websocket.backpressure import PEER_TIMEOUT, SLOW_PEER, Backlog, report_slow_peer
+from meshrt.web.websocket.connection import PING_INTERVAL, close_reason, message_loop, parameters
+from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK, PEERS, encode, enter
 from meshrt.web.websocket.frames import LOST, MESSAGE, CloseFrame, Inbox, memory_size
 from meshrt.web.websocket.options import Options
 
@@ -118,7 +118,7 @@ class OutboundConnection:
 
     def _begin(self) -> None:
         self.number = enter(self)
-        self._process = spawn(_talk, self, *self._callbacks)
+        self._process = spawn(_run_callbacks, self, *self._callbacks)
         self._starter.answer(self, Ok(self.number))
 
     async def _read(self, socket: ClientConnection) -> CloseFrame:
@@ -151,9 +151,11 @@ class OutboundConnection:
                         return
                     payload, is_text = message
                     # `websockets` has no timeout for a server that stops reading during a send.
-                    with trio.move_on_after(PATIENCE * (1 + len(payload) // AHEAD)) as patience:
+                    with trio.move_on_after(
+                        PEER_TIMEOUT * (1 + len(payload) // HIGH_WATER_MARK)
+                    ) as deadline:
                         await socket.send(payload, text=is_text)
-                    if patience.cancelled_caught:
+                    if deadline.cancelled_caught:
                         self.give_up()
                         return
                     self.unsent -= len(payload)
@@ -187,8 +189,8 @@ class OutboundConnection:
     def give_up(self) -> None:
         """Abort the connection because the server reads too slowly or not at all."""
         if not self.scope.cancel_called:
-            tell(self.number)
-            self._failure = GIVEN_UP
+            report_slow_peer(self.number)
+            self._failure = SLOW_PEER
             self.scope.cancel()
 
     def depart(self) -> None:
@@ -274,9 +276,9 @@ def _connect(url: str, options: Options) -> connect:
         compression=None,
         user_agent_header="Mesh",
         open_timeout=HANDSHAKE,
-        ping_interval=QUIET,
-        ping_timeout=PATIENCE,
-        close_timeout=PATIENCE,
+        ping_interval=PING_INTERVAL,
+        ping_timeout=PEER_TIMEOUT,
+        close_timeout=PEER_TIMEOUT,
         max_size=MESSAGE,
         logger=_silent,
     )
@@ -310,7 +312,7 @@ def start(
 
 
 @preemptible_in_callback
-def _talk(
+def _run_callbacks(
     me: Process,
     link: OutboundConnection,
     on_message: Callable[..., Any],

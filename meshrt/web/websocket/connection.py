@@ -26,7 +26,7 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.request_parser import NOWHERE, Head, HttpError, RequestParser
 from meshrt.web.http.response_writer import protocol_error_response
 from meshrt.web.websocket import handshake, rooms, shutdown
-from meshrt.web.websocket.backpressure import GIVEN_UP, PATIENCE, Backlog, tell
+from meshrt.web.websocket.backpressure import PEER_TIMEOUT, SLOW_PEER, Backlog, report_slow_peer
 from meshrt.web.websocket.connection_ids import PEERS, encode, enter
 from meshrt.web.websocket.frames import (
     BINARY,
@@ -53,12 +53,12 @@ if TYPE_CHECKING:
 HANDSHAKE: Final = 5.0
 """The timeout for the opening handshake, in seconds."""
 
-QUIET: Final = 30.0
+PING_INTERVAL: Final = 30.0
 """The heartbeat interval: seconds between two pings."""
 
 # The initial read size, in bytes. CPython's small-object allocator serves a buffer of this size,
 # whereas a larger one needs `malloc` and is then shrunk with `realloc`.
-_LITTLE: Final = 448
+_SMALL_READ: Final = 448
 
 
 class Callbacks:
@@ -132,7 +132,7 @@ class WebSocketConnection(Connection):
         "size",
     )
 
-    stalled = PATIENCE
+    stalled = PEER_TIMEOUT
     process: Process | None
 
     def __init__(self, server: Server, stream: Any) -> None:
@@ -147,7 +147,7 @@ class WebSocketConnection(Connection):
         self.departing = False
         self._decoder = Decoder()
         # The size of the first read of a message, in bytes.
-        self._expected = _LITTLE
+        self._expected = _SMALL_READ
         # Whether a frame or a fragmented message is partially received.
         self._inside = False
         # The payload of the ping that awaits its pong.
@@ -182,9 +182,9 @@ class WebSocketConnection(Connection):
             return
         text = short_text(data)
         if text is None:
-            if len(data) >= _LITTLE:
+            if len(data) >= _SMALL_READ:
                 self._expected = CHUNK
-            self.came(data)
+            self.handle_read(data)
             return
         process.awaiting = None
         process.out = text
@@ -196,7 +196,7 @@ class WebSocketConnection(Connection):
         """Parse new input: first the handshake, and then frames."""
         process = self.process
         if process is None:
-            self._shake_hands()
+            self._read_handshake()
             process = self.process
             if process is None or not self.buffer:
                 return
@@ -218,14 +218,14 @@ class WebSocketConnection(Connection):
                 self.watch(False)
         if self._ping and decoder.pong == self._ping:
             self._ping = b""
-            self.due = monotonic() + QUIET
+            self.due = monotonic() + PING_INTERVAL
         if len(inbox) > before:
             self.size += sum(map(memory_size, inbox[before:]))
             if self.size > MESSAGE or inbox[-1].__class__ is CloseFrame:
                 self.watch(False)
             process.answer(self, None)
 
-    def _shake_hands(self) -> None:
+    def _read_handshake(self) -> None:
         try:
             found = self.server.parser.read(self.buffer)
         except HttpError as refused:
@@ -247,7 +247,7 @@ class WebSocketConnection(Connection):
         """Accept the handshake `head`, and add the header `lines` to the response."""
         self.protocol = handshake.select_protocol(head, self.server.callbacks.options)
         self.send(handshake.accept_response(head, self.protocol, lines))
-        self.due = monotonic() + QUIET
+        self.due = monotonic() + PING_INTERVAL
         self.number = enter(self)
 
     def _refuse(self, reason: str, answer: bytes) -> None:
@@ -264,7 +264,7 @@ class WebSocketConnection(Connection):
         if self.size <= MESSAGE and not self._leaving:
             self.watch(True)
             # Postpone the heartbeat: the client must read that output before it sees a ping.
-            self.due = monotonic() + QUIET
+            self.due = monotonic() + PING_INTERVAL
         self.backlog.clear()
 
     def finished(self) -> None:
@@ -296,20 +296,20 @@ class WebSocketConnection(Connection):
                 self._fall_behind()
         elif self._ping and self.reading:
             self.inbox.append(CloseFrame(LOST.code, "pong timeout", b"\x03\xe9pong timeout"))
-            self.due = now + PATIENCE
+            self.due = now + PEER_TIMEOUT
             self._wake()
         elif self.reading:
             self._ping = os.urandom(4)
-            self.due = now + PATIENCE
+            self.due = now + PEER_TIMEOUT
             self.send(frame(PING, self._ping))
         else:
             # Reading is paused, so a pong would not be seen.
-            self.due = now + PATIENCE
+            self.due = now + PEER_TIMEOUT
 
     def _fall_behind(self) -> None:
         """Record that output is pending, and start the write timeout."""
         self.backlog.since = now = monotonic()
-        self.due = now + PATIENCE
+        self.due = now + PEER_TIMEOUT
 
     def finish(self, lingering: bool = True) -> None:
         """Close gracefully, and wake the blocked senders once the output is flushed.
@@ -357,8 +357,8 @@ class WebSocketConnection(Connection):
     def give_up(self) -> None:
         """Close the connection because the client reads too slowly or not at all."""
         if not self.closed:
-            tell(self.number)
-            self.inbox.append(GIVEN_UP)
+            report_slow_peer(self.number)
+            self.inbox.append(SLOW_PEER)
             self.close()
 
     def depart(self) -> None:
@@ -372,7 +372,7 @@ class WebSocketConnection(Connection):
         if not self._leaving and not self.closed:
             self.send(close_frame(code, reason))
             self._leaving = True
-            self.due = monotonic() + PATIENCE
+            self.due = monotonic() + PEER_TIMEOUT
 
     def taken(self) -> Inbox:
         """Remove and return the contents of the inbox, and resume reading."""

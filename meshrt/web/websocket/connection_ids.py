@@ -11,7 +11,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from meshrt.web.websocket.backpressure import Peer
 
-AHEAD = 1 << 20
+HIGH_WATER_MARK = 1 << 20
 """The high-water mark: a sender blocks when more than this many bytes are buffered for the peer."""
 
 PEERS: dict[int, Peer] = per_run({})
@@ -43,7 +43,7 @@ def send(number: int, message: str | bytes) -> int:
     peer = PEERS.get(number)
     if peer is None:
         return -1
-    if peer.behind > AHEAD:
+    if peer.behind > HIGH_WATER_MARK:
         from meshrt.web.websocket.backpressure import wait
 
         wait(peer)

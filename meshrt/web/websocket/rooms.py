@@ -26,7 +26,7 @@ from meshrt.web.websocket.backpressure import (
     let_others_run,
     wait_for_all,
 )
-from meshrt.web.websocket.connection_ids import AHEAD, PEERS
+from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK, PEERS
 
 if TYPE_CHECKING:
     from meshrt.web.websocket.backpressure import Peer
@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 _COPIED_AT_ONCE: Final = 4 << 20
 
 
-class _Question:
+class _PendingAck:
     """A pending request for another node to acknowledge that its room members have caught up."""
 
     behind = 0
@@ -66,7 +66,7 @@ class _Relay:
         """Return to the state of a program that is not a node."""
         self.listener: Process | None = None
         self.known_as = ""
-        self.said = 0
+        self.sent = 0
         self.waiting: list[Process] | None = None
 
 
@@ -75,7 +75,7 @@ _rooms: Final[dict[str, dict[int, None]]] = per_run({})
 _rooms_of: Final[dict[int, set[str]]] = per_run({})
 
 # The backpressure requests that other nodes have not acknowledged yet.
-_questions: Final[dict[int, _Question]] = per_run({})
+_pending_acks: Final[dict[int, _PendingAck]] = per_run({})
 _numbers: Final = count()
 
 
@@ -129,9 +129,9 @@ def broadcast(room: str, message: str | bytes, *, but: int = 0) -> int:
         api = sys.modules["meshrt.node.api"]
         for node in api.nodes():
             api.whereis(_name_at(node)).send((room, message))
-        _relay.said += len(message)
-        if _relay.said > AHEAD:
-            _relay.said = 0
+        _relay.sent += len(message)
+        if _relay.sent > HIGH_WATER_MARK:
+            _relay.sent = 0
             _wait_for_others(room)
     return _broadcast_here(room, message, but, let_others_run)
 
@@ -144,13 +144,13 @@ def _wait_for_others(room: str) -> None:
         # A node without a listener has no rooms and would never reply.
         if listener is not NULL_PID:
             number = next(_numbers)
-            asked[number] = _questions[number] = _Question()
+            asked[number] = _pending_acks[number] = _PendingAck()
             listener.send((room, _relay.listener, number))
     try:
         wait_for_all([*asked.values()])
     finally:
         for number in asked:
-            del _questions[number]
+            del _pending_acks[number]
 
 
 def _answer(me: Process, room: str, asking: Pid, number: int) -> Generator[Any, Any, None]:
@@ -160,7 +160,7 @@ def _answer(me: Process, room: str, asking: Pid, number: int) -> Generator[Any, 
 
 
 def _behind(room: str, but: int = 0) -> list[Peer]:
-    return [peer for peer in _members(room, but) if peer.unsent and peer.behind > AHEAD]
+    return [peer for peer in _members(room, but) if peer.unsent and peer.behind > HIGH_WATER_MARK]
 
 
 def _broadcast_here(room: str, message: str | bytes, but: int, pause: Callable[[], None]) -> int:
@@ -195,27 +195,27 @@ def _listen() -> None:
         return
     if _relay.listener is not None and _relay.listener.alive:
         _relay.listener.interrupt(SHUTDOWN)
-    _go_on()
+    _resume_waiters()
     _relay.known_as = name
     _relay.listener = None
     if name:
         _relay.waiting = []
-        _relay.listener = spawn(_hear, name)
+        _relay.listener = spawn(_run_listener, name)
 
 
-def _go_on() -> None:
+def _resume_waiters() -> None:
     """Resume the processes that wait for the listener to be registered."""
     waiting, _relay.waiting = _relay.waiting, None
     for process in waiting or ():
         process.answer(waiting, None)
 
 
-def _hear(me: Process, node: str) -> Generator[Any, Any, None]:
+def _run_listener(me: Process, node: str) -> Generator[Any, Any, None]:
     """Register the listener of this node, and handle the messages of other nodes."""
     register = sys.modules["meshrt.node.api"].register
     undecided = 2
     code = yield from register(me, _name_at(node), me)
-    _go_on()
+    _resume_waiters()
     while code == undecided:
         code = yield from register(me, _name_at(node), me)
     while True:
@@ -224,5 +224,5 @@ def _hear(me: Process, node: str) -> Generator[Any, Any, None]:
                 _broadcast_here(room, message, 0, checkpoint)
             case (str(room), Pid() as asking, int(number)):
                 spawn(_answer, room, asking, number)
-            case int(number) if number in _questions:
-                _questions[number].backlog.clear()
+            case int(number) if number in _pending_acks:
+                _pending_acks[number].backlog.clear()

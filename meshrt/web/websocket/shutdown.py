@@ -17,7 +17,7 @@ from meshrt.web.websocket.frames import CloseFrame, Inbox, failure
 if TYPE_CHECKING:
     from typing import Protocol
 
-    class Conversation(Protocol):
+    class ActiveConnection(Protocol):
         """A connection whose process runs the program's callbacks."""
 
         def depart(self) -> None:
@@ -27,26 +27,26 @@ if TYPE_CHECKING:
 AWAY: Final = 1001
 """The close code "going away"."""
 
-_conversations: Final[set[Any]] = per_run(set())
+_connections: Final[set[Any]] = per_run(set())
 # Exists once the shutdown has begun, and is set when the last connection has closed.
 _ended: Final[RunLocal[trio.Event]] = RunLocal()
 
 
-def begin(conversation: Conversation) -> None:
+def begin(connection: ActiveConnection) -> None:
     """Register a connection whose callbacks the shutdown must wait for."""
     if _finish not in scheduler.last_hooks:
         # This is the first connection of this program run.
         scheduler.before_shutdown(_finish)
-    _conversations.add(conversation)
+    _connections.add(connection)
     if _ended.value is not None:
         # The shutdown began during this connection's handshake.
-        conversation.depart()
+        connection.depart()
 
 
-def over(conversation: Conversation) -> None:
+def over(connection: ActiveConnection) -> None:
     """Unregister a connection whose callbacks have finished."""
-    _conversations.discard(conversation)
-    if _ended.value is not None and not _conversations:
+    _connections.discard(connection)
+    if _ended.value is not None and not _connections:
         _ended.value.set()
 
 
@@ -58,7 +58,7 @@ def last(inbox: Inbox) -> Inbox:
 
 async def _finish() -> None:
     _ended.value = trio.Event()
-    for conversation in list(_conversations):
-        conversation.depart()
-    if _conversations:
+    for connection in list(_connections):
+        connection.depart()
+    if _connections:
         await _ended.value.wait()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from meshrt.multicore.cost_model import LEAST, CostEstimate
+from meshrt.multicore.cost_model import MIN_SECONDS, CostEstimate
 from meshrt.multicore.driver import Cores
 from meshrt.multicore.jobs import _Reply
 from meshrt.process import NULL_PID
@@ -13,7 +13,7 @@ from meshrt.process.core.scheduler import scheduler
 
 def test_a_reply_counts_before_its_job_has_a_turn() -> None:
     known = CostEstimate(test_a_reply_counts_before_its_job_has_a_turn.__code__)
-    known.note(2 * LEAST)
+    known.note(2 * MIN_SECONDS)
     _Reply(NULL_PID, known).deliver(None)
     assert not known.is_brief()
     _Reply(NULL_PID, known).deliver((0.000_001, b""))

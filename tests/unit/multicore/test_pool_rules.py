@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from meshrt.multicore.pool import PATIENCE, Batch, Pool
+from meshrt.multicore.pool import STALL_TIMEOUT, Batch, Pool
 
 
 def piece() -> Batch:
@@ -46,7 +46,7 @@ def test_nothing_is_done_here_while_workers_make_progress() -> None:
     pool.workers = 1
     submitted(pool, 100)
     for turn in range(50):
-        now = turn * PATIENCE / 2
+        now = turn * STALL_TIMEOUT / 2
         assert pool.take_here(now) is None
         pool.take(now)
 
@@ -57,14 +57,14 @@ def test_behind_endless_jobs_others_get_their_turn() -> None:
     submitted(pool, 4)
     pool.take(0.0)
     pool.take(0.0)
-    assert pool.next_look() == PATIENCE
-    assert pool.take_here(PATIENCE * 0.99) is None
-    assert pool.take_here(PATIENCE) is not None
-    assert pool.take_here(PATIENCE) is None
+    assert pool.next_check() == STALL_TIMEOUT
+    assert pool.take_here(STALL_TIMEOUT * 0.99) is None
+    assert pool.take_here(STALL_TIMEOUT) is not None
+    assert pool.take_here(STALL_TIMEOUT) is None
     # It is short: the next one need not wait.
     pool.done_here()
-    assert pool.take_here(PATIENCE) is not None
-    assert pool.next_look() is None
+    assert pool.take_here(STALL_TIMEOUT) is not None
+    assert pool.next_check() is None
 
 
 def test_long_jobs_do_not_all_come_here() -> None:
@@ -79,13 +79,13 @@ def test_long_jobs_do_not_all_come_here() -> None:
     assert counts[1] == counts[2] == counts[4] == counts[8] == 1
 
 
-def test_the_next_look_is_when_there_is_something_to_take() -> None:
+def test_the_next_check_is_when_there_is_something_to_take() -> None:
     for workers in (0, 2):
         pool = Pool()
         pool.workers = workers
         submitted(pool, 10, 5.0)
         for _ in range(5):
-            due = pool.next_look()
+            due = pool.next_check()
             assert due is not None
             assert pool.take_here(due - 0.001) is None
             assert pool.take_here(due) is not None

@@ -180,7 +180,7 @@ def test_nesting_without_end() -> None:
 
 def test_what_takes_long_to_write_down_stays(monkeypatch: pytest.MonkeyPatch) -> None:
     many = List.adopt([str(n) for n in range(50_000)])
-    assert decode(encode(many, patience=60)) == many
+    assert decode(encode(many, timeout=60)) == many
     clock = itertools.count()
     monkeypatch.setattr(serialization, "thread_time", lambda: next(clock))
     with pytest.raises(NotPortable):

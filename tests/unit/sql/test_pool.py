@@ -369,7 +369,7 @@ def test_lost_connections_are_replaced(
             answers.append((yield from handles[-1].query(me, "SELECT 1 AS n", [])))
         return answers
 
-    monkeypatch.setattr(pools, "_TRUSTED", 0.0)
+    monkeypatch.setattr(pools, "_HEALTH_CHECK_AFTER", 0.0)
     assert [display(answer) for answer in in_process(main)] == ["Ok([%{n => 1}])"] * 3
 
 
@@ -479,11 +479,11 @@ def test_nothing_is_kept_of_a_transaction_that_fails(url: str, tmp_path: Path) -
 def test_a_patient_pool_waits_for_a_silent_server(
     postgres: str, in_process: InProcess, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("meshrt.sql.postgres.session._SILENCE", 0.0)
+    monkeypatch.setattr("meshrt.sql.postgres.session._READ_TIMEOUT", 0.0)
     monkeypatch.setattr("meshrt.sockets.reactor._SWEEP", 0.01)
 
     def main(me: Any) -> Generator[Any, Any, Any]:
-        pool: Any = yield from open_pool(me, postgres, 1, 1, 60_000, patient=True)
+        pool: Any = yield from open_pool(me, postgres, 1, 1, 60_000, no_read_timeout=True)
         return (yield from pool._0.execute(me, "SELECT pg_sleep(0.2)", []))
 
     assert in_process(main) == Ok(1)

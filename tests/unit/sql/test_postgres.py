@@ -39,7 +39,7 @@ def running(me: Any, db: Handle) -> Generator[Any, Any, None]:
     """Wait until the server has been asked something."""
     session = db.session
     assert isinstance(session, PostgresSession)
-    while not session._asked:
+    while not session._in_flight:
         yield from me.sleep(1)
 
 
@@ -276,12 +276,12 @@ def test_the_query_of_a_killed_process_is_stopped(in_process: InProcess, postgre
 def test_a_server_that_is_silent_for_too_long(
     in_process: InProcess, postgres: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(sessions, "_SILENCE", 0.01)
+    monkeypatch.setattr(sessions, "_READ_TIMEOUT", 0.01)
 
     def main(me: Any) -> Any:
         db = yield from opened(me, postgres)
         late = yield from db.query(me, "SELECT pg_sleep(1000)", [])
-        db.session.patience = 30.0  # type: ignore[attr-defined]
+        db.session.read_timeout = 30.0  # type: ignore[attr-defined]
         return [late, (yield from db.query(me, "SELECT 1 AS n", []))]
 
     late, after = in_process(main)

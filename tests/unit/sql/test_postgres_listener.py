@@ -72,7 +72,7 @@ def test_a_failed_heartbeat_is_reported(
 
     monkeypatch.setattr("meshrt.sql.postgres.listener._HEARTBEAT_MS", 1)
     monkeypatch.setattr(PostgresSession, "test", answer)
-    assert in_process(main) == Err("the server does not answer")
+    assert in_process(main) == Err("the server is not responding")
     assert answers == []
 
 

@@ -127,10 +127,10 @@ def test_a_column_of_the_right_type(name: str, shape: tuple[str, ...]) -> None:
 @pytest.mark.parametrize(
     ("name", "shape", "message"),
     [
-        ("name", ("List", "Any"), "Map.get: name is no List<Any>"),
-        ("one", ("String",), "Map.get: one is no String"),
-        ("many", ("List", "String"), "Map.get: many is no List<String>"),
-        ("many", ("Map", "String"), "Map.get: many is no Map<String, String>"),
+        ("name", ("List", "Any"), "Map.get: name is not a List<Any>"),
+        ("one", ("String",), "Map.get: one is not a String"),
+        ("many", ("List", "String"), "Map.get: many is not a List<String>"),
+        ("many", ("Map", "String"), "Map.get: many is not a Map<String, String>"),
         ("pets", ("String",), "Map.get: key not found: pets"),
     ],
 )

@@ -13,7 +13,7 @@ TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z"
 
 @pytest.fixture(autouse=True)
 def fresh(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(log, "_least", -1)
+    monkeypatch.setattr(log, "_min_level", -1)
     for name in ("MESH_LOG", "MESH_LOG_FORMAT"):
         monkeypatch.delenv(name, raising=False)
 

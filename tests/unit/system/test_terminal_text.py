@@ -70,7 +70,7 @@ def test_log_entry_is_one_line(
     log_format: str, capsys: Capture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("MESH_LOG_FORMAT", log_format)
-    monkeypatch.setattr(log, "_least", 0)
+    monkeypatch.setattr(log, "_min_level", 0)
     fields = {HOSTILE: HOSTILE, "a": "\x9b", "b": [HOSTILE], "c=1 d": 2}
     log.write("info", HOSTILE, json.dumps(fields, ensure_ascii=False, indent="\t"))
     line = capsys.readouterr().err.removesuffix("\n")
@@ -88,7 +88,7 @@ def test_field_cannot_replace_the_level_of_a_json_log_entry(
     key: str, capsys: Capture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("MESH_LOG_FORMAT", "json")
-    monkeypatch.setattr(log, "_least", 0)
+    monkeypatch.setattr(log, "_min_level", 0)
     log.write("info", "received", f'{{"{key}":"error","id":7}}')
     entry = json.loads(capsys.readouterr().err)
     assert (entry["level"], entry["fields.level"], entry["id"]) == ("info", "error", 7)

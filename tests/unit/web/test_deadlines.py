@@ -11,10 +11,10 @@ from unittest.mock import Mock
 import pytest
 
 from meshrt.sockets.reactor import Handler
-from meshrt.web.http.connection import IDLE, WHOLE, HttpConnection, Server
+from meshrt.web.http.connection import IDLE, REQUEST_TIMEOUT, HttpConnection, Server
 from meshrt.web.http.request_parser import RequestParser
 from meshrt.web.http.routes import Router, Routes
-from meshrt.web.websocket.backpressure import GIVEN_UP, PATIENCE
+from meshrt.web.websocket.backpressure import PEER_TIMEOUT, SLOW_PEER
 from meshrt.web.websocket.connection import Callbacks, WebSocketConnection
 from meshrt.web.websocket.connection import Server as WebSocketServer
 from tests.support.websocket_frames import client_frame
@@ -66,7 +66,7 @@ def test_a_request_that_trickles(ends: tuple[Any, socket.socket], beginning: byt
     client.sendall(beginning)
     connection.ready(1)
     due = connection.due
-    assert IDLE < after(connection) <= WHOLE
+    assert IDLE < after(connection) <= REQUEST_TIMEOUT
     client.sendall(b"a")
     connection.ready(1)
     assert connection.due == due
@@ -89,8 +89,8 @@ def test_unhandled_websocket_messages_pause_reading(monkeypatch: pytest.MonkeyPa
         # The whole message counts, not only the read that completes it.
         message = client_frame(1, b"a" * 600)
         for is_reading in (True, False):
-            connection.came(message[:-1])
-            connection.came(message[-1:])
+            connection.handle_read(message[:-1])
+            connection.handle_read(message[-1:])
             assert connection.reading is is_reading
 
 
@@ -103,7 +103,7 @@ def test_a_websocket_client_has_to_read(capfd: pytest.CaptureFixture[str]) -> No
         connection = WebSocketConnection(WebSocketServer(hub, callbacks), ours)
         connection.number = 7
         assert connection.say("x" * (4 << 20))
-        assert PATIENCE - 5 < after(connection) <= PATIENCE
+        assert PEER_TIMEOUT - 5 < after(connection) <= PEER_TIMEOUT
         for _ in range(5):
             # Slowly, but it does.
             assert client.recv(1 << 17)
@@ -111,5 +111,5 @@ def test_a_websocket_client_has_to_read(capfd: pytest.CaptureFixture[str]) -> No
             assert not connection.closed
         connection.overdue(connection.due)
         assert connection.closed
-        assert connection.inbox[0] is GIVEN_UP
-    assert "WebSocket connection 7 given up" in capfd.readouterr().err
+        assert connection.inbox[0] is SLOW_PEER
+    assert "WebSocket connection 7 dropped" in capfd.readouterr().err

@@ -49,7 +49,7 @@ def no_proxies(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def send(request: Request, connections: Pool | None = None) -> Variant:
     """What `Http.send` gives."""
-    return trio.run(exchange.send, connections or Pool(kept=0), request)
+    return trio.run(exchange.send, connections or Pool(max_idle=0), request)
 
 
 def response(request: Request) -> HttpResponse:
@@ -182,10 +182,10 @@ _BREAK = "the header a has a line break or a control character in its value"
 @pytest.mark.parametrize(
     ("name", "value", "text"),
     [
-        ("a b", "c", '"a b" is no name of a header'),
-        ("", "c", '"" is no name of a header'),
-        ("a\r\nb", "c", '"a  b" is no name of a header'),
-        ("ä", "c", '"ä" is no name of a header'),
+        ("a b", "c", '"a b" is not a valid header name'),
+        ("", "c", '"" is not a valid header name'),
+        ("a\r\nb", "c", '"a  b" is not a valid header name'),
+        ("ä", "c", '"ä" is not a valid header name'),
         ("a", "b\r\nc: d", _BREAK),
         ("a", "\0", _BREAK),
         ("a", "b\vc", _BREAK),
@@ -336,7 +336,7 @@ def test_any_answer_gives_a_response_or_an_error() -> None:
 
 
 def test_a_body_that_is_too_large(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(exchange, "MOST_BODY", 1 << 20)
+    monkeypatch.setattr(exchange, "MAX_BODY", 1 << 20)
     bomb = answer(200, gzip.compress(bytes(2 << 20)), "Content-Encoding: gzip")
     assert fetch(bomb) == Err("the body is larger than 1 MiB")
     assert isinstance(fetch(answer(200, bytes(1 << 20))), Ok)
@@ -354,9 +354,9 @@ def test_time_limits() -> None:
         with Server(lambda _request, given=given: given) as server:
             request = Request("GET", server.url)
             request.timeout = 20
-            assert failure(request) == "TIMEOUT: no answer within 20 ms"
+            assert failure(request) == "TIMEOUT: no response within 20 ms"
     request.timeout = 0
-    assert failure(request) == "TIMEOUT: no answer within 0 ms"
+    assert failure(request) == "TIMEOUT: no response within 0 ms"
 
 
 def test_the_timeout_interrupts_decompression() -> None:
@@ -366,7 +366,7 @@ def test_the_timeout_interrupts_decompression() -> None:
         request = Request("GET", server.url)
         request.timeout = 50
         start = thread_time()
-        assert failure(request) == "TIMEOUT: no answer within 50 ms"
+        assert failure(request) == "TIMEOUT: no response within 50 ms"
         assert thread_time() - start < scaled(0.5)
 
 
@@ -559,7 +559,7 @@ def test_a_server_without_tls(authority: TestAuthority) -> None:
 )
 def test_a_connection_with_unasked_bytes_is_not_kept(first: bytes, connections: list[int]) -> None:
     async def ask_twice(url: str) -> Variant:
-        kept = Pool(kept=1)
+        kept = Pool(max_idle=1)
         await exchange.send(kept, Request("GET", f"{url}/a"))
         second = await exchange.send(kept, Request("GET", f"{url}/b"))
         await kept.close()

@@ -123,7 +123,7 @@ end
         lines = run(program, server).splitlines()
     assert lines == [
         *["Ok(HttpResponse { status: 500, body: , headers: %{content-length => 0} })"] * 3,
-        "Err(TIMEOUT: no answer within 0 ms)",
+        "Err(TIMEOUT: no response within 0 ms)",
         "Err(client is closed) Err(invalid client handle)",
     ]
     assert [request.connection for request in server.requests] == [0, 0, 0, 1]
@@ -275,7 +275,7 @@ end
 """
     answers = {"/moved": redirect(302, "/new"), "/missing": answer(404, b"\xff")}
     with Server(lambda r: answers.get(r.target, answer(200, r.body))) as server:
-        output = run(program, server, errors="Http.stream broke off: the body is not valid utf-8")
+        output = run(program, server, errors="Http.stream failed: the body is not valid utf-8")
     *lines, streamed = output.split("\n", 4)
     assert lines == [*["200 89504eff"] * 2, "true Err(http status: 404)", "/new"]
     assert streamed.replace("\n", "") == "89504eff"

@@ -49,7 +49,7 @@ def test_a_second_json_body_replaces_the_first() -> None:
 
 
 def test_requests_that_were_sent_are_forgotten_when_many_others_were() -> None:
-    requests = Requests(most_sent=10_000)
+    requests = Requests(max_sent_bytes=10_000)
     template, never_sent = (requests.add(Request("GET", "")) for _ in range(2))
     others = [requests.add(Request("GET", "")) for _ in range(100)]
     for other in others:
@@ -64,7 +64,7 @@ def test_requests_that_were_sent_are_forgotten_when_many_others_were() -> None:
 
 
 def test_a_large_request_may_be_sent_again() -> None:
-    requests = Requests(most_sent=10_000)
+    requests = Requests(max_sent_bytes=10_000)
     request = Request("POST", "")
     request.body = "x" * 20_000
     handle = requests.add(request)

@@ -205,7 +205,7 @@ def test_on_close_runs_when_frames_are_queued_behind_invalid_text(tmp_path: Path
             connection.recv()
 
     launcher = (
-        "from meshrt.web.websocket import client; client.PATIENCE = 2.0; "
+        "from meshrt.web.websocket import client; client.PEER_TIMEOUT = 2.0; "
         "from meshc.cli import main; main(['run', 'program.mpl'])"
     )
     environment = {**os.environ, "no_proxy": "*", "XDG_CACHE_HOME": str(tmp_path / "cache")}
