@@ -1,6 +1,6 @@
 """The actor runtime on Trio: processes, messages, links, monitors, names and timers.
 
-See "Emitted code" and "The process core" in docs/internals/overview.md for the contract with
+See `generated-code.md` and `scheduler.md` in docs/internals for the contract with
 compiled code. Trio is imported when a program runs, not when this package is imported.
 
     core               processes, mailboxes, links, monitors and the scheduler's state

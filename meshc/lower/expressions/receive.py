@@ -1,4 +1,4 @@
-"""Lowering of `receive` to inline mailbox operations. See docs/internals/overview.md."""
+"""Lowering of `receive` to inline mailbox operations. See docs/internals/generated-code.md."""
 
 from __future__ import annotations
 
