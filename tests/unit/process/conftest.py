@@ -1,4 +1,4 @@
-"""Programs in the shape of emitted code, run without the compiler."""
+"""Fixtures that run hand-written programs in the form of generated code, without the compiler."""
 
 from __future__ import annotations
 
@@ -11,8 +11,9 @@ from typing import Any
 
 import pytest
 
-# A receive with one irrefutable arm, and a selective one with `after`, as they are emitted;
-# and computations that nothing but pre-emption can interrupt.
+# Definitions available to every test program. `receive` is the generated code for a receive with
+# one irrefutable arm, and `select` for a selective receive with `after`. `forever` and `burn` are
+# CPU-bound, so only preemption can interrupt them.
 PRELUDE = """
 from time import monotonic
 import trio
@@ -92,8 +93,8 @@ def end_sleep(pid):
 
 
 @dataclass
-class Ran:
-    """What became of a program."""
+class RunResult:
+    """The result of running a program."""
 
     status: int
     log: list[Any]
@@ -102,15 +103,15 @@ class Ran:
 
 
 @pytest.fixture(autouse=True)
-def no_hanging() -> Iterator[None]:
-    """A program that does not end fails the run instead of blocking it."""
+def abort_on_hang() -> Iterator[None]:
+    """Abort the test run with a traceback if a test hangs for 60 seconds."""
     faulthandler.dump_traceback_later(60, exit=True)
     yield
     faulthandler.cancel_dump_traceback_later()
 
 
 def load(source: str) -> dict[str, Any]:
-    """The names of an emitted-like module."""
+    """Execute the prelude and `source` as a generated module, and return its namespace."""
     names: dict[str, Any] = {"__name__": "mesh.main"}
     exec(compile(PRELUDE, "prelude.mpl", "exec"), names)
     exec(compile(source, "program.mpl", "exec"), names)
@@ -118,23 +119,23 @@ def load(source: str) -> dict[str, Any]:
 
 
 @pytest.fixture
-def program(capfd: pytest.CaptureFixture[str]) -> Callable[..., Ran]:
-    """Run the `main` of a program here: its status, what it put into `log`, and stderr."""
+def program(capfd: pytest.CaptureFixture[str]) -> Callable[..., RunResult]:
+    """Return a function that runs `main` in this OS process and captures status, log and stderr."""
 
-    def start(source: str, *, halt: bool = False, **given: Any) -> Ran:
+    def start(source: str, *, halt: bool = False, **given: Any) -> RunResult:
         from meshrt.process import run
 
         names = load(source)
         names.update(given)
         status = run(names["main"], halt=halt)
-        return Ran(status, names["log"], capfd.readouterr().err, names)
+        return RunResult(status, names["log"], capfd.readouterr().err, names)
 
     return start
 
 
 @pytest.fixture
 def in_own_process() -> Callable[..., subprocess.Popen[str]]:
-    """Start a program in an operating-system process; it ends with the status of `run`."""
+    """Return a function that starts a program in a subprocess, which exits with `run`'s status."""
 
     def start(source: str, call: str = "run(main)", **options: Any) -> subprocess.Popen[str]:
         text = f"{PRELUDE}\nimport sys\n{source}\nsys.exit({call})\n"

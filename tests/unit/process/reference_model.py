@@ -1,5 +1,7 @@
-"""A reference model of links, monitors, traps, exit signals and names: the rules, and nothing
-about how processes run. One command at a time, each to its end."""
+"""Reference model of links, monitors, exit trapping, exit signals and registered names.
+
+The model has no scheduler. Each command runs to completion before the next one starts.
+"""
 
 from __future__ import annotations
 
@@ -10,8 +12,11 @@ Observation = tuple[object, ...]
 
 
 @dataclass
-class Modelled:
-    """One process. `watching` maps references to numbers, `seen` is what came as messages."""
+class ModelProcess:
+    """A model process.
+
+    `watching` maps monitor references to process numbers, and `seen` lists the messages received.
+    """
 
     traps: bool = False
     reason: str | None = None
@@ -26,15 +31,15 @@ class Modelled:
 
 
 class Model:
-    """Processes by number. References are numbered in order, from 0."""
+    """A set of numbered processes. Monitor references are numbered sequentially from 0."""
 
     def __init__(self) -> None:
-        self.processes: list[Modelled] = []
+        self.processes: list[ModelProcess] = []
         self.names: dict[str, int] = {}
         self.references = 0
 
     def spawn(self, parent: int | None) -> int:
-        self.processes.append(Modelled())
+        self.processes.append(ModelProcess())
         number = len(self.processes) - 1
         if parent is not None:
             self._join(parent, number)
@@ -91,14 +96,14 @@ class Model:
         return 0
 
     def _signal(self, receiver: int, sender: int, text: str) -> None:
-        """A crash of `sender`, which is linked."""
+        """Deliver the exit signal of the crashed, linked process `sender` to `receiver`."""
         if self.processes[receiver].traps:
             self.processes[receiver].seen.append(("exit", sender, text))
         else:
             self.end(receiver, text, crashing=True)
 
     def end(self, number: int, text: str, *, crashing: bool) -> None:
-        """The process ends, and all that it takes along."""
+        """Terminate a process and propagate the exit to its links and monitors."""
         ending = deque([(number, crashing)])
         while ending:
             number, crashing = ending.popleft()

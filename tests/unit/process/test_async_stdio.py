@@ -1,4 +1,4 @@
-"""What processes print when nobody reads: only those that print wait."""
+"""Backpressure on standard output: a stalled reader blocks only the processes that print."""
 
 from __future__ import annotations
 
@@ -17,15 +17,15 @@ from typing import Any
 
 import pytest
 
-# More than a pipe, a socket or a terminal takes while nobody reads.
+# 2 MiB exceeds the buffer of a pipe, socket or terminal.
 DOUBLINGS = 21
-MUCH = 1 << DOUBLINGS
+LARGE_SIZE = 1 << DOUBLINGS
 
-# Seconds after which a program that should have ended is taken to hang.
-HANGS = 40
+# Seconds after which the program is considered hung and is killed.
+HANG_TIMEOUT = 40
 
-# Main does what it reads from standard input, and answers on standard error. So standard output
-# can be full while it goes on.
+# The main process reads commands from stdin and replies on stderr, so the test can control it while
+# stdout is full.
 PROGRAM = """
 fn much(text :: String, doublings :: Int) -> String do
   if doublings == 0 do text else much(text <> text, doublings - 1) end
@@ -148,28 +148,28 @@ end
 
 
 class Child:
-    """The program; what stands on the other side of its standard output is `reading`."""
+    """The running program. `reading` is the file descriptor of the read end of its stdout."""
 
     def __init__(self, process: subprocess.Popen[bytes], reading: int) -> None:
         self.process = process
         self.reading = reading
 
-    def tell(self, *commands: str) -> None:
+    def send(self, *commands: str) -> None:
         assert self.process.stdin is not None
         self.process.stdin.write("".join(f"{c}\n" for c in commands).encode())
         self.process.stdin.flush()
 
-    def heard(self) -> str:
-        """The next line on standard error."""
+    def read_stderr_line(self) -> str:
+        """Read the next line from stderr."""
         assert self.process.stderr is not None
         return self.process.stderr.readline().decode().rstrip("\n")
 
     def first(self) -> bytes:
-        """The first byte on standard output."""
+        """Read the first byte from stdout."""
         return os.read(self.reading, 1)
 
     def rest(self) -> str:
-        """All that comes until the program ends, which it does when its input does."""
+        """Close stdin, which causes the program to exit, and return the rest of stdout."""
         assert self.process.stdin is not None
         self.process.stdin.close()
         text = bytearray()
@@ -177,7 +177,7 @@ class Child:
             try:
                 chunk = os.read(self.reading, 1 << 16)
             except OSError:
-                # What a terminal says when the program that it belonged to has gone.
+                # Reading a pseudo-terminal fails with EIO after the program has exited.
                 chunk = b""
             if not chunk:
                 return text.decode()
@@ -227,7 +227,7 @@ def running(directory: Path, kind: Any = _pipe, *flags: str, before: str = "") -
         stderr=subprocess.PIPE,
     ) as process:
         os.close(writing)
-        watchdog = threading.Timer(HANGS, process.kill)
+        watchdog = threading.Timer(HANG_TIMEOUT, process.kill)
         watchdog.start()
         try:
             yield Child(process, reading)
@@ -241,122 +241,126 @@ COUNTED = "".join(f"line {n}\n" for n in range(1, 101))
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_others_go_on_and_nothing_is_lost(kind: Any, tmp_path: Path) -> None:
+def test_full_stdout_blocks_only_writers_and_loses_nothing(kind: Any, tmp_path: Path) -> None:
     with running(tmp_path, kind) as child:
-        child.tell("much")
+        child.send("much")
         assert child.first() == b"a"
-        child.tell("ping", "count", "sleep", "pong")
-        assert [child.heard() for _ in range(3)] == ["ping", "slept", "pong"]
+        child.send("ping", "count", "sleep", "pong")
+        assert [child.read_stderr_line() for _ in range(3)] == ["ping", "slept", "pong"]
         text = child.rest()
-        assert text[: MUCH - 1] == "a" * (MUCH - 1)
-        # Main and the counter print by turns.
-        assert text[MUCH - 1 :].replace("end\n", "") == f"\n{COUNTED}"
-        assert sorted([child.heard(), child.heard()]) == ["counted", "printed"]
+        assert text[: LARGE_SIZE - 1] == "a" * (LARGE_SIZE - 1)
+        # The output of main and the counter is interleaved.
+        assert text[LARGE_SIZE - 1 :].replace("end\n", "") == f"\n{COUNTED}"
+        assert sorted([child.read_stderr_line(), child.read_stderr_line()]) == [
+            "counted",
+            "printed",
+        ]
         assert child.process.wait() == 0
 
 
-def test_without_a_buffer_of_python_s(tmp_path: Path) -> None:
+def test_full_stdout_does_not_block_unbuffered_python(tmp_path: Path) -> None:
     with running(tmp_path, _pipe, "-u") as child:
-        child.tell("much")
+        child.send("much")
         assert child.first() == b"a"
-        child.tell("ping")
-        assert child.heard() == "ping"
-        assert child.rest() == "a" * (MUCH - 1) + "\nend\n"
+        child.send("ping")
+        assert child.read_stderr_line() == "ping"
+        assert child.rest() == "a" * (LARGE_SIZE - 1) + "\nend\n"
 
 
-def test_texts_come_in_the_order_of_the_calls(tmp_path: Path) -> None:
+def test_output_is_written_in_call_order(tmp_path: Path) -> None:
     with running(tmp_path) as child:
-        child.tell("much")
+        child.send("much")
         assert child.first() == b"a"
-        # The counter waits with its first line, and the next one comes behind it.
+        # The counter blocks on its first line, and the next print is queued after that line.
         for what in ("count", "little"):
-            child.tell(what, "ping")
-            assert child.heard() == "ping"
-        text = child.rest()[MUCH - 1 :].split("\n")
+            child.send(what, "ping")
+            assert child.read_stderr_line() == "ping"
+        text = child.rest()[LARGE_SIZE - 1 :].split("\n")
         assert text[:3] == ["", "line 1", "b"]
         assert [line for line in text if "line" in line] == COUNTED.split("\n")[:-1]
 
 
-def test_who_waits_can_be_killed(tmp_path: Path) -> None:
-    """The text of the first has begun, and is completed; the second's is not written at all."""
+def test_blocked_writer_can_be_killed(tmp_path: Path) -> None:
+    """The first write has started and is completed. The second write is dropped entirely."""
     with running(tmp_path) as child:
-        child.tell("much")
+        child.send("much")
         assert child.first() == b"a"
-        child.tell("kill")
-        assert child.heard() == "down: killed"
-        child.tell("much", "sleep")
-        assert child.heard() == "slept"
-        child.tell("count", "kill")
-        assert child.heard() == "down: killed"
+        child.send("kill")
+        assert child.read_stderr_line() == "down: killed"
+        child.send("much", "sleep")
+        assert child.read_stderr_line() == "slept"
+        child.send("count", "kill")
+        assert child.read_stderr_line() == "down: killed"
         text = child.rest()
-        assert text[: MUCH - 1] == "a" * (MUCH - 1)
-        assert text[MUCH - 1 :].replace("end\n", "") == f"\n{COUNTED}"
+        assert text[: LARGE_SIZE - 1] == "a" * (LARGE_SIZE - 1)
+        assert text[LARGE_SIZE - 1 :].replace("end\n", "") == f"\n{COUNTED}"
 
 
-# As if a look-up must not be left.
-CLOSED = (
+# Simulate a map lookup during which the process cannot be parked.
+NO_PARKING = (
     "from meshrt.values.preemption_marks import PREEMPTIBLE_IN_CALLBACK\n"
     "from meshrt.values.collections.map import Map\n"
     "PREEMPTIBLE_IN_CALLBACK.discard(Map._find.__code__)\n"
 )
 
 
-def test_where_a_process_cannot_be_parked_its_text_waits(tmp_path: Path) -> None:
-    with running(tmp_path, before=CLOSED) as child:
-        child.tell("much")
+def test_output_is_queued_when_the_process_cannot_be_parked(tmp_path: Path) -> None:
+    with running(tmp_path, before=NO_PARKING) as child:
+        child.send("much")
         assert child.first() == b"a"
-        child.tell("loud")
-        assert child.heard() == "loud 1"
-        text = child.rest()[MUCH - 1 :]
+        child.send("loud")
+        assert child.read_stderr_line() == "loud 1"
+        text = child.rest()[LARGE_SIZE - 1 :]
         assert text.startswith("\nhash 7\n") and text.endswith("\nend\n")
 
 
-def test_a_handler_that_prints_holds_up_its_service(tmp_path: Path) -> None:
+def test_blocked_print_in_a_handler_blocks_its_service(tmp_path: Path) -> None:
     with running(tmp_path) as child:
-        child.tell("much")
+        child.send("much")
         assert child.first() == b"a"
-        child.tell("clerk", "sleep")
-        assert child.heard() == "slept"
-        child.tell("desk")
-        assert child.rest()[MUCH - 1 :] == "\nfrom a handler\nend\n"
-        assert sorted(child.heard() for _ in range(3)) == ["desk 1", "noted", "printed"]
+        child.send("clerk", "sleep")
+        assert child.read_stderr_line() == "slept"
+        child.send("desk")
+        assert child.rest()[LARGE_SIZE - 1 :] == "\nfrom a handler\nend\n"
+        assert sorted(child.read_stderr_line() for _ in range(3)) == ["desk 1", "noted", "printed"]
 
 
-def test_a_terminate_clause_waits_too(tmp_path: Path) -> None:
+def test_output_of_terminate_clause_is_written_after_pending_output(tmp_path: Path) -> None:
     with running(tmp_path) as child:
-        child.tell("tidy", "ping")
-        assert child.heard() == "ping"
-        child.tell("much")
+        child.send("tidy", "ping")
+        assert child.read_stderr_line() == "ping"
+        child.send("much")
         assert child.first() == b"a"
-        child.tell("ping")
-        assert child.heard() == "ping"
-        # The program ends as soon as the text has been written, which is what main waits for.
-        assert child.rest() == "a" * (MUCH - 1) + "\nend\ntidy\n"
+        child.send("ping")
+        assert child.read_stderr_line() == "ping"
+        # Main is blocked until the pending output has been written. Then the program exits.
+        assert child.rest() == "a" * (LARGE_SIZE - 1) + "\nend\ntidy\n"
         assert child.process.wait() == 0
 
 
-def test_a_signal_ends_a_program_that_nobody_reads(tmp_path: Path) -> None:
+def test_sigterm_stops_a_program_blocked_on_stdout(tmp_path: Path) -> None:
     with running(tmp_path) as child:
-        child.tell("much")
+        child.send("much")
         assert child.first() == b"a"
         child.process.send_signal(signal.SIGTERM)
-        # It has some seconds to write what it has begun.
-        assert child.rest() == "a" * (MUCH - 1) + "\n"
+        # The program has a grace period of a few seconds to finish the current write.
+        assert child.rest() == "a" * (LARGE_SIZE - 1) + "\n"
         assert child.process.wait() == 128 + signal.SIGTERM
 
 
-def test_a_reader_that_goes_away_ends_it(tmp_path: Path) -> None:
+def test_program_exits_when_the_reader_closes_stdout(tmp_path: Path) -> None:
     with running(tmp_path) as child:
-        child.tell("much")
+        child.send("much")
         assert child.first() == b"a"
         null = os.open(os.devnull, os.O_RDONLY)
         os.dup2(null, child.reading)
         os.close(null)
         assert child.process.wait() == 1
-        assert child.heard() == ""
+        assert child.read_stderr_line() == ""
 
 
-# Crashing processes, whose reports nobody reads. The number of them goes out when all have ended.
+# Crash many processes while stderr is not being read. The number of dropped reports is printed
+# after all of them have exited.
 CRASHES = """
 async_stdio.MAX_UNATTENDED = 10_000
 
@@ -372,7 +376,7 @@ def main(me):
 """
 
 
-def test_reports_hold_up_nobody(in_own_process: Callable[..., Any]) -> None:
+def test_crash_reports_are_dropped_instead_of_blocking(in_own_process: Callable[..., Any]) -> None:
     imports = (
         "from meshrt.process.scheduling import async_stdio\n"
         "from meshrt.std.prelude import panic, println\n"
@@ -380,7 +384,7 @@ def test_reports_hold_up_nobody(in_own_process: Callable[..., Any]) -> None:
     with in_own_process(imports + CRASHES) as child:
         assert child.stdout.readline() == "all have ended\n"
         *reports, note = child.stderr.read().splitlines()
-        # Trio starts them in any order.
+        # Trio starts the processes in arbitrary order.
         shown = {line.rpartition("x")[2] for line in reports}
         assert len(shown) == len(reports) and shown <= {str(n) for n in range(200)}
         assert note == f"Mesh: dropped {200 - len(shown)} reports because stderr was not being read"

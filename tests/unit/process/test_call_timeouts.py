@@ -1,4 +1,4 @@
-"""How long callers of a service wait when they say nothing, with less patience than usual."""
+"""Timeouts of service calls. The sweep interval is shortened so that the tests run quickly."""
 
 from __future__ import annotations
 
@@ -33,18 +33,18 @@ def attempt(me, call, *arguments):
     except Panic as panic:
         log.append(panic.message)
 """
-LATE = "service call failed: Store.slow timed out after 5000 ms"
+TIMED_OUT = "service call failed: Store.slow timed out after 5000 ms"
 
 
 @pytest.fixture
 def store(program: Program, monkeypatch: pytest.MonkeyPatch) -> Program:
     monkeypatch.setattr(service, "_SWEEP_INTERVAL", 0.002)
-    # Programs of the tests replace it.
+    # Some test programs replace `_sweep`. This restores it afterwards.
     monkeypatch.setattr(service, "_sweep", service._sweep)
     return lambda source: program(STORE + source)
 
 
-def test_a_call_that_takes_too_long_fails_and_nobody_gets_its_answer(store: Program) -> None:
+def test_slow_call_times_out_and_late_reply_is_dropped(store: Program) -> None:
     ran = store("""
 def main(me):
     pid = Store.start(0)
@@ -53,10 +53,10 @@ def main(me):
     yield from attempt(me, call_within, None, slow, pid, 0)
     log.append(len(me.mailbox))
 """)
-    assert (ran.log, ran.error) == ([LATE, 2, 0], "")
+    assert (ran.log, ran.error) == ([TIMED_OUT, 2, 0], "")
 
 
-def test_many_short_calls_in_a_row_are_not_one_long_call(store: Program) -> None:
+def test_consecutive_short_calls_do_not_time_out(store: Program) -> None:
     ran = store("""
 looks = []
 look = service._sweep
@@ -71,7 +71,7 @@ def main(me):
     assert (ran.log, ran.error) == ([True], "")
 
 
-def test_where_nobody_waits_nobody_looks(store: Program) -> None:
+def test_timeout_sweep_stops_when_no_call_is_pending(store: Program) -> None:
     ran = store("""
 def main(me):
     pids = [Store.start(0) for _ in range(3)]
@@ -86,8 +86,8 @@ def main(me):
     assert (ran.log, ran.error) == ([3, 0, 3, 0], "")
 
 
-def test_services_that_call_each_other_end_after_main_has(store: Program) -> None:
-    """The one that was asked first by the other: it has waited for longer."""
+def test_deadlocked_call_times_out_after_main_returns(store: Program) -> None:
+    """The call that has been waiting longest times out first."""
     ran = store("""
 def main(me):
     one, other = Store.start(0), Store.start(0)
@@ -98,7 +98,7 @@ def main(me):
     assert late in ran.log
 
 
-def test_who_waits_for_ever_keeps_no_program_alive(store: Program) -> None:
+def test_call_without_timeout_does_not_keep_the_program_alive(store: Program) -> None:
     ran = store("""
 def on_wait(me, state):
     me.awaiting = object()
@@ -114,7 +114,7 @@ def main(me):
     assert (ran.log, ran.error) == (["end"], "")
 
 
-def test_a_limit_of_no_time_at_all(store: Program) -> None:
+def test_zero_or_negative_timeout_and_invalid_target_fail_the_call(store: Program) -> None:
     ran = store("""
 def main(me):
     pid = Store.start(0)
@@ -129,7 +129,7 @@ def main(me):
     assert ran.log[2:] == [none, none]
 
 
-def test_nobody_is_late_while_a_process_stands_at_a_breakpoint(store: Program) -> None:
+def test_calls_do_not_time_out_while_stopped_at_a_breakpoint(store: Program) -> None:
     ran = store("""
 def main(me):
     scheduler.at_breakpoint = 1
@@ -142,7 +142,7 @@ def main(me):
     assert (ran.log, ran.error) == ([1, 1], "")
 
 
-def test_a_call_that_found_the_service_idle_has_the_limit_too(store: Program) -> None:
+def test_call_handed_directly_to_an_idle_service_times_out(store: Program) -> None:
     ran = store("""
 def main(me):
     pid = Store.start(0)
@@ -155,10 +155,10 @@ def main(me):
     yield from attempt(me, call_within, None, slow, pid, 0)
     log.append(pid.role.unanswered)
 """)
-    assert (ran.log, ran.error) == ([True, LATE, 3, []], "")
+    assert (ran.log, ran.error) == ([True, TIMED_OUT, 3, []], "")
 
 
-def test_the_end_of_a_service_fails_the_call_that_found_it_idle_and_those_behind(
+def test_service_exit_fails_both_current_and_queued_calls(
     program: Program,
 ) -> None:
     source = """

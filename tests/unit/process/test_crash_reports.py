@@ -1,4 +1,4 @@
-"""Reports of failures in full, and warnings of mailboxes that fill up."""
+"""Crash reports (`MESH_CRASH=full`) and mailbox size warnings (`MESH_MAILBOX_WARN`)."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ def full(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MESH_CRASH", "full")
 
 
-def test_one_line_by_default(program: Program) -> None:
+def test_report_is_one_line_by_default(program: Program) -> None:
     ran = program("def main(me):\n    1 // 0")
     assert ran.error == "Mesh panic at program.mpl:2: division by zero\n"
 
 
-def test_every_frame_of_the_program(program: Program, full: None) -> None:
+def test_full_report_has_a_stack_trace(program: Program, full: None) -> None:
     ran = program("""
 def half(n):
     return 1 // n
@@ -45,7 +45,7 @@ def main(me):
     ]
 
 
-def test_a_comprehension_is_part_of_its_function(program: Program, full: None) -> None:
+def test_comprehension_has_no_frame_of_its_own(program: Program, full: None) -> None:
     ran = program("""
 def half(n):
     return 1 // n
@@ -67,7 +67,7 @@ def main(me):
     ]
 
 
-def test_a_deep_stack_is_shown_in_part(program: Program, full: None) -> None:
+def test_deep_stack_trace_is_truncated(program: Program, full: None) -> None:
     ran = program("""
 def down(n):
     return 1 // n if n == 0 else down(n - 1)
@@ -82,7 +82,7 @@ def main(me):
 
 
 @pytest.mark.parametrize("late", [True, False])
-def test_the_last_message(program: Program, full: None, late: bool) -> None:
+def test_report_shows_the_last_message(program: Program, full: None, late: bool) -> None:
     ran = program(
         """
 def actor(me):
@@ -111,7 +111,9 @@ def main(me):
     ]
 
 
-def test_the_last_message_of_a_selective_receive(program: Program, full: None) -> None:
+def test_report_shows_the_message_matched_by_a_selective_receive(
+    program: Program, full: None
+) -> None:
     ran = program("""
 def actor(me):
     message = yield from select(me, lambda message: message > 1)
@@ -128,7 +130,7 @@ def main(me):
 
 
 @pytest.mark.parametrize("before", [0, 2])
-def test_the_last_message_of_a_handler_run_by_its_caller(
+def test_report_shows_the_request_of_a_handler_run_inline(
     program: Program, full: None, before: int
 ) -> None:
     ran = program(f"""
@@ -157,7 +159,7 @@ def main(me):
     assert "  last message: Main.Till.share(0)" in ran.error.splitlines()
 
 
-def test_a_message_whose_text_form_fails(program: Program, full: None) -> None:
+def test_report_survives_a_panic_while_formatting_the_message(program: Program, full: None) -> None:
     ran = program("""
 class Strange:
     def mesh_display(self):
@@ -177,12 +179,12 @@ def main(me):
     assert len(ran.error.splitlines()) == 3
 
 
-def test_a_defect_shows_pythons_traceback(program: Program, full: None) -> None:
+def test_internal_error_shows_the_python_traceback(program: Program, full: None) -> None:
     ran = program("import json\ndef main(me):\n    json.loads('{')")
     assert "Traceback" in ran.error and "JSONDecodeError" in ran.error
 
 
-def test_a_full_mailbox_is_reported_once(program: Program, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_large_mailbox_is_reported_once(program: Program, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MESH_MAILBOX_WARN", "10")
     ran = program("""
 def slow(me):
@@ -208,7 +210,7 @@ def main(me):
 
 
 @pytest.mark.parametrize("value", ["", "0", "-1", "many"])
-def test_no_sensible_limit_is_none(
+def test_invalid_mailbox_threshold_disables_the_warning(
     program: Program, monkeypatch: pytest.MonkeyPatch, value: str
 ) -> None:
     monkeypatch.setenv("MESH_MAILBOX_WARN", value)
@@ -216,7 +218,7 @@ def test_no_sensible_limit_is_none(
     assert (ran.status, ran.error) == (0, "")
 
 
-def test_instruments_are_taken_away_again(
+def test_instrumentation_is_removed_after_the_run(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     from meshrt.process import Process
@@ -228,7 +230,7 @@ def test_instruments_are_taken_away_again(
 
 
 @pytest.mark.parametrize("inspecting", ["pauses()", "forever(None)"])
-def test_one_that_is_killed_while_its_last_message_is_put_into_words(
+def test_report_is_printed_if_process_is_killed_while_formatting_it(
     program: Program, full: None, inspecting: str
 ) -> None:
     ran = program(

@@ -1,6 +1,6 @@
-"""What one of many costs does not depend on how many there are.
+"""Scalability: the cost of an operation does not grow with the number of processes or messages.
 
-No test here measures time: it sees to it that nobody searches.
+These tests do not measure time. They check that the operation performs no linear search.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ Program = Callable[..., Any]
 
 
 class _Compared(Child):
-    """A child that counts with how many others it is compared."""
+    """A supervisor child that counts equality comparisons."""
 
     __slots__ = ()
     comparisons = 0
@@ -34,7 +34,7 @@ class _Compared(Child):
         return _Compared(self.name, self.start, self.restart, self.shutdown)
 
 
-def test_a_child_that_goes_is_not_searched(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_removing_a_child_needs_no_linear_search(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_Compared, "comparisons", 0)
     template = _Compared("a", lambda: None, "temporary", None)
     supervision = Supervision("simple_one_for_one", RestartIntensity(1, 1), [template])
@@ -54,7 +54,7 @@ def test_a_child_that_goes_is_not_searched(monkeypatch: pytest.MonkeyPatch) -> N
 
 
 class _Name(str):
-    """A name that counts with how many others it is compared."""
+    """A registered name that counts equality comparisons."""
 
     __slots__ = ()
     comparisons = 0
@@ -66,7 +66,7 @@ class _Name(str):
     __hash__ = str.__hash__
 
 
-def test_a_name_that_goes_is_not_searched(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unregistering_a_name_needs_no_linear_search(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_Name, "comparisons", 0)
     names, process = Names(), dead(1)
     given = [_Name(number) for number in range(500)]
@@ -79,10 +79,10 @@ def test_a_name_that_goes_is_not_searched(monkeypatch: pytest.MonkeyPatch) -> No
 
 
 def _forbidden(*_what: object) -> None:
-    raise AssertionError("looks into the middle of a mailbox")
+    raise AssertionError("accessed the middle of the mailbox")
 
 
-def test_a_selective_receive_takes_messages_from_the_ends(
+def test_selective_receive_accesses_only_the_ends_of_the_mailbox(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     methods = dict.fromkeys(("__getitem__", "__delitem__", "insert", "remove", "index"), _forbidden)
@@ -103,7 +103,7 @@ def main(me):
     assert ran.log == [*range(5), 0, 5, *range(5)]
 
 
-def test_messages_that_are_passed_over_are_counted(program: Program) -> None:
+def test_skipped_messages_count_as_unread(program: Program) -> None:
     ran = program("""
 def picky(me):
     yield from select(me, lambda message: message == "wanted")
@@ -122,7 +122,9 @@ def main(me):
 
 
 @pytest.mark.parametrize("what", ["monitor(number, pid)", "add_link(pid)"])
-def test_others_go_on_while_a_process_tells_many_of_its_end(program: Program, what: str) -> None:
+def test_notifying_many_links_or_monitors_does_not_block_other_processes(
+    program: Program, what: str
+) -> None:
     ran = program(f"""
 class Slow(Pid):
     def down(self, ref, target, reason):
@@ -152,7 +154,7 @@ def main(me):
     assert ran.log == [True, True]
 
 
-def test_a_program_that_ends_lets_its_processes_tell_of_it(program: Program) -> None:
+def test_shutdown_waits_for_all_monitors_to_be_notified(program: Program) -> None:
     ran = program("""
 class Slow(Pid):
     def down(self, ref, target, reason):

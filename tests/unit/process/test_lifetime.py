@@ -1,4 +1,4 @@
-"""When a program ends, with which status, and what happens on the way out."""
+"""Program lifetime: exit conditions, exit status and the shutdown sequence."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ Program = Callable[..., Any]
 Start = Callable[..., "subprocess.Popen[str]"]
 
 
-class TestWhatKeepsAProgramAlive:
-    def test_actors_that_compute(self, program: Program) -> None:
+class TestExitConditions:
+    def test_waits_for_running_actors(self, program: Program) -> None:
         ran = program("""
 def work(me):
     log.append(burn(20))
@@ -27,7 +27,7 @@ def main(me):
 """)
         assert (ran.status, ran.log) == (0, [6765])
 
-    def test_messages_that_are_under_way(self, program: Program) -> None:
+    def test_waits_for_messages_in_flight(self, program: Program) -> None:
         ran = program("""
 def relay(me, following):
     n = yield from receive(me)
@@ -44,7 +44,7 @@ def main(me):
 """)
         assert ran.log == [49]
 
-    def test_sleepers(self, program: Program) -> None:
+    def test_waits_for_sleeping_processes(self, program: Program) -> None:
         ran = program("""
 def ticker(me, left):
     while left:
@@ -57,7 +57,7 @@ def main(me):
 """)
         assert ran.log == ["ticked"]
 
-    def test_a_timed_receive_until_its_deadline(self, program: Program) -> None:
+    def test_waits_for_a_receive_timeout(self, program: Program) -> None:
         ran = program("""
 def patient(me):
     log.append((yield from select(me, lambda m: True, 5)) is TIMEOUT)
@@ -67,7 +67,7 @@ def main(me):
 """)
         assert ran.log == [True]
 
-    def test_a_timed_receive_that_is_over_does_not(self, program: Program) -> None:
+    def test_does_not_wait_for_the_timeout_of_a_completed_receive(self, program: Program) -> None:
         ran = program("""
 def patient(me):
     log.append((yield from select(me, lambda m: True, 600_000)))
@@ -78,7 +78,7 @@ def main(me):
 """)
         assert (ran.status, ran.log) == (0, ["at once"])
 
-    def test_a_message_that_comes_later(self, program: Program) -> None:
+    def test_waits_for_a_delayed_message(self, program: Program) -> None:
         ran = program("""
 def waiting(me):
     log.append((yield from receive(me)))
@@ -88,7 +88,7 @@ def main(me):
 """)
         assert ran.log == ["later"]
 
-    def test_not_one_for_a_process_that_has_ended(self, program: Program) -> None:
+    def test_does_not_wait_for_a_delayed_message_to_a_dead_process(self, program: Program) -> None:
         ran = program("""
 def main(me):
     pid = spawn(idle)
@@ -99,7 +99,7 @@ def main(me):
 """)
         assert (ran.status, ran.log) == (0, [])
 
-    def test_a_trio_operation(self, program: Program) -> None:
+    def test_waits_for_a_trio_operation(self, program: Program) -> None:
         ran = program("""
 def operates(me):
     yield from me.trio(trio.sleep, 0.005)
@@ -111,7 +111,7 @@ def main(me):
 """)
         assert ran.log == ["done", "done"]
 
-    def test_what_holds_it(self, program: Program) -> None:
+    def test_waits_until_all_holds_are_released(self, program: Program) -> None:
         ran = program("""
 def later(_timer):
     log.append("released")
@@ -126,7 +126,7 @@ def main(me):
 """)
         assert (ran.status, ran.log) == (0, ["released"])
 
-    def test_unless_it_is_to_halt(self, program: Program) -> None:
+    def test_halt_ignores_holds(self, program: Program) -> None:
         ran = program(
             """
 def sleeper(me):
@@ -141,7 +141,7 @@ def main(me):
         )
         assert (ran.status, ran.log) == (0, ["slept"])
 
-    def test_main_alone_keeps_it_alive_while_it_waits(self, program: Program) -> None:
+    def test_waits_while_main_is_blocked_in_receive(self, program: Program) -> None:
         ran = program("""
 async def outside(to):
     await trio.sleep(0.005)
@@ -154,8 +154,8 @@ def main(me):
         assert ran.log == ["outside"]
 
 
-class TestTheEnd:
-    def test_those_that_wait_are_shut_down(self, program: Program) -> None:
+class TestShutdown:
+    def test_idle_processes_are_shut_down(self, program: Program) -> None:
         ran = program("""
 def waiting(me, number):
     me.on_terminate = lambda: log.append(number)
@@ -172,7 +172,7 @@ def main(me):
         assert (ran.status, ran.error) == (0, "")
         assert sorted(ran.log, key=str) == [0, 1, 2, True, True, True]
 
-    def test_main_ends_like_any_process(self, program: Program) -> None:
+    def test_main_exits_like_any_other_process(self, program: Program) -> None:
         ran = program("""
 def watches(me, main):
     Process_.monitor(main)
@@ -189,7 +189,7 @@ def main(me):
 """)
         assert (ran.status, ran.log) == (0, ["terminate", (True, "normal", True)])
 
-    def test_a_crash_of_main_ends_all(self, program: Program) -> None:
+    def test_crash_in_main_stops_all_processes(self, program: Program) -> None:
         ran = program("""
 def busy(me):
     try:
@@ -210,7 +210,7 @@ def main(me):
         ("reason", "status", "text"),
         [("tired", 1, "tired"), ("kill", 1, "killed"), ("shutdown", 0, "")],
     )
-    def test_an_exit_signal_to_main(
+    def test_exit_signal_to_main_sets_the_exit_status(
         self, program: Program, reason: str, status: int, text: str
     ) -> None:
         ran = program(
@@ -227,7 +227,7 @@ def main(me):
         error = f"Mesh program ended: main received the exit signal {text}\n" if text else ""
         assert (ran.status, ran.error) == (status, error)
 
-    def test_a_linked_crash_ends_main(self, program: Program) -> None:
+    def test_crash_of_a_linked_process_terminates_main(self, program: Program) -> None:
         ran = program("""
 def crash(me):
     raise Panic("boom")
@@ -242,7 +242,9 @@ def main(me):
             "Mesh program ended: main received the exit signal boom from the linked process <0.2>\n"
         )
 
-    def test_a_crash_of_another_does_not_matter(self, program: Program) -> None:
+    def test_crash_of_an_unlinked_process_does_not_affect_the_exit_status(
+        self, program: Program
+    ) -> None:
         ran = program("""
 def crash(me):
     raise Panic("boom")
@@ -252,7 +254,7 @@ def main(me):
 """)
         assert (ran.status, ran.error) == (0, "Mesh panic at program.mpl:3: boom\n")
 
-    def test_what_terminate_clauses_start_ends_too(self, program: Program) -> None:
+    def test_processes_spawned_by_terminate_clauses_are_stopped(self, program: Program) -> None:
         ran = program("""
 def started(me):
     log.append("not reached")
@@ -267,7 +269,7 @@ def main(me):
 """)
         assert (ran.status, ran.log) == (0, [True])
 
-    def test_those_that_trap_hear_it_and_are_ended_all_the_same(self, program: Program) -> None:
+    def test_processes_that_trap_exits_are_stopped(self, program: Program) -> None:
         ran = program("""
 def traps(me):
     me.trap_exit = True
@@ -280,7 +282,7 @@ def main(me):
 """)
         assert (ran.status, ran.log) == (0, ["terminate"])
 
-    def test_one_that_does_not_end_is_killed(
+    def test_process_that_ignores_shutdown_is_killed(
         self, program: Program, monkeypatch: pytest.MonkeyPatch
     ) -> None:
         monkeypatch.setattr("meshrt.process.lifecycle.TERMINATE_SECONDS", -0.99)
@@ -299,7 +301,7 @@ def main(me):
 """)
         assert (ran.status, ran.log) == (0, ["shutdown", "killed"])
 
-    def test_hooks_run_when_all_have_ended(self, program: Program) -> None:
+    def test_shutdown_hooks_run_after_all_processes_exit(self, program: Program) -> None:
         ran = program("""
 async def flush():
     await trio.sleep(0.001)
@@ -316,7 +318,7 @@ def main(me):
         assert (ran.status, ran.log) == (0, [0])
         assert "broken hook" in ran.error
 
-    def test_hooks_have_a_limited_time(
+    def test_shutdown_hooks_time_out(
         self, program: Program, monkeypatch: pytest.MonkeyPatch
     ) -> None:
         monkeypatch.setattr("meshrt.process.lifecycle._FLUSH_SECONDS", 0.01)
@@ -332,7 +334,7 @@ def main(me):
 """)
         assert (ran.status, ran.log) == (0, ["given up"])
 
-    def test_one_program_after_the_other(self, program: Program) -> None:
+    def test_consecutive_runs_share_no_state(self, program: Program) -> None:
         for _ in range(3):
             ran = program("""
 def main(me):
@@ -343,11 +345,11 @@ def main(me):
 """)
             assert (ran.status, ran.log) == (1, [(1, 2, 0)])
 
-    def test_exit_of_python(self, program: Program) -> None:
+    def test_system_exit_sets_the_exit_status(self, program: Program) -> None:
         ran = program("def main(me):\n    raise SystemExit(7)")
         assert (ran.status, ran.error) == (7, "")
 
-    def test_after_an_exit_nobody_goes_any_further(self, program: Program) -> None:
+    def test_only_terminate_clauses_run_after_system_exit(self, program: Program) -> None:
         ran = program("""
 def other(me, number):
     me.on_terminate = lambda: log.append(number)
@@ -366,7 +368,7 @@ def main(me):
 """)
         assert (ran.status, sorted(ran.log), ran.error) == (7, [0, 1, 2], "")
 
-    def test_an_exit_in_a_terminate_clause(self, program: Program) -> None:
+    def test_system_exit_in_a_terminate_clause_sets_the_exit_status(self, program: Program) -> None:
         ran = program("""
 def clean():
     log.append("clean")
@@ -381,8 +383,9 @@ def main(me):
 """)
         assert (ran.status, ran.log, ran.error) == (7, ["clean"], "")
 
-    def test_all_that_was_printed_is_written_before_an_exit(self, in_own_process: Start) -> None:
-        # More than a pipe holds, so the process that prints still waits when the other one exits.
+    def test_pending_output_is_flushed_before_exit(self, in_own_process: Start) -> None:
+        # The output exceeds the pipe buffer, so main is still blocked when the other process exits
+        # the program.
         with in_own_process("""
 from meshrt.std.prelude import exit_program, println
 
@@ -401,8 +404,8 @@ def main(me):
 
 
 @pytest.mark.parametrize("state", STATES)
-def test_trio_cancels_everything(program: Program, state: str) -> None:
-    # As when a background task of the runtime fails: the processes end wherever they are.
+def test_trio_cancellation_stops_a_process_in_any_state(program: Program, state: str) -> None:
+    # Simulate the failure of a runtime background task, which cancels the nursery.
     ran = program(
         f"""
 def victim(me, parent):
@@ -426,7 +429,7 @@ def main(me):
 class TestSignals:
     @pytest.mark.parametrize(("number", "status"), [(signal.SIGINT, 130), (signal.SIGTERM, 143)])
     @pytest.mark.parametrize("doing", ["yield from receive(me)", "forever(me)"])
-    def test_ends_promptly_and_cleanly(
+    def test_signal_triggers_graceful_shutdown(
         self, in_own_process: Start, number: int, status: int, doing: str
     ) -> None:
         with in_own_process(
@@ -449,7 +452,7 @@ def main(me):
             assert ran.stderr.read() == ""
             assert ran.wait(30) == status
 
-    def test_the_second_one_ends_it_at_once(self, in_own_process: Start) -> None:
+    def test_second_signal_exits_immediately(self, in_own_process: Start) -> None:
         with in_own_process(
             """
 def slow(me):
@@ -476,7 +479,7 @@ def main(me):
             assert ran.stdout.read() == ""
             assert ran.wait(30) == 130
 
-    def test_a_ticker_runs_until_then(self, in_own_process: Start) -> None:
+    def test_periodic_process_runs_until_sigterm(self, in_own_process: Start) -> None:
         with in_own_process(
             """
 def ticker(me):
@@ -509,7 +512,7 @@ def main(me):
     yield from receive(me)
 """
 
-    def test_a_program_that_prints_ends(self, in_own_process: Start) -> None:
+    def test_printing_to_closed_stdout_exits_with_status_1(self, in_own_process: Start) -> None:
         with in_own_process(self.PROGRAM) as ran:
             assert ran.stdout is not None and ran.stderr is not None
             assert ran.stdout.readline() == "text\n"
@@ -517,7 +520,7 @@ def main(me):
             assert ran.wait(30) == 1
             assert ran.stderr.read() == ""
 
-    def test_it_is_noticed_at_the_end_at_the_latest(self, in_own_process: Start) -> None:
+    def test_closed_stdout_is_detected_by_the_final_flush(self, in_own_process: Start) -> None:
         read, write = os.pipe()
         os.close(read)
         buffered = {**os.environ, "PYTHONUNBUFFERED": ""}
@@ -528,7 +531,7 @@ def main(me):
             assert ran.wait(30) == 1
 
 
-def test_a_defect_of_the_runtime_ends_the_program(in_own_process: Start) -> None:
+def test_internal_scheduler_error_terminates_the_program(in_own_process: Start) -> None:
     with in_own_process(
         """
 class Broken:

@@ -1,4 +1,4 @@
-"""Writing what fits, and no more."""
+"""Non-blocking writes to pipes, sockets, terminals and files."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ from meshrt.process.scheduling.nonblocking_write import Sink
 LOTS = bytes(range(256)) * 8192
 
 
-PIPES = ["pipe", "borrowed pipe", "asked", "socket", "shared"]
+PIPES = ["pipe", "borrowed pipe", "polled", "socket", "shared"]
 
 
 @pytest.fixture
 def ends(request: pytest.FixtureRequest, monkeypatch: Any) -> Iterator[tuple[int, int]]:
-    """Where to read, and where to write."""
+    """Yield the read and write file descriptors of the requested kind of channel."""
     if request.param == "socket":
         ours, theirs = (end.detach() for end in socket.socketpair())
     elif "terminal" in request.param:
@@ -31,9 +31,9 @@ def ends(request: pytest.FixtureRequest, monkeypatch: Any) -> Iterator[tuple[int
         tty.setraw(theirs)
     else:
         ours, theirs = os.pipe()
-    if request.param == "asked":
+    if request.param == "polled":
         monkeypatch.setattr(nonblocking_write, "_NOWAIT", 0)
-    if request.param in ("borrowed terminal", "borrowed pipe", "asked", "shared"):
+    if request.param in ("borrowed terminal", "borrowed pipe", "polled", "shared"):
         monkeypatch.setattr(nonblocking_write, "_reopen", lambda _descriptor: None)
     if request.param == "shared":
         monkeypatch.setattr(nonblocking_write, "_NOWAIT", 0)
@@ -44,7 +44,7 @@ def ends(request: pytest.FixtureRequest, monkeypatch: Any) -> Iterator[tuple[int
 
 
 @pytest.mark.parametrize("ends", [*PIPES, "terminal"], indirect=True)
-def test_what_fits_is_written_and_in_order(ends: tuple[int, int]) -> None:
+def test_partial_writes_fill_the_buffer_in_order(ends: tuple[int, int]) -> None:
     reading, writing = ends
     target = Sink(writing)
     blocking = os.get_blocking(writing)
@@ -52,7 +52,7 @@ def test_what_fits_is_written_and_in_order(ends: tuple[int, int]) -> None:
     assert 0 < sent < len(LOTS)
     while more := target.send(memoryview(LOTS)[sent:]):
         sent += more
-    # What is in a terminal Linux moves on at a time of its own, and then there is room again.
+    # Linux drains a terminal's buffer asynchronously, so it may have space again.
     late = target.send(b"x")
     assert late <= os.isatty(writing)
     got = bytearray()
@@ -69,7 +69,7 @@ def test_what_fits_is_written_and_in_order(ends: tuple[int, int]) -> None:
 
 
 @pytest.mark.parametrize("ends", PIPES, indirect=True)
-def test_small_texts_are_not_divided(ends: tuple[int, int]) -> None:
+def test_small_writes_are_atomic(ends: tuple[int, int]) -> None:
     _, writing = ends
     target = Sink(writing)
     text = b"y" * 4096
@@ -81,16 +81,18 @@ def test_small_texts_are_not_divided(ends: tuple[int, int]) -> None:
 
 
 @pytest.mark.parametrize("ends", ["borrowed terminal"], indirect=True)
-def test_a_terminal_that_cannot_be_reopen(ends: tuple[int, int]) -> None:
+def test_writes_to_a_terminal_that_cannot_be_reopened(ends: tuple[int, int]) -> None:
     reading, writing = ends
     assert Sink(writing).send(b"abc") == 3
     assert os.read(reading, 100) == b"abc"
 
 
-@pytest.mark.parametrize("anew", [True, False])
-def test_a_named_pipe(anew: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Linux knows RWF_NOWAIT for pipes, but not for those with names."""
-    if not anew:
+@pytest.mark.parametrize("reopen", [True, False])
+def test_write_to_a_named_pipe_does_not_block(
+    reopen: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Linux supports RWF_NOWAIT for anonymous pipes, but not for named pipes."""
+    if not reopen:
         monkeypatch.setattr(nonblocking_write, "_reopen", lambda _descriptor: None)
     path = tmp_path / "fifo"
     os.mkfifo(path)
@@ -107,7 +109,7 @@ def test_a_named_pipe(anew: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatc
     os.close(writing)
 
 
-def test_a_file_takes_all(tmp_path: Path) -> None:
+def test_regular_file_accepts_the_whole_write(tmp_path: Path) -> None:
     with (tmp_path / "file").open("wb") as file:
         target = Sink(file.fileno())
         assert target.send(LOTS) == len(LOTS)

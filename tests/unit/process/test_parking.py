@@ -1,4 +1,4 @@
-"""Where a process that has to wait for the world outside can be parked."""
+"""Rules for where a process can be parked while it waits for I/O."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from meshrt.system.stdio import write_error, write_out
 
 Program = Callable[..., Any]
 
-# A module of the library as it may be tomorrow. It does not allow pre-emption.
+# A hypothetical new standard library module that does not allow preemption.
 ELSEWHERE = """
 def helper():
     return parkable()
@@ -38,7 +38,7 @@ def main(me):
 
 @pytest.fixture
 def elsewhere() -> Iterator[dict[str, Any]]:
-    """The functions of a module that nobody knows by name."""
+    """Yield the functions of a standard library module that the scheduler has no entry for."""
     names: dict[str, Any] = {"__name__": "meshrt.std.elsewhere", "parkable": parkable}
     exec(ELSEWHERE, names)
     mesh("Elsewhere.says_so", "() -> ()", parks=True)(names["says_so"])
@@ -47,14 +47,14 @@ def elsewhere() -> Iterator[dict[str, Any]]:
     del LIBRARY["Elsewhere.says_so"], LIBRARY["Elsewhere.does_not"]
 
 
-def test_a_function_that_parks_may_stand_in_any_module(
+def test_function_declared_with_parks_can_park_in_any_module(
     program: Program, elsewhere: dict[str, Any]
 ) -> None:
     assert program(MAIN, **elsewhere).log == [True, False]
 
 
-def test_whoever_writes_says_that_it_parks() -> None:
-    """Otherwise a slow reader holds up the node, and not only the process that prints."""
+def test_every_function_that_prints_is_declared_with_parks() -> None:
+    """Otherwise a slow reader would block the whole node, not just the process that prints."""
     writing = {write_out.__name__, write_error.__name__}
     writers = []
     for file in Path(meshrt.std.__file__).parent.glob("*.py"):

@@ -1,4 +1,4 @@
-"""Pre-emption: actors that compute do not hold up the others, and nothing is lost by it."""
+"""Preemption: CPU-bound actors do not starve other actors, and no message or state is lost."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.support.cpu_time import scaled
 
 Program = Callable[..., Any]
 
-# An actor that answers, and a client that asks it so many times.
+# An echo actor, and a client that sends it a given number of requests.
 ECHO = """
 def echo(me):
     while True:
@@ -31,7 +31,7 @@ def ask(me, server, times):
 
 @pytest.fixture
 def preemptions(monkeypatch: pytest.MonkeyPatch) -> list[Process]:
-    """The processes that were pre-empted, one entry each time."""
+    """Return a list to which a process is appended each time it is preempted."""
     seen: list[Process] = []
     leave = Process.switch_out
 
@@ -46,28 +46,28 @@ def preemptions(monkeypatch: pytest.MonkeyPatch) -> list[Process]:
 
 @pytest.fixture
 def fast_ticks(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A tick of 0.2 ms: the handler runs at as many different places as can be had."""
+    """Set the tick to 0.2 ms, so that the signal handler interrupts as many points as possible."""
     monkeypatch.setattr(preemption, "TICK", 0.0002)
 
 
-# Emitted code that computes without end, and has no `yield` in it.
+# Generated code that runs forever and contains no `yield`.
 ENDLESS = {
     "a loop without calls": "while True: pass",
     "a loop that computes": "x = 1\n    while True: x = x * 3 % 1_000_003",
     "recursion": "while True: burn(12)",
     "deep recursion": "sink(1000)",
-    "a callback of the library": (
+    "a standard library callback": (
         "xs = List.of(1, 2, 3)\n    while True: xs = List_.map_items(xs, burn)"
     ),
-    "an endless callback of the library": "List_.map_items(List.of(1), lambda x: forever(me))",
-    "a callback of a sort": "while True: sorted([3, 1, 2], key=burn)",
-    "the library's structures": "m = Map()\n    while True: m = m.put(len(m) % 50, 1)",
+    "an infinite standard library callback": "List_.map_items(List.of(1), lambda x: forever(me))",
+    "a sort key": "while True: sorted([3, 1, 2], key=burn)",
+    "map updates": "m = Map()\n    while True: m = m.put(len(m) % 50, 1)",
 }
 
 
 @pytest.mark.parametrize("name", ENDLESS)
 @pytest.mark.parametrize("number", [1, 3])
-def test_an_endless_computation_holds_nobody_up(
+def test_infinite_computation_does_not_starve_other_processes(
     program: Program, preemptions: list[Process], name: str, number: int
 ) -> None:
     ran = program(
@@ -103,15 +103,15 @@ def main(me):
 LONG = {
     "sorting": "List_.sort_ascending(items)",
     "sorting by a key": "List_.sort_by(items, abs)",
-    "a text": "display(items)",
-    "pairs": "List_.zip_items(items, items)",
-    "two maps": "entries.merge(others)",
-    "a map": "Map.from_pairs((item, None) for item in items)",
+    "formatting": "display(items)",
+    "zipping": "List_.zip_items(items, items)",
+    "merging maps": "entries.merge(others)",
+    "building a map": "Map.from_pairs((item, None) for item in items)",
 }
 
 
 @pytest.mark.parametrize("name", LONG)
-def test_a_long_call_of_the_library_holds_nobody_up(
+def test_long_standard_library_call_is_preempted(
     program: Program, preemptions: list[Process], fast_ticks: None, name: str
 ) -> None:
     ran = program(f"""
@@ -126,14 +126,14 @@ def main(me):
     log.append("done")
 """)
     assert ran.log == ["done"]
-    # There may be one as soon as it has returned.
+    # A single preemption proves nothing, because it can happen just after the call returns.
     assert len(preemptions) > 3
 
 
-def test_who_waits_for_a_socket_does_not_wait_for_a_tick(
+def test_socket_readiness_preempts_without_waiting_for_a_tick(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Beside an actor that computes without end, and is not interrupted for anything else."""
+    """The other actor runs forever, and the tick is disabled, so nothing else interrupts it."""
     monkeypatch.setattr(preemption, "TICK", 1e9)
     ran = program("""
 from meshrt.process.scheduling import preemption
@@ -169,10 +169,10 @@ def main(me):
     assert ran.log == [1, 2, 3, 4, 5]
 
 
-def test_who_was_interrupted_in_a_short_turn_is_not_late(
+def test_process_preempted_in_a_short_turn_is_not_penalized(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """As when many requests are answered at once: all wait for about as long."""
+    """When many requests are handled concurrently, all should have similar latency."""
     # A turn has to be short compared with the signal interval, also on a slow machine.
     monkeypatch.setattr(preemption, "TICK", scaled(preemption.TICK))
     monkeypatch.setattr(preemption, "LOOK", scaled(preemption.LOOK))
@@ -200,13 +200,13 @@ def main(me):
         yield from me.sleep(1)
     preemption.watch_sockets(None)
 """)
-    # How many turns there were from one of a process to its next.
+    # Each entry is the number of turns between two consecutive turns of one process.
     waits = sorted(ran.log)
-    # The system takes the processor away as well, and that looks like a long turn.
+    # Use the 90th percentile, because preemption by the OS is indistinguishable from a long turn.
     assert waits[len(waits) * 9 // 10] < 80
 
 
-def test_timers_do_not_wait_until_many_have_had_their_turn(program: Program) -> None:
+def test_long_run_queue_does_not_delay_timers(program: Program) -> None:
     ran = program("""
 from meshrt.process.core.scheduler import scheduler
 
@@ -239,14 +239,14 @@ def main(me):
         yield from me.sleep(1)
     preemption.watch_sockets(None)
 """)
-    # There are 512 turns between two looks of the dispatcher, if nothing interrupts them.
+    # Without an interruption, the dispatcher polls only once every 512 turns.
     assert sorted(ran.log)[len(ran.log) * 3 // 4] < 300
 
 
-def test_who_lets_others_go_on_by_himself_is_left_alone(
+def test_process_that_yields_voluntarily_is_not_forcibly_preempted(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """As one does who queries a database in place all the time."""
+    """An example is a process that constantly runs database queries inline."""
     tries = 0
     set_timer = signal.setitimer
 
@@ -279,15 +279,14 @@ def main(me):
         library_code=library_code,
     )
     assert ran.log == ["slept"]
-    # Some, if the machine does not let the program run in between. By force there are 100,000 and
-    # more.
+    # A loaded machine causes some retries. Forced preemption causes 100,000 or more.
     assert tries < 5000
 
 
-def test_who_had_to_be_forced_gets_no_second_tick_in_the_next_turn(
+def test_forcibly_preempted_process_gets_no_grace_tick_in_its_next_turn(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Or one that starts others without end would have twice their time, and they would pile up."""
+    """Otherwise a spawn loop would get twice the CPU time of its children, which would pile up."""
     timers: list[float] = []
     monkeypatch.setattr(signal, "setitimer", lambda _which, seconds, *_: timers.append(seconds))
     ran = program(
@@ -308,7 +307,7 @@ def main(me):
     assert (ran.log, ran.error) == ([0, 1], "")
 
 
-def test_those_that_compute_share_the_processor(program: Program) -> None:
+def test_cpu_bound_processes_share_the_cpu(program: Program) -> None:
     ran = program("""
 turns = [0, 0, 0]
 
@@ -327,7 +326,7 @@ def main(me):
     assert ran.log == ["all"]
 
 
-def test_a_computation_ends_with_its_result(
+def test_preempted_computation_returns_the_correct_result(
     program: Program, preemptions: list[Process], fast_ticks: None
 ) -> None:
     ran = program("""
@@ -350,7 +349,7 @@ def main(me):
     assert preemptions
 
 
-def test_no_message_is_lost_or_moved_under_fire(
+def test_frequent_preemption_does_not_lose_or_reorder_messages(
     program: Program, preemptions: list[Process], fast_ticks: None
 ) -> None:
     ran = program("""
@@ -384,11 +383,10 @@ def main(me):
     assert preemptions
 
 
-def test_a_scan_of_the_mailbox_is_not_interrupted_where_it_is_about_to_wait(
+def test_mailbox_scan_is_not_preempted_just_before_it_blocks(
     program: Program, preemptions: list[Process], fast_ticks: None
 ) -> None:
-    # Nearly all of the time goes into looking at messages that are not wanted, while others
-    # send more.
+    # The receiver spends nearly all of its time skipping messages while more arrive.
     ran = program("""
 NOISE, WANTED = 3000, 300
 
@@ -428,7 +426,7 @@ def main(me):
     assert preemptions
 
 
-def test_timeouts_under_fire(program: Program, fast_ticks: None) -> None:
+def test_timeouts_work_under_frequent_preemption(program: Program, fast_ticks: None) -> None:
     ran = program("""
 def noise(me, to):
     number = 0
@@ -452,11 +450,10 @@ def main(me):
     assert ran.log == [x for number in range(10) for x in (number, True)] + [True]
 
 
-def test_shared_values_are_safe_under_fire(
+def test_shared_values_are_safe_under_frequent_preemption(
     program: Program, preemptions: list[Process], fast_ticks: None
 ) -> None:
-    # Lists and maps share buffers between versions: a change in the middle of another's change
-    # would show.
+    # Versions of lists and maps share buffers, so interleaved updates would corrupt them.
     ran = program("""
 from meshrt.values import List, Map
 
@@ -480,7 +477,7 @@ def main(me):
     assert preemptions
 
 
-def test_suspending_callbacks_of_plain_code_under_fire(
+def test_suspending_callbacks_work_under_frequent_preemption(
     program: Program, preemptions: list[Process], fast_ticks: None
 ) -> None:
     ran = program(
@@ -511,7 +508,7 @@ def main(me):
     assert preemptions
 
 
-def test_foreign_code_is_not_interrupted(program: Program, fast_ticks: None) -> None:
+def test_foreign_python_code_is_not_preempted(program: Program, fast_ticks: None) -> None:
     foreign: dict[str, Any] = {"__name__": "foreign", "inside": []}
     exec(
         """
@@ -548,7 +545,7 @@ def main(me):
     assert ran.log == [0] * 200
 
 
-def test_the_timer_runs_only_while_there_is_work(program: Program) -> None:
+def test_interval_timer_stops_while_the_scheduler_is_idle(program: Program) -> None:
     ran = program(
         """
 async def look(to):
@@ -571,7 +568,7 @@ def main(me):
     assert signal.getitimer(signal.ITIMER_REAL) == (0.0, 0.0)
 
 
-def test_a_signal_is_put_off_while_nobody_computes(
+def test_timer_signal_is_postponed_while_no_process_is_cpu_bound(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(preemption, "TICK", 100.0)
@@ -597,9 +594,9 @@ def main(me):
     assert ran.log == [True, False]
 
 
-def test_the_signal_goes_back_to_its_owner(program: Program) -> None:
+def test_previous_sigalrm_handler_is_restored(program: Program) -> None:
     def mine(_number: int, _frame: object) -> None:
-        """Never called."""
+        """Do nothing. This handler is never called."""
 
     before = signal.signal(signal.SIGALRM, mine)
     try:
@@ -609,7 +606,7 @@ def test_the_signal_goes_back_to_its_owner(program: Program) -> None:
         signal.signal(signal.SIGALRM, before)
 
 
-def test_a_program_in_another_thread_works_without_the_signal(program: Program) -> None:
+def test_program_runs_without_sigalrm_outside_the_main_thread(program: Program) -> None:
     results: list[Any] = []
 
     def body() -> None:

@@ -1,4 +1,4 @@
-"""Spawning, sending and receiving."""
+"""Spawning processes, and sending and receiving messages."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ import pytest
 Program = Callable[..., Any]
 
 
-def test_a_plain_main_that_never_suspends(program: Program) -> None:
+def test_main_can_be_a_non_suspending_function(program: Program) -> None:
     ran = program("def main(me):\n    log.append(str(me))")
     assert (ran.status, ran.log, ran.error) == (0, ["<0.1>"], "")
 
 
-def test_messages_arrive_in_order_and_before_the_first_step(program: Program) -> None:
+def test_messages_sent_before_the_process_starts_arrive_in_order(program: Program) -> None:
     ran = program("""
 def collect(me, parent):
     for _ in range(5):
@@ -32,7 +32,7 @@ def main(me):
     assert (ran.status, ran.log) == (0, [0, 1, 2, 3, 4])
 
 
-def test_several_messages_at_once(program: Program) -> None:
+def test_send_all_delivers_messages_in_order(program: Program) -> None:
     ran = program("""
 def collect(me, parent):
     parent.send("ready")
@@ -72,7 +72,7 @@ def main(me):
     assert (ran.status, ran.log) == (0, [1, 2])
 
 
-def test_nil_is_a_message(program: Program) -> None:
+def test_nil_is_a_valid_message(program: Program) -> None:
     ran = program("""
 def answer(me, parent):
     parent.send(None)
@@ -84,7 +84,7 @@ def main(me):
     assert ran.log == [None]
 
 
-def test_messages_to_a_dead_process_are_lost(program: Program) -> None:
+def test_messages_to_a_dead_process_are_dropped(program: Program) -> None:
     ran = program("""
 def tiny(me, parent):
     parent.send("gone")
@@ -100,7 +100,7 @@ def main(me):
     assert (ran.status, ran.log) == (0, [(False, 0, True)])
 
 
-def test_numbers_follow_the_order_of_spawning(program: Program) -> None:
+def test_pids_are_numbered_in_spawn_order(program: Program) -> None:
     ran = program("""
 def main(me):
     log.append([spawn(idle).number for _ in range(3)])
@@ -108,7 +108,7 @@ def main(me):
     assert ran.log == [[2, 3, 4]]
 
 
-def test_a_full_mailbox_leaves_room_for_others(program: Program) -> None:
+def test_process_with_a_large_mailbox_yields_to_others(program: Program) -> None:
     ran = program("""
 def eater(me, name):
     yield from me.sleep(1)
@@ -123,7 +123,7 @@ def main(me):
             pid.send(number)
     yield from me.sleep(20)
 """)
-    # about 128 messages that had to wait, then it is the turn of the other one
+    # A process receives about 128 queued messages per turn, then yields to the other.
     turns = [(name, len(list(group))) for name, group in groupby(ran.log)]
     first, second = turns[0][0], turns[1][0]
     sizes = (128, 129, 43)
@@ -149,7 +149,7 @@ def main(me):
 
 
 class TestSelective:
-    def test_the_oldest_match_is_taken_and_the_others_stay_in_order(self, program: Program) -> None:
+    def test_oldest_match_is_received_and_the_rest_stay_in_order(self, program: Program) -> None:
         ran = program("""
 def main(me):
     for number in (1, 10, 2, 20, 3):
@@ -184,7 +184,7 @@ def main(me):
 """)
         assert (ran.status, ran.log) == (0, [True, True])
 
-    def test_what_came_after_an_unmatched_hand_over_stays_behind_it(self, program: Program) -> None:
+    def test_unmatched_direct_handoff_stays_ahead_of_later_messages(self, program: Program) -> None:
         ran = program("""
 def feeder(me, to):
     to.send("handed over")
@@ -201,7 +201,7 @@ def main(me):
 
 
 class TestTimeouts:
-    def test_a_timeout(self, program: Program) -> None:
+    def test_receive_times_out(self, program: Program) -> None:
         ran = program("""
 def main(me):
     begin = trio.current_time()
@@ -210,7 +210,7 @@ def main(me):
 """)
         assert (ran.status, ran.log) == (0, [True, True])
 
-    def test_a_message_wins(self, program: Program) -> None:
+    def test_message_takes_priority_over_timeout(self, program: Program) -> None:
         ran = program("""
 def main(me):
     me.send(1)
@@ -221,7 +221,7 @@ def main(me):
 """)
         assert ran.log == [1, 2, True]
 
-    def test_zero_polls_after_pending_sends_have_landed(self, program: Program) -> None:
+    def test_zero_timeout_polls_after_pending_sends_are_delivered(self, program: Program) -> None:
         ran = program("""
 def echo(me):
     while True:
@@ -238,7 +238,7 @@ def main(me):
 """)
         assert ran.log == [True, "pong", True]
 
-    def test_negative_never_times_out(self, program: Program) -> None:
+    def test_negative_timeout_never_expires(self, program: Program) -> None:
         ran = program("""
 def main(me):
     Timer_.send_after(me, 20, "late")
@@ -246,7 +246,7 @@ def main(me):
 """)
         assert ran.log == ["late"]
 
-    def test_messages_that_do_not_match_do_not_extend_it(self, program: Program) -> None:
+    def test_unmatched_messages_do_not_extend_the_timeout(self, program: Program) -> None:
         ran = program("""
 def nag(me, to):
     while True:
@@ -263,7 +263,7 @@ def main(me):
 """)
         assert ran.log == [True, True]
 
-    def test_it_comes_even_when_it_is_due_while_a_message_is_looked_at(
+    def test_timeout_fires_if_it_expires_while_a_message_is_being_matched(
         self, program: Program
     ) -> None:
         ran = program("""
@@ -277,7 +277,7 @@ def main(me):
 """)
         assert ran.log == [30]
 
-    def test_a_poll_with_an_unmatched_message_in_hand(self, program: Program) -> None:
+    def test_zero_timeout_preserves_an_unmatched_message(self, program: Program) -> None:
         ran = program("""
 def main(me):
     spawn(lambda other: me.send("no"))
@@ -289,7 +289,7 @@ def main(me):
 
 
 class TestTimerModule:
-    def test_sleep_leaves_the_mailbox_alone(self, program: Program) -> None:
+    def test_sleep_does_not_consume_messages(self, program: Program) -> None:
         ran = program("""
 def main(me):
     me.send(1)
@@ -302,7 +302,7 @@ def main(me):
 """)
         assert ran.log == [1, 2]
 
-    def test_sleepers_do_not_hold_each_other_up(self, program: Program) -> None:
+    def test_sleep_does_not_block_other_processes(self, program: Program) -> None:
         ran = program("""
 def slow(me):
     yield from Timer_.sleep(me, 30)
@@ -319,7 +319,7 @@ def main(me):
 """)
         assert ran.log == ["fast", "slow", "main"]
 
-    def test_send_after_in_order_of_time(self, program: Program) -> None:
+    def test_send_after_delivers_in_deadline_order(self, program: Program) -> None:
         ran = program("""
 def main(me):
     Timer_.send_after(me, 12, "c")
@@ -331,7 +331,7 @@ def main(me):
         assert ran.log == ["a", "b", "c"]
 
 
-def test_a_wait_for_an_answer(program: Program) -> None:
+def test_only_the_first_reply_with_the_right_token_resumes_the_process(program: Program) -> None:
     ran = program("""
 def asks(me):
     token = me.awaiting = object()
@@ -348,7 +348,7 @@ def main(me):
     assert (ran.status, ran.log) == (0, ["right", "kept"])
 
 
-def test_messages_from_a_trio_task(program: Program) -> None:
+def test_trio_task_can_send_messages(program: Program) -> None:
     ran = program("""
 async def outside(pid):
     await trio.sleep(0.002)
@@ -368,7 +368,7 @@ def main(me):
     assert (ran.status, ran.log) == (0, ["delivered", "posted", "spawned"])
 
 
-def test_functions_are_known_by_their_names(program: Program) -> None:
+def test_functions_are_registered_by_name_and_arity(program: Program) -> None:
     ran = program("""
 def worker(me):
     pass
@@ -382,7 +382,7 @@ def main(me):
     assert ran.log == [True, True]
 
 
-def test_recycled_tasks(program: Program) -> None:
+def test_trio_tasks_are_reused(program: Program) -> None:
     ran = program("""
 def tiny(me, parent):
     parent.send(1)
@@ -397,7 +397,7 @@ def main(me):
     assert ran.log[0] < 5
 
 
-def test_a_burst_of_short_processes_needs_no_task_for_each(program: Program) -> None:
+def test_burst_of_short_processes_shares_trio_tasks(program: Program) -> None:
     ran = program("""
 def tiny(me, parent):
     parent.send(len(scheduler.nursery.child_tasks))
@@ -414,7 +414,7 @@ def main(me):
 
 
 @pytest.mark.parametrize("count", [100_000])
-def test_a_hundred_thousand_actors(program: Program, count: int) -> None:
+def test_runs_100000_actors(program: Program, count: int) -> None:
     ran = program(
         """
 def waiter(me, parent):

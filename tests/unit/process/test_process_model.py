@@ -1,5 +1,7 @@
-"""Random commands to linked, monitoring, trapping, dying processes: what they observe is what
-a simple model of the rules says."""
+"""Model-based tests of links, monitors, exit trapping and exit signals.
+
+Real processes execute random commands, and their observations must match the reference model.
+"""
 
 from __future__ import annotations
 
@@ -43,8 +45,8 @@ REASONS = ("kill", "normal", "shutdown", "broken", "tired")
 PROCESSES = 8
 
 
-class Drive:
-    """Gives the same random commands to real processes and to the model, and compares."""
+class Driver:
+    """A driver that applies the same random commands to real processes and to the model."""
 
     def __init__(self, seed: int, commands: int) -> None:
         self.random = random.Random(seed)
@@ -86,7 +88,7 @@ class Drive:
         self.pids.append(pid)
         return pid
 
-    def tell(self, a: int, action: Callable[[Any], object]) -> None:
+    def run_in(self, a: int, action: Callable[[Any], object]) -> None:
         self.pids[a].send([action])
 
     def command(self, a: int, b: int) -> None:
@@ -95,33 +97,33 @@ class Drive:
         text = self.random.choice(REASONS)
         self.history.append(f"{kind} {a} {b} {text}")
         if kind == "link":
-            self.tell(a, lambda me: me.link(pids[b]))
+            self.run_in(a, lambda me: me.link(pids[b]))
             model.link(a, b)
         elif kind == "unlink":
-            self.tell(a, lambda me: me.unlink(pids[b]))
+            self.run_in(a, lambda me: me.unlink(pids[b]))
             model.unlink(a, b)
         elif kind == "watch":
             ref = model.watch(a, b)
-            self.tell(a, lambda me: self.refs.update({me.watch(pids[b]): ref}))
+            self.run_in(a, lambda me: self.refs.update({me.watch(pids[b]): ref}))
         elif kind == "unwatch":
             self.unwatch(a)
         elif kind == "trap":
             flag = self.random.random() < 0.6
-            self.tell(a, lambda me: lib.trap_exit(flag))
+            self.run_in(a, lambda me: lib.trap_exit(flag))
             model.processes[a].traps = flag
         elif kind == "exit":
-            self.tell(a, lambda me: lib.exit_process(pids[b], text))
+            self.run_in(a, lambda me: lib.exit_process(pids[b], text))
             model.exit(a, b, text)
         elif kind == "crash":
-            self.tell(a, lambda me: crash(text))
+            self.run_in(a, lambda me: crash(text))
             model.end(a, text, crashing=True)
         elif kind == "child":
-            self.tell(a, lambda me: self.start(self.spawn_link))
+            self.run_in(a, lambda me: self.start(self.spawn_link))
             model.spawn(a)
         else:
             name = self.random.choice(("x", "y", "z", ""))
             expected = model.register(name, b)
-            self.tell(a, lambda me: check(lib.register(name, pids[b]), expected))
+            self.run_in(a, lambda me: check(lib.register(name, pids[b]), expected))
 
     def unwatch(self, a: int) -> None:
         real = {ref: key for key, ref in self.refs.items()}
@@ -129,7 +131,7 @@ class Drive:
         known = [ref for ref in watching if ref in real]
         ref = self.random.choice(known) if known else self.random.choice([*real, -1])
         expected = self.model.unwatch(a, ref)
-        self.tell(a, lambda me: check(me.unwatch(real.get(ref, 10**9)), expected))
+        self.run_in(a, lambda me: check(me.unwatch(real.get(ref, 10**9)), expected))
 
     def compare(self, names: Any) -> None:
         shown = "\n".join(self.history)
@@ -169,8 +171,8 @@ def check(found: object, expected: object) -> None:
 
 
 @pytest.mark.parametrize("seed", range(40))
-def test_signals_are_those_of_the_model(program: Program, seed: int) -> None:
-    drive = Drive(seed, 80)
+def test_signals_match_the_reference_model(program: Program, seed: int) -> None:
+    drive = Driver(seed, 80)
     ran = program(ACTORS, drive=drive)
     assert ran.status == 0, ran.error
     assert "internal error" not in ran.error

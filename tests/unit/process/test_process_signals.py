@@ -1,4 +1,4 @@
-"""Links, monitors, names, exit signals: and a signal finds a process in every state."""
+"""Links, monitors, registered names, and delivery of exit signals in every process state."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ LINES = "Mesh panic at program.mpl:"
 
 
 class TestLinks:
-    def test_a_crash_cascades(self, program: Program) -> None:
+    def test_crash_propagates_along_links(self, program: Program) -> None:
         ran = program("""
 def crash(me):
     yield from receive(me)
@@ -42,7 +42,7 @@ def main(me):
         assert ran.log.count((True, True, "boom")) == 5
         assert ran.error.count("boom") == 1
 
-    def test_a_normal_end_is_silent(self, program: Program) -> None:
+    def test_normal_exit_does_not_affect_linked_processes(self, program: Program) -> None:
         ran = program("""
 def ends(me, parent):
     me.link(parent)
@@ -53,7 +53,7 @@ def main(me):
 """)
         assert (ran.status, ran.log) == (0, [True])
 
-    def test_trapping_makes_messages(self, program: Program) -> None:
+    def test_trap_exit_converts_signals_to_messages(self, program: Program) -> None:
         ran = program("""
 def ends(me):
     pass
@@ -75,7 +75,7 @@ def main(me):
 """)
         assert (ran.status, ran.log) == (0, [["normal", "boom", "killed"]])
 
-    def test_linking_a_dead_process(self, program: Program) -> None:
+    def test_linking_to_a_dead_process_signals_noproc(self, program: Program) -> None:
         ran = program("""
 def links(me):
     me.link(NULL_PID)
@@ -92,7 +92,7 @@ def main(me):
 """)
         assert (ran.status, ran.log) == (0, ["noproc", (True, True, "noproc")])
 
-    def test_links_are_idempotent_and_can_be_taken_away(self, program: Program) -> None:
+    def test_link_is_idempotent_and_unlink_removes_it(self, program: Program) -> None:
         ran = program("""
 def crash(me):
     yield from receive(me)
@@ -123,7 +123,7 @@ def main(me):
 """)
         assert ran.log == [True]
 
-    def test_a_shutdown_does_not_spread(self, program: Program) -> None:
+    def test_shutdown_does_not_propagate(self, program: Program) -> None:
         ran = program("""
 def main(me):
     pid = spawn_link(idle)
@@ -135,7 +135,7 @@ def main(me):
 
 
 class TestMonitors:
-    def test_every_watch_gives_one_message(self, program: Program) -> None:
+    def test_each_monitor_delivers_one_message(self, program: Program) -> None:
         ran = program("""
 def main(me):
     pid = spawn(lambda other: None)
@@ -149,7 +149,7 @@ def main(me):
 """)
         assert ran.log == [True, True]
 
-    def test_of_a_dead_process(self, program: Program) -> None:
+    def test_monitoring_a_dead_process_delivers_noproc(self, program: Program) -> None:
         ran = program("""
 def main(me):
     for pid in (NULL_PID, local(999)):
@@ -158,7 +158,7 @@ def main(me):
 """)
         assert ran.log == [True, True]
 
-    def test_demonitor_also_removes_the_message(self, program: Program) -> None:
+    def test_demonitor_flushes_the_down_message(self, program: Program) -> None:
         ran = program("""
 def main(me):
     a, b = spawn(lambda other: None), spawn(idle)
@@ -174,7 +174,7 @@ def main(me):
 """)
         assert ran.log == [2, (1, 1), (1, 0, 1), 1]
 
-    def test_a_watcher_that_ends_is_forgotten(self, program: Program) -> None:
+    def test_monitor_is_removed_when_the_watcher_exits(self, program: Program) -> None:
         ran = program("""
 def watches(me, pid):
     me.watch(pid)
@@ -187,7 +187,7 @@ def main(me):
 """)
         assert ran.log == [0]
 
-    def test_messages_come_before_the_news_of_the_end(self, program: Program) -> None:
+    def test_earlier_messages_arrive_before_the_down_message(self, program: Program) -> None:
         ran = program("""
 def sends(me, to):
     for number in range(3):
@@ -203,7 +203,7 @@ def main(me):
 
 
 class TestNames:
-    def test_the_registry(self, program: Program) -> None:
+    def test_register_whereis_and_unregister(self, program: Program) -> None:
         ran = program("""
 def main(me):
     pid = spawn(idle)
@@ -222,7 +222,7 @@ def main(me):
 """)
         assert ran.log == [[0, 1, 0, 1, 1, 0, 1], True, True, (0, 1), True]
 
-    def test_a_name_is_free_when_the_watcher_hears_of_the_end(self, program: Program) -> None:
+    def test_name_is_released_before_the_down_message_is_sent(self, program: Program) -> None:
         ran = program("""
 def holds(me):
     Process_.register("svc", me)
@@ -246,7 +246,9 @@ class TestProcessExit:
         ("reason", "text"),
         [("kill", "killed"), ("shutdown", "shutdown"), ("tired", "tired")],
     )
-    def test_ends_others(self, program: Program, reason: str, text: str) -> None:
+    def test_terminates_the_target_with_the_given_reason(
+        self, program: Program, reason: str, text: str
+    ) -> None:
         ran = program(
             """
 def main(me):
@@ -259,7 +261,7 @@ def main(me):
         )
         assert (ran.status, ran.log) == (0, [text])
 
-    def test_normal_ends_nobody(self, program: Program) -> None:
+    def test_reason_normal_does_not_terminate_the_target(self, program: Program) -> None:
         ran = program("""
 def main(me):
     pid = spawn(idle)
@@ -272,7 +274,7 @@ def main(me):
 """)
         assert ran.log == [True, "normal"]
 
-    def test_of_itself_is_immediate(self, program: Program) -> None:
+    def test_exiting_self_is_immediate(self, program: Program) -> None:
         ran = program("""
 def gone(me):
     Process_.exit_process(me, "enough")
@@ -285,7 +287,7 @@ def main(me):
 """)
         assert ran.log == ["enough"]
 
-    def test_a_kill_overtakes_a_pending_signal_and_skips_terminate(self, program: Program) -> None:
+    def test_kill_overrides_a_pending_signal_and_skips_terminate(self, program: Program) -> None:
         ran = program("""
 def cleans(me):
     me.on_terminate = lambda: log.append("terminate")
@@ -302,7 +304,7 @@ def main(me):
 """)
         assert ran.log == ["killed"]
 
-    def test_trapped_except_a_kill(self, program: Program) -> None:
+    def test_every_reason_except_kill_can_be_trapped(self, program: Program) -> None:
         ran = program("""
 def traps(me, boss):
     me.trap_exit = True
@@ -341,7 +343,9 @@ def victim(me, parent):
 
 @pytest.mark.parametrize("state", STATES)
 @pytest.mark.parametrize("begun", [0, 12])
-def test_a_signal_in_every_state(program: Program, state: str, begun: int) -> None:
+def test_exit_signal_unwinds_a_process_in_any_state(
+    program: Program, state: str, begun: int
+) -> None:
     ran = program(
         VICTIM.format(state=STATES[state])
         + """
@@ -366,7 +370,7 @@ def main(me):
     assert ran.log == ["tired", "unwound", "terminate", "tired", (False, False, operations), "next"]
 
 
-def test_a_signal_before_the_first_step(program: Program) -> None:
+def test_process_signalled_before_it_starts_never_runs(program: Program) -> None:
     ran = program("""
 def never(me):
     log.append("not reached")
@@ -382,7 +386,7 @@ def main(me):
     assert (ran.status, ran.log) == (0, ["tired", "tired"])
 
 
-def test_a_signal_that_the_running_process_gets_is_thrown_when_it_waits(program: Program) -> None:
+def test_signal_to_the_running_process_is_raised_when_it_blocks(program: Program) -> None:
     ran = program("""
 def victim(me):
     me.interrupt(SHUTDOWN)
@@ -397,7 +401,7 @@ def main(me):
     assert ran.log == ["goes on", "shutdown"]
 
 
-def test_a_signal_for_a_process_that_has_called_itself_to_order_by_message(
+def test_signalled_running_process_can_still_receive_a_queued_message(
     program: Program,
 ) -> None:
     ran = program("""
@@ -437,7 +441,7 @@ def main(me):
 """)
         assert ran.log == ["True", reason]
 
-    def test_may_suspend_and_its_failure_is_swallowed(self, program: Program) -> None:
+    def test_can_suspend_and_its_panic_is_ignored(self, program: Program) -> None:
         ran = program("""
 def clean(me):
     yield from me.sleep(1)
@@ -456,7 +460,7 @@ def main(me):
         assert ran.log == ["slept", "heard"]
         assert "unheard" not in ran.error
 
-    def test_its_time_is_bounded(self, program: Program, monkeypatch: pytest.MonkeyPatch) -> None:
+    def test_times_out(self, program: Program, monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setattr("meshrt.process.core.carrier.TERMINATE_SECONDS", 0.02)
         ran = program("""
 def actor(me, clean):
@@ -483,7 +487,9 @@ class TestCrashes:
             ),
         ],
     )
-    def test_one_line_and_the_others_live(self, program: Program, code: str, text: str) -> None:
+    def test_crash_prints_one_line_and_other_processes_survive(
+        self, program: Program, code: str, text: str
+    ) -> None:
         ran = program(f"""
 def crash(me):
     {code}
@@ -497,7 +503,7 @@ def main(me):
         assert (ran.status, ran.log) == (0, [text, True])
         assert ran.error == f"{LINES}3: {text}\n"
 
-    def test_the_position_is_that_of_the_innermost_emitted_code(self, program: Program) -> None:
+    def test_reported_position_is_the_innermost_generated_frame(self, program: Program) -> None:
         ran = program("""
 import json
 def inner():
@@ -514,7 +520,7 @@ def main(me):
         assert ran.error.startswith(f"{LINES}4: internal error: JSONDecodeError: ")
         assert ran.error.count("\n") == 1
 
-    def test_a_failing_exit_callback_is_reported_and_the_rest_goes_on(
+    def test_failing_exit_callback_is_reported_and_later_callbacks_run(
         self, program: Program
     ) -> None:
         ran = program("""

@@ -14,7 +14,7 @@ from meshrt.process.core.timers import Timer, Timers
 
 
 class TestMailbox:
-    def test_flush_removes_the_one_message_of_that_reference(self) -> None:
+    def test_flush_removes_only_the_down_message_with_that_reference(self) -> None:
         down = (DOWN, 4, dead(9), "normal")
         box = deque([1, (DOWN, 3, dead(9), "normal"), down, "x"])
         flush_down(box, 4)
@@ -22,7 +22,7 @@ class TestMailbox:
         flush_down(box, 4)
         assert len(box) == 3
 
-    def test_a_closed_mailbox_loses_messages(self) -> None:
+    def test_closed_mailbox_drops_messages(self) -> None:
         CLOSED.append(1)
         CLOSED.extend((1, 2))
         assert len(CLOSED) == 0 and not CLOSED
@@ -34,13 +34,13 @@ class TestMonitors:
         refs = [first.watch(NULL_PID), second.watch(NULL_PID), first.watch(NULL_PID)]
         assert refs[0] > 0 and sorted(set(refs)) == refs
 
-    def test_a_watch_can_be_given_up_once(self) -> None:
+    def test_unwatch_succeeds_only_once(self) -> None:
         monitors = Monitors()
         ref = monitors.watch(dead(5))
         assert monitors.unwatch(ref) == dead(5)
         assert monitors.unwatch(ref) is None
 
-    def test_equal_references_of_two_watchers_are_two_watches(self) -> None:
+    def test_same_reference_from_two_watchers_is_two_monitors(self) -> None:
         monitors = Monitors()
         monitors.add(1, dead(5))
         monitors.add(1, dead(6))
@@ -49,14 +49,14 @@ class TestMonitors:
 
 
 class TestNames:
-    def test_a_name_is_given_once_even_to_the_same_process(self) -> None:
+    def test_name_cannot_be_registered_twice_even_by_the_same_process(self) -> None:
         names, process = Names(), dead(5)
         assert names.register("a", process)
         assert not names.register("a", process)
         assert not names.register("a", dead(6))
         assert names.find("a") is process
 
-    def test_a_process_has_any_number_of_names_and_loses_all(self) -> None:
+    def test_release_removes_all_names_of_a_process(self) -> None:
         names, process, other = Names(), dead(5), dead(6)
         for name in ("a", "b"):
             names.register(name, process)
@@ -65,10 +65,10 @@ class TestNames:
         assert [names.find(name) for name in "abc"] == [None, None, other]
         assert names.register("a", other)
 
-    def test_the_empty_name_is_refused(self) -> None:
+    def test_empty_name_is_rejected(self) -> None:
         assert not Names().register("", dead(5))
 
-    def test_unregister(self) -> None:
+    def test_unregister_removes_only_that_name(self) -> None:
         names, process = Names(), dead(5)
         names.register("a", process)
         names.register("b", process)
@@ -85,7 +85,7 @@ class TestNames:
 
 
 class TestTimers:
-    def test_they_fire_in_order_of_their_time_and_not_before(self) -> None:
+    def test_timers_fire_in_deadline_order_and_never_early(self) -> None:
         timers, fired = Timers(), list[str]()
         timers.start(2.0, lambda _: fired.append("late"))
         timers.start(1.0, lambda _: fired.append("early"))
@@ -97,7 +97,7 @@ class TestTimers:
         assert fired == ["early", "early too"]
         assert len(timers) == 1
 
-    def test_a_cancelled_timer_does_not_fire_nor_count(self) -> None:
+    def test_cancelled_timer_does_not_fire_or_keep_the_program_alive(self) -> None:
         timers, fired = Timers(), list[Timer]()
         timer = timers.start(1.0, fired.append, awaited=True)
         assert timers.keep_alive()
@@ -107,14 +107,14 @@ class TestTimers:
         timers.fire(5.0)
         assert fired == []
 
-    def test_a_timer_that_has_fired_cannot_be_cancelled(self) -> None:
+    def test_cancelling_a_fired_timer_has_no_effect(self) -> None:
         timers = Timers()
         timer = timers.start(1.0, lambda _: None, awaited=True)
         timers.fire(1.0)
         timers.cancel(timer)
         assert len(timers) == 0 and not timers.keep_alive()
 
-    def test_an_action_may_start_and_cancel_timers(self) -> None:
+    def test_callback_can_start_and_cancel_timers(self) -> None:
         timers, fired = Timers(), list[str]()
         victim = timers.start(2.0, lambda _: fired.append("victim"))
 
@@ -126,7 +126,7 @@ class TestTimers:
         timers.fire(3.0)
         assert fired == ["new"]
 
-    def test_a_message_counts_while_its_receiver_lives(self) -> None:
+    def test_delayed_message_keeps_the_program_alive_only_while_its_receiver_is(self) -> None:
         timers, process = Timers(), Process(5, None)
         timers.start(1.0, lambda _: None, pid=dead(4))
         assert not timers.keep_alive() and len(timers) == 0
@@ -143,7 +143,7 @@ class TestTimers:
         assert len(timers._heap) < 200
 
     @given(st.lists(st.tuples(st.integers(0, 50), st.booleans()), max_size=200))
-    def test_like_a_sorted_list(self, plan: list[tuple[int, bool]]) -> None:
+    def test_timers_match_a_sorted_list_model(self, plan: list[tuple[int, bool]]) -> None:
         timers, fired = Timers(), list[tuple[int, int]]()
         started = []
         for number, (due, _) in enumerate(plan):
@@ -162,14 +162,14 @@ class TestTimers:
 
 
 class TestPids:
-    def test_text(self) -> None:
+    def test_string_form(self) -> None:
         assert str(dead(12)) == "<0.12>" and str(NULL_PID) == "<0.0>"
 
-    def test_pids_of_one_number_are_equal(self) -> None:
+    def test_pids_with_the_same_number_are_equal(self) -> None:
         assert dead(3) == dead(3) and hash(dead(3)) == hash(dead(3))
         assert dead(3) != dead(4) and dead(3) != 3
 
-    def test_the_null_pid_takes_everything_and_does_nothing(self) -> None:
+    def test_null_pid_is_dead_and_drops_messages(self) -> None:
         NULL_PID.send(1)
         assert not NULL_PID.alive and not NULL_PID.maybe_alive
         assert len(NULL_PID.mailbox) == 0

@@ -33,17 +33,17 @@ PID = dead(7)
         (linked(PID, error("boom")), "boom", True),
     ],
 )
-def test_text_and_crashing(reason: Reason, text: str, crashing: bool) -> None:
+def test_each_reason_has_a_text_and_a_crash_flag(reason: Reason, text: str, crashing: bool) -> None:
     assert (reason.text, reason.crashing) == (text, crashing)
     assert reason.kind in KINDS
 
 
-def test_a_chain_of_links_keeps_the_first_text_and_the_last_process() -> None:
+def test_chain_of_links_records_the_original_text_and_the_last_pid() -> None:
     reason = linked(dead(9), linked(PID, error("origin")))
     assert (reason.kind, reason.text, reason.pid) == ("linked", "origin", dead(9))
 
 
-def test_reasons_are_equal_by_content() -> None:
+def test_reasons_are_compared_by_value() -> None:
     assert error("a") == error("a") and hash(error("a")) == hash(error("a"))
     assert error("a") != error("b")
     assert error("killed") != KILLED
@@ -59,22 +59,22 @@ def test_reasons_are_equal_by_content() -> None:
         ("killed", Reason("custom", "killed")),
     ],
 )
-def test_requested(text: str, reason: Reason) -> None:
+def test_requested_maps_strings_to_reasons(text: str, reason: Reason) -> None:
     assert requested(text) == reason
 
 
 @pytest.mark.parametrize("reason", [NORMAL, SHUTDOWN])
-def test_a_link_is_silent_about_an_orderly_end(reason: Reason) -> None:
+def test_link_ignores_a_normal_exit_or_shutdown(reason: Reason) -> None:
     assert from_link(PID, reason, trapping=False) is Effect.IGNORED
 
 
 @pytest.mark.parametrize("reason", [error("x"), KILLED, NOCONNECTION, Reason("custom", "x")])
-def test_a_link_passes_a_crash_on(reason: Reason) -> None:
+def test_link_propagates_a_crash(reason: Reason) -> None:
     assert from_link(PID, reason, trapping=False) == linked(PID, reason)
 
 
 @pytest.mark.parametrize("reason", [NORMAL, SHUTDOWN, error("x"), KILLED])
-def test_who_traps_gets_a_message_of_every_linked_end(reason: Reason) -> None:
+def test_trapping_process_gets_a_message_for_every_linked_exit(reason: Reason) -> None:
     assert from_link(PID, reason, trapping=True) is Effect.MESSAGE
 
 
@@ -84,11 +84,11 @@ def test_a_kill_cannot_be_trapped() -> None:
 
 
 @pytest.mark.parametrize("reason", [SHUTDOWN, Reason("custom", "x")])
-def test_other_requests_end_those_who_do_not_trap(reason: Reason) -> None:
+def test_other_exit_requests_terminate_unless_trapped(reason: Reason) -> None:
     assert by_request(reason, trapping=False) is reason
     assert by_request(reason, trapping=True) is Effect.MESSAGE
 
 
-def test_a_request_to_end_normally_ends_nobody() -> None:
+def test_exit_request_with_reason_normal_never_terminates() -> None:
     assert by_request(NORMAL, trapping=False) is Effect.IGNORED
     assert by_request(NORMAL, trapping=True) is Effect.MESSAGE

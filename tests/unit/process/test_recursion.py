@@ -1,6 +1,6 @@
-"""Deep recursion works, endless recursion is a panic, and never does the interpreter die.
+"""Recursion limits: deep recursion works, and infinite recursion panics instead of segfaulting.
 
-Each program runs in an operating-system process of its own, which may die.
+Each program runs in its own OS process, in case the interpreter does crash.
 """
 
 from __future__ import annotations
@@ -60,28 +60,29 @@ def end_of(me, entry, *arguments):
     return (yield from receive(me))[3]
 """
 
-# From 3.12 on calls of C code are not counted, so that a small stack allows fewer of all kinds.
+# Since Python 3.12, C calls do not count towards the recursion limit, so a small stack allows fewer
+# calls of every kind.
 SHARE = 1 if sys.version_info < (3, 12) else 2
 
 OVERFLOWS = {
-    "plain": "endless(0)",
+    "non-suspending": "endless(0)",
     "suspending": "yield from endless_suspending(me, 0)",
     "through C code": "endless_in_c(0)",
     "through comparisons": "[Node()] == [Node()]",
-    "through plain code that suspends": "yield from endless_in_greenlets(me, 0)",
+    "through suspending callbacks": "yield from endless_in_greenlets(me, 0)",
     "in a greenlet": "in_greenlet(lambda: endless(0))()",
     "through C code in a greenlet": "in_greenlet(lambda: endless_in_c(0))()",
 }
 
 
 def finish(process: subprocess.Popen[str]) -> tuple[int, str, str]:
-    """The status and what was printed."""
+    """Wait for the process, and return its exit status, stdout and stderr."""
     with process:
         out, err = process.communicate(timeout=60)
     return process.returncode, out, err
 
 
-def test_plain_calls_a_hundred_thousand_deep(in_own_process: Start) -> None:
+def test_non_suspending_recursion_reaches_depth_100000(in_own_process: Start) -> None:
     ran = in_own_process(
         PROGRAMS
         + """
@@ -99,7 +100,7 @@ def main(me):
     assert finish(ran) == (0, "100000\n" * 3, "")
 
 
-def test_suspending_calls_fifteen_thousand_deep(in_own_process: Start) -> None:
+def test_suspending_recursion_reaches_depth_15000(in_own_process: Start) -> None:
     ran = in_own_process(
         PROGRAMS
         + """
@@ -120,7 +121,7 @@ def main(me):
 
 
 @pytest.mark.parametrize("name", sampled(OVERFLOWS, 7))
-def test_beyond_is_a_panic(in_own_process: Start, name: str) -> None:
+def test_infinite_recursion_panics_with_stack_overflow(in_own_process: Start, name: str) -> None:
     ran = in_own_process(
         PROGRAMS
         + f"""
@@ -143,7 +144,7 @@ def main(me):
         assert line.startswith("Mesh panic at ") and line.endswith(": stack overflow")
 
 
-def test_pre_empted_in_deep_recursion(in_own_process: Start) -> None:
+def test_deep_recursion_can_be_preempted(in_own_process: Start) -> None:
     ran = in_own_process(
         PROGRAMS
         + """
@@ -163,10 +164,9 @@ def main(me):
     assert finish(ran) == (0, "46368\n" * 3, "")
 
 
-@pytest.mark.skipif(sys.version_info < (3, 13), reason="C code may go as deep as Python code")
-def test_no_waiting_at_the_end_of_the_stack(in_own_process: Start) -> None:
-    """There the interpreter has objects that it frees later, and greenlets would free them
-    twice."""
+@pytest.mark.skipif(sys.version_info < (3, 13), reason="C recursion has no separate limit")
+def test_suspending_near_the_stack_limit_panics(in_own_process: Start) -> None:
+    """Near the limit CPython defers deallocations, and a greenlet switch would double-free them."""
     ran = in_own_process(
         PROGRAMS
         + """
@@ -194,10 +194,12 @@ def main(me):
     assert (status, out) == (0, "stack overflow\n" * 5), err
 
 
-@pytest.mark.skipif(not sys.platform.startswith("linux"), reason="limits of the stack of Linux")
+@pytest.mark.skipif(not sys.platform.startswith("linux"), reason="needs Linux stack limits")
 @pytest.mark.parametrize("megabytes", [1, 8])
 @pytest.mark.parametrize("name", ["suspending", "through C code"])
-def test_a_stack_that_must_not_grow(in_own_process: Start, name: str, megabytes: int) -> None:
+def test_overflow_panics_under_a_hard_stack_size_limit(
+    in_own_process: Start, name: str, megabytes: int
+) -> None:
     import resource
 
     def small() -> None:
@@ -219,7 +221,7 @@ def main(me):
     assert err.endswith(": stack overflow\n") and err.count("\n") == 1
 
 
-def test_in_a_thread(in_own_process: Start) -> None:
+def test_overflow_panics_outside_the_main_thread(in_own_process: Start) -> None:
     ran = in_own_process(
         PROGRAMS
         + f"""
@@ -242,7 +244,7 @@ def in_thread():
     assert err.endswith(": stack overflow\n") and err.count("\n") == 1
 
 
-def test_the_limit_is_put_back(in_own_process: Start) -> None:
+def test_recursion_limit_is_restored(in_own_process: Start) -> None:
     ran = in_own_process(
         """
 before = sys.getrecursionlimit()

@@ -1,4 +1,7 @@
-"""What supervisors decide: strategies, kinds of restart, the limit. No processes run."""
+"""Supervisor restart policy: strategies, restart types and restart intensity.
+
+These tests run no processes.
+"""
 
 from __future__ import annotations
 
@@ -12,14 +15,16 @@ CRASH = error("crash")
 
 
 class Family:
-    """A supervision whose children `a`, `b`, … run as the pids 1, 2, …"""
+    """A `Supervision` whose children `a`, `b`, … have the pids 1, 2, …"""
 
-    def __init__(self, strategy: str, *restarts: str, most: int = 3, seconds: int = 5) -> None:
+    def __init__(
+        self, strategy: str, *restarts: str, max_restarts: int = 3, seconds: int = 5
+    ) -> None:
         children = [
             Child(name, lambda: None, restart, 100)
             for name, restart in zip("abcdef", restarts, strict=False)
         ]
-        self.supervision = Supervision(strategy, RestartIntensity(most, seconds), children)
+        self.supervision = Supervision(strategy, RestartIntensity(max_restarts, seconds), children)
         self.numbers = 0
         for child in self.supervision.children:
             self.start(child)
@@ -69,7 +74,9 @@ def names(children: object) -> str:
         ("temporary", NORMAL, False),
     ],
 )
-def test_who_starts_again(restart: str, reason: Reason, again: bool) -> None:
+def test_restart_depends_on_restart_type_and_exit_reason(
+    restart: str, reason: Reason, again: bool
+) -> None:
     family = Family("one_for_one", restart)
     plan = family.exit("a", reason)
     assert names(plan.start) == ("a" if again else "")
@@ -86,7 +93,9 @@ def test_who_starts_again(restart: str, reason: Reason, again: bool) -> None:
         ("rest_for_one", "dc", "bcd"),
     ],
 )
-def test_strategies(strategy: str, stopped: str, started: str) -> None:
+def test_strategy_selects_the_children_to_stop_and_restart(
+    strategy: str, stopped: str, started: str
+) -> None:
     family = Family(strategy, *["permanent"] * 4)
     plan = family.exit("b")
     assert (names(plan.stop), names(plan.start)) == (stopped, started)
@@ -95,7 +104,7 @@ def test_strategies(strategy: str, stopped: str, started: str) -> None:
 
 
 @pytest.mark.parametrize("strategy", ["one_for_all", "rest_for_one"])
-def test_one_that_ended_well_starts_again_with_the_others(strategy: str) -> None:
+def test_normally_exited_transient_child_restarts_with_its_siblings(strategy: str) -> None:
     family = Family(strategy, "permanent", "transient")
     family.exit("b", NORMAL)
     assert (family.running, family.listed) == ("a", "ab")
@@ -104,7 +113,7 @@ def test_one_that_ended_well_starts_again_with_the_others(strategy: str) -> None
 
 
 @pytest.mark.parametrize("strategy", ["one_for_all", "rest_for_one"])
-def test_temporary_children_are_dropped_with_the_others(strategy: str) -> None:
+def test_temporary_child_is_removed_when_its_siblings_restart(strategy: str) -> None:
     family = Family(strategy, "permanent", "temporary", "permanent")
     plan = family.exit("a")
     assert (names(plan.stop), names(plan.start)) == ("cb", "ac")
@@ -112,13 +121,13 @@ def test_temporary_children_are_dropped_with_the_others(strategy: str) -> None:
     assert family.listed == "ac"
 
 
-def test_rest_for_one_leaves_temporary_children_before_it() -> None:
+def test_rest_for_one_does_not_stop_earlier_temporary_children() -> None:
     family = Family("rest_for_one", "temporary", "permanent")
     family.carry_out(family.exit("b"))
     assert family.listed == family.running == "ab"
 
 
-def test_exits_of_strangers_are_ignored() -> None:
+def test_exits_of_unknown_pids_are_ignored() -> None:
     family = Family("one_for_all", "permanent")
     plan = family.supervision.exited(dead(99), CRASH, 0.0)
     assert (plan.stop, plan.start, plan.failure) == ([], [], None)
@@ -130,8 +139,8 @@ def test_exits_of_strangers_are_ignored() -> None:
     assert family.running == "a"
 
 
-def test_a_stopped_child_is_no_failure() -> None:
-    family = Family("one_for_one", "permanent", most=0)
+def test_deliberately_stopped_child_is_not_a_failure() -> None:
+    family = Family("one_for_one", "permanent", max_restarts=0)
     pid = family.supervision.children[0].pid
     assert pid is not None
     family.supervision.stopped(family.supervision.children[0])
@@ -139,8 +148,8 @@ def test_a_stopped_child_is_no_failure() -> None:
 
 
 class TestLimit:
-    def test_so_many_and_no_more(self) -> None:
-        family = Family("one_for_one", "permanent", "permanent", most=2, seconds=10)
+    def test_exceeding_max_restarts_fails_the_supervisor(self) -> None:
+        family = Family("one_for_one", "permanent", "permanent", max_restarts=2, seconds=10)
         for now in (0.0, 1.0):
             plan = family.exit("a", now=now)
             assert plan.failure is None
@@ -149,8 +158,8 @@ class TestLimit:
         assert plan.failure == "restart limit exceeded: 2 restarts in 10 seconds"
         assert (names(plan.stop), plan.start) == ("b", [])
 
-    def test_none(self) -> None:
-        family = Family("one_for_one", "permanent", most=0)
+    def test_zero_max_restarts_fails_on_the_first_crash(self) -> None:
+        family = Family("one_for_one", "permanent", max_restarts=0)
         assert family.exit("a").failure is not None
 
     def test_the_window_slides(self) -> None:
@@ -158,32 +167,32 @@ class TestLimit:
         times = [0.0, 5.0, 10.5, 15.5, 16.0]
         assert [limit.allows(now) for now in times] == [True, True, True, True, False]
 
-    def test_what_is_refused_is_not_recorded(self) -> None:
+    def test_denied_restart_is_not_recorded(self) -> None:
         limit = RestartIntensity(1, 10)
         assert [limit.allows(now) for now in (0.0, 9.0, 10.5)] == [True, False, True]
 
-    def test_one_failure_counts_once(self) -> None:
-        family = Family("one_for_all", *["permanent"] * 5, most=1)
+    def test_restarting_several_children_counts_as_one_restart(self) -> None:
+        family = Family("one_for_all", *["permanent"] * 5, max_restarts=1)
         plan = family.exit("c")
         assert plan.failure is None
         assert len(plan.start) == 5
 
-    def test_what_does_not_start_again_does_not_count(self) -> None:
-        family = Family("one_for_one", "temporary", "transient", "permanent", most=0)
+    def test_exit_without_a_restart_does_not_count(self) -> None:
+        family = Family("one_for_one", "temporary", "transient", "permanent", max_restarts=0)
         assert family.exit("a").failure is None
         assert family.exit("b", NORMAL).failure is None
 
-    def test_children_are_stopped_last_to_first(self) -> None:
-        family = Family("rest_for_one", *["permanent"] * 4, most=0)
+    def test_children_are_stopped_in_reverse_order(self) -> None:
+        family = Family("rest_for_one", *["permanent"] * 4, max_restarts=0)
         assert names(family.exit("b").stop) == "dca"
 
 
 class TestTemplate:
-    def test_the_template_does_not_run(self) -> None:
+    def test_template_is_not_started(self) -> None:
         family = Family("simple_one_for_one", "permanent")
         assert (family.running, family.listed, family.supervision.count) == ("", "", 0)
 
-    def test_children_are_made_from_it(self) -> None:
+    def test_children_are_created_from_the_template(self) -> None:
         family = Family("simple_one_for_one", "permanent")
         for _ in range(3):
             child = family.supervision.add()
@@ -194,7 +203,7 @@ class TestTemplate:
         assert names(plan.start) == "a" and plan.stop == []
         assert family.supervision.count == 2
 
-    def test_those_that_ended_well_are_forgotten(self) -> None:
+    def test_normally_exited_transient_children_are_removed(self) -> None:
         family = Family("simple_one_for_one", "transient")
         child = family.supervision.add()
         assert child is not None
@@ -202,8 +211,8 @@ class TestTemplate:
         family.exit("a", NORMAL)
         assert family.listed == ""
 
-    def test_other_strategies_have_none(self) -> None:
+    def test_other_strategies_cannot_add_children(self) -> None:
         assert Family("one_for_one", "permanent").supervision.add() is None
 
-    def test_without_a_child_there_is_none(self) -> None:
+    def test_cannot_add_a_child_without_a_template(self) -> None:
         assert Supervision("simple_one_for_one", RestartIntensity(1, 1), []).add() is None

@@ -45,7 +45,7 @@ PROCESS_WIDE = {
     "sql.sqlite.session": {"_workers"},
 }
 
-UNTIDY = """
+LEAKY_PROGRAM = """
 from meshrt.node import api
 from meshrt.process.behaviours.service import Service
 from meshrt.process.core.process import NAMES
@@ -77,7 +77,7 @@ def is_initial(container: object) -> bool:
         return len(container) == 0
     if hasattr(container, "held"):
         return not container.held
-    # Without `__init__`, which may register the new object.
+    # Skip `__init__`, which may register the new object.
     fresh: Any = object.__new__(type(container))
     fresh.clear()
     return fields(container) == fields(fresh)
@@ -87,7 +87,7 @@ def test_a_run_leaves_no_state_behind(program: Program, monkeypatch: pytest.Monk
     monkeypatch.setenv("MESH_MAILBOX_WARN", "1000")
     before = Process.send, Process.send_all, list(FAST_SEND)
     for _ in range(2):
-        ran = program(UNTIDY, halt=True)
+        ran = program(LEAKY_PROGRAM, halt=True)
         assert (ran.status, ran.log) == (0, [1, None, "", 0, 7, 0, 0]), ran.error
         assert (Process.send, Process.send_all, FAST_SEND) == before
         assert [one for one in REGISTERED.values() if not is_initial(one)] == []

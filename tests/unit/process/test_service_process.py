@@ -1,4 +1,4 @@
-"""Services without the compiler: requests, answers, and what becomes of those never answered."""
+"""The service runtime, tested without the compiler: calls, casts, replies and failures."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def till(program: Program, request: pytest.FixtureRequest) -> Program:
     return lambda source: program(TILL.replace("BRIEF", brief) + source)
 
 
-def test_calls_and_casts(till: Program) -> None:
+def test_calls_and_casts_read_and_update_the_state(till: Program) -> None:
     ran = till("""
 def main(me):
     pid = Till.start(10)
@@ -60,7 +60,7 @@ def main(me):
     assert (ran.status, ran.log, ran.error) == (0, [10, 20, 20, 21, True], "")
 
 
-def test_a_call_before_the_service_has_begun(till: Program) -> None:
+def test_call_before_the_service_starts_is_served(till: Program) -> None:
     ran = till("""
 def main(me):
     yield from settle(me)
@@ -85,7 +85,7 @@ def main(me):
     assert ran.log == [5, *[("answer", n) for n in range(5)]]
 
 
-def test_a_failing_handler_ends_the_service_and_its_callers(till: Program) -> None:
+def test_handler_panic_crashes_the_service_and_its_callers(till: Program) -> None:
     ran = till("""
 def main(me):
     pid = Till.start(0)
@@ -108,7 +108,7 @@ def main(me):
     assert ran.status == 0
 
 
-def test_a_handler_that_fails_at_once(till: Program) -> None:
+def test_handler_panic_in_an_idle_service_fails_the_call(till: Program) -> None:
     ran = till("""
 def main(me):
     pid = Till.start(0)
@@ -124,7 +124,7 @@ def main(me):
     assert ran.error == "Mesh panic at program.mpl:15: broken\n"
 
 
-def test_a_handler_that_writes_to_its_service_and_fails(till: Program) -> None:
+def test_handler_that_signals_itself_and_panics_fails_only_its_caller(till: Program) -> None:
     ran = till(
         """
 def on_note(me, cash, how):
@@ -161,7 +161,7 @@ def main(me):
 
 
 @pytest.mark.parametrize("reason", ["KILLED", "SHUTDOWN"])
-def test_a_service_that_is_stopped_fails_its_callers(till: Program, reason: str) -> None:
+def test_stopping_a_service_fails_its_callers(till: Program, reason: str) -> None:
     ran = till(f"""
 def main(me):
     pid = Till.start(0)
@@ -184,7 +184,7 @@ def main(me):
     assert ran.log == [f"service call failed: {text}"] * 3 + ["service call failed: noproc"]
 
 
-def test_a_service_killed_between_the_request_and_its_turn(till: Program) -> None:
+def test_call_fails_if_the_service_is_killed_before_handling_it(till: Program) -> None:
     ran = till("""
 def main(me):
     pid = Till.start(0)
@@ -198,7 +198,7 @@ def main(me):
     assert ran.log == ["service call failed: killed"]
 
 
-def test_a_caller_that_ends_is_not_answered(till: Program) -> None:
+def test_reply_to_a_dead_caller_is_dropped(till: Program) -> None:
     ran = till("""
 def main(me):
     pid = Till.start(0)
@@ -213,8 +213,8 @@ def main(me):
     assert ran.log == [1, 0]
 
 
-def test_a_call_given_up_keeps_its_arguments(till: Program) -> None:
-    # Requests are used again, but not one that a service has still to handle.
+def test_abandoned_call_retains_its_arguments(till: Program) -> None:
+    # Request objects are reused, but not while a service has yet to handle them.
     ran = till("""
 def on_note(me, cash, text):
     log.append(text)
@@ -243,7 +243,7 @@ def main(me):
     assert ran.log == ["first", "given up", "last"]
 
 
-def test_an_answered_request_keeps_nothing_alive(till: Program) -> None:
+def test_completed_request_releases_its_arguments(till: Program) -> None:
     ran = till("""
 import weakref
 
@@ -269,7 +269,7 @@ def main(me):
     assert ran.log == [True]
 
 
-def test_exit_signals_reach_a_waiting_caller_at_once(till: Program) -> None:
+def test_exit_signal_interrupts_a_blocked_caller_immediately(till: Program) -> None:
     ran = till("""
 def main(me):
     pid = Till.start(0)
@@ -287,7 +287,7 @@ def main(me):
 @pytest.mark.parametrize(
     "target", ["NULL_PID", "idle_one", "other", "local(12345)", "dead_one", "me"]
 )
-def test_what_is_no_such_service(till: Program, target: str) -> None:
+def test_call_to_a_dead_or_wrong_process_fails(till: Program, target: str) -> None:
     ran = till(f"""
 Other = Service("Main.Other")
 other_peek = Other.call("peek", on_peek)
@@ -331,7 +331,7 @@ def main(me):
     assert (ran.log, ran.error) == ([7], "")
 
 
-def test_requests_of_other_nodes(till: Program) -> None:
+def test_remote_requests_are_validated(till: Program) -> None:
     ran = till("""
 from meshrt.process.behaviours.service import accept
 
@@ -390,7 +390,7 @@ def main(me):
     assert ran.log == ["service call failed: service call failed: calling itself"]
 
 
-def test_callers_share_the_processor_with_others(till: Program) -> None:
+def test_busy_caller_does_not_starve_other_processes(till: Program) -> None:
     ran = till("""
 def eager(me, pid):
     while True:
@@ -407,7 +407,7 @@ def main(me):
     assert ran.log == [0, 1, 2]
 
 
-def test_a_handler_is_pre_empted(program: Program) -> None:
+def test_handler_can_be_preempted(program: Program) -> None:
     ran = program("""
 from meshrt.process.behaviours.service import Service
 
@@ -426,7 +426,7 @@ def main(me):
     assert ran.log == [10946]
 
 
-def test_plain_code_calls_too(till: Program) -> None:
+def test_non_suspending_code_can_call_a_service(till: Program) -> None:
     ran = till("""
 def main(me):
     pid = Till.start(3)

@@ -1,5 +1,7 @@
-"""Services, jobs and timers while the timer signal comes as often as can be: no call is lost
-or answered twice, no state is torn."""
+"""Stress tests of services, jobs and timers under very frequent preemption.
+
+No call may be lost or replied to twice, and no state may be corrupted.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +15,7 @@ from meshrt.process.scheduling import preemption
 
 Program = Callable[..., Any]
 
-FIRE = """
+SUM_SERVICE = """
 from meshrt.process.behaviours import job
 from meshrt.process.behaviours.service import Service
 from meshrt.values import Ok
@@ -65,10 +67,10 @@ def fast_ticks(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(preemption, "TICK", 0.0002)
 
 
-def test_calls_under_fire(program: Program, fast_ticks: None) -> None:
+def test_each_call_is_handled_exactly_once(program: Program, fast_ticks: None) -> None:
     rounds, clients = 30, 8
     ran = program(
-        FIRE
+        SUM_SERVICE
         + """
 def main(me):
     service = Sum.start((0, 0))
@@ -90,9 +92,11 @@ def main(me):
     assert ran.log == [(total, 6 * clients * rounds + len(waits))]
 
 
-def test_jobs_under_fire(program: Program, fast_ticks: None) -> None:
+def test_jobs_return_correct_results_and_leak_no_processes(
+    program: Program, fast_ticks: None
+) -> None:
     ran = program(
-        FIRE
+        SUM_SERVICE
         + """
 def main(me):
     outcomes = yield from job.map_jobs(me, range(200), lambda n: burn(n % 12))
@@ -110,9 +114,9 @@ def main(me):
     assert ran.log == [True, *[True, False] * 10, 1]
 
 
-def test_services_killed_under_fire(program: Program, fast_ticks: None) -> None:
+def test_killing_a_busy_service_fails_all_its_callers(program: Program, fast_ticks: None) -> None:
     ran = program(
-        FIRE
+        SUM_SERVICE
         + """
 def patient(me, boss, service):
     try:
@@ -140,8 +144,8 @@ def main(me):
     assert len(messages) == 40
 
 
-def test_tickers_for_days() -> None:
-    """As `Timer.sleep` in tickers uses it, with a clock that jumps: the heap does not grow."""
+def test_timer_heap_stays_bounded_with_long_running_tickers() -> None:
+    """Simulate periodic processes that call `Timer.sleep`, using a fake clock."""
     timers = Timers()
     ticks = 0
 
@@ -150,7 +154,7 @@ def test_tickers_for_days() -> None:
         ticks += 1
         timers.cancel(timer)
         timers.start(timer.due + 1.0, tick, awaited=True)
-        # A timed receive that a message ends before its time.
+        # Simulate a receive with a timeout that a message completes early.
         timers.cancel(timers.start(timer.due + 3600.0, tick, awaited=True))
 
     for n in range(10):

@@ -1,5 +1,8 @@
-"""Actors that work on shared versions of maps, sets and lists, and are interrupted all the time
-in the program's own Eq and Hash: they compute, wait, fail, and are killed there."""
+"""Stress test of maps, sets and lists that actors share under frequent preemption.
+
+The actors compute, suspend, panic and are killed inside user-defined `Eq` and `Hash` methods, in
+the middle of collection operations.
+"""
 
 from __future__ import annotations
 
@@ -14,8 +17,8 @@ from meshrt.values.structural import OWN_EQUALITY
 
 Program = Callable[..., Any]
 
-# Versions are (value, model): a Map with a dict, a Set with a list, or a List with a list of
-# numbers. All actors take any of them, make new ones and check old ones.
+# Each version is a (value, model) pair: a Map with a dict, or a Set or List with a list of numbers.
+# Every actor picks random versions, and either checks them or derives new ones.
 WORKERS = """
 import random
 from meshrt.std.list import contains, concat
@@ -194,7 +197,7 @@ def main(me):
 
 @pytest.fixture
 def own_equality() -> Any:
-    """The program's classes go when it has ended."""
+    """Unregister the program's classes after the test."""
     before = set(OWN_EQUALITY)
     yield
     OWN_EQUALITY.clear()
@@ -202,7 +205,7 @@ def own_equality() -> Any:
 
 
 @pytest.mark.parametrize("seed", range(1, 5))
-def test_versions_are_what_they_were(
+def test_interrupted_operations_leave_all_versions_intact(
     program: Program, own_equality: None, monkeypatch: pytest.MonkeyPatch, seed: int
 ) -> None:
     monkeypatch.setattr(preemption, "TICK", 0.0001 * seed)

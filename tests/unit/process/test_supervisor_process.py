@@ -1,4 +1,4 @@
-"""Supervisors as processes: starting, stopping, restarting, and a storm of kills."""
+"""Supervisor processes: starting, stopping and restarting children, and a chaos test."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def tree(program: Program) -> Program:
     return lambda source, **given: program(SUPERVISORS + source, **given)
 
 
-def test_children_run_when_it_has_started(tree: Program) -> None:
+def test_children_are_running_when_start_returns(tree: Program) -> None:
     ran = tree("""
 def main(me):
     pid = yield from start_supervisor(
@@ -59,7 +59,7 @@ def main(me):
     assert ran.log == [3, True, False]
 
 
-def test_it_can_be_linked_to_its_starter(tree: Program) -> None:
+def test_supervisor_can_be_linked_to_its_caller(tree: Program) -> None:
     ran = tree("""
 def main(me):
     pid = yield from start_supervisor(me, sup("one_for_one"), True)
@@ -68,7 +68,7 @@ def main(me):
     assert ran.log == [True]
 
 
-def test_a_brutal_kill_does_not_wait_for_a_terminate_clause(tree: Program) -> None:
+def test_brutal_kill_skips_the_terminate_clause(tree: Program) -> None:
     ran = tree("""
 def main(me):
     pid = yield from start_supervisor(
@@ -82,7 +82,7 @@ def main(me):
     assert ran.log == ["b ends", "shutdown"]
 
 
-def test_one_that_does_not_end_in_time_is_killed(tree: Program) -> None:
+def test_child_is_killed_after_the_shutdown_timeout(tree: Program) -> None:
     ran = tree("""
 def main(me):
     pid = yield from start_supervisor(
@@ -97,7 +97,7 @@ def main(me):
     assert ran.log == [0, "killed", 0]
 
 
-def test_a_computing_child_is_killed_too(tree: Program) -> None:
+def test_cpu_bound_child_can_be_stopped(tree: Program) -> None:
     ran = tree("""
 def main(me):
     pid = yield from start_supervisor(
@@ -109,7 +109,7 @@ def main(me):
     assert ran.log == [0]
 
 
-def test_a_kill_of_the_supervisor_takes_the_tree_along(tree: Program) -> None:
+def test_killing_the_supervisor_kills_the_whole_tree(tree: Program) -> None:
     ran = tree("""
 def main(me):
     inner = sup("one_for_one", Child("w", lambda: spawn(quiet), "permanent", 10))
@@ -124,7 +124,7 @@ def main(me):
     assert ran.log == [6, 1]
 
 
-def test_the_starter_of_one_that_fails_goes_on(tree: Program) -> None:
+def test_caller_survives_a_failed_supervisor_start(tree: Program) -> None:
     ran = tree("""
 def fails():
     raise Panic("not today")
@@ -140,7 +140,7 @@ def main(me):
     assert ran.error.splitlines()[1:] == ["Mesh supervisor Sup: child b did not start: not today"]
 
 
-def test_a_restart_that_fails_ends_the_supervisor(tree: Program) -> None:
+def test_failed_restart_terminates_the_supervisor(tree: Program) -> None:
     ran = tree("""
 starts = [lambda: spawn(quiet)]
 
@@ -159,7 +159,7 @@ def main(me):
     assert ran.log == ["child a did not start: no more"]
 
 
-# What a start function does after it has started a process.
+# The code that a start function runs after it has spawned its process.
 AFTERWARDS = {
     "waits": "yield from me.sleep(100_000)",
     "computes": "yield from forever(me) or ()",
@@ -167,7 +167,7 @@ AFTERWARDS = {
 
 
 @pytest.mark.parametrize("what", AFTERWARDS)
-def test_a_kill_in_the_middle_of_a_start_leaves_nothing_behind(tree: Program, what: str) -> None:
+def test_kill_during_a_child_start_leaks_no_process(tree: Program, what: str) -> None:
     ran = tree(f"""
 def start(me):
     pid = spawn(quiet)
@@ -189,7 +189,7 @@ def main(me):
     assert ran.log == ["killed", True, 2]
 
 
-def test_a_start_that_fails_leaves_nothing_behind(tree: Program) -> None:
+def test_failed_child_start_leaks_no_process(tree: Program) -> None:
     ran = tree("""
 def start(me):
     spawn(stubborn)
@@ -206,7 +206,7 @@ def main(me):
     assert ran.log == [False, 1]
 
 
-def test_a_child_that_ended_before_it_was_linked(tree: Program) -> None:
+def test_child_that_exits_before_it_is_linked_is_restarted_by_exit_reason(tree: Program) -> None:
     ran = tree("""
 def short(me):
     log.append("runs")
@@ -230,7 +230,7 @@ def main(me):
     assert ran.log == ["runs", "runs", "runs", 0]
 
 
-def test_what_a_supervisor_is_asked_by_its_start_functions(tree: Program) -> None:
+def test_start_function_cannot_call_its_own_supervisor(tree: Program) -> None:
     ran = tree("""
 def curious(me):
     try:
@@ -246,7 +246,7 @@ def main(me):
     assert ran.log == ["service call failed: calling itself"]
 
 
-def test_the_limit_is_respected(tree: Program) -> None:
+def test_supervisor_exits_when_the_restart_limit_is_exceeded(tree: Program) -> None:
     ran = tree("""
 def main(me):
     pid = yield from start_supervisor(
@@ -315,7 +315,7 @@ def main(me):
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_a_tree_is_whole_after_a_storm(tree: Program, seed: int) -> None:
+def test_tree_recovers_from_random_kills(tree: Program, seed: int) -> None:
     source = "from meshrt.process.core.reason import requested\n" + STORM
     ran = tree(source.replace("SEED", str(seed)).replace("KILLS", "300"))
     assert ran.log == [True, *[5] * 6, True, 1]

@@ -1,4 +1,4 @@
-"""Long calls of C code, made while other processes go on."""
+"""Offloading of long C calls to threads, so that other processes continue to run."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def long_search():
 
 @pytest.fixture
 def blocked(monkeypatch: pytest.MonkeyPatch) -> tuple[threading.Event, threading.Event]:
-    """Make searches block. Return the events that report the start and that release the search."""
+    """Patch searches to block, and return two events: "search started" and "release the search"."""
     begun, released = threading.Event(), threading.Event()
     search = pattern.search
 
@@ -89,15 +89,17 @@ def main(me):
     assert ran.status == 0
 
 
-def test_a_long_search_is_made_aside(program: Program, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_long_searches_run_in_a_thread(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
     threads = []
     search = pattern.search
 
-    def search_and_tell(*arguments: Any) -> Any:
+    def recording_search(*arguments: Any) -> Any:
         threads.append(threading.current_thread())
         return search(*arguments)
 
-    monkeypatch.setattr(pattern, "search", search_and_tell)
+    monkeypatch.setattr(pattern, "search", recording_search)
     source = """
 from meshrt.std import regex
 from meshrt.regex.pattern import Regex
@@ -114,10 +116,10 @@ def main(me):
     assert [thread is threading.main_thread() for thread in threads] == [True] * 3 + [False] * 3
 
 
-def test_search_runs_in_place_where_a_process_cannot_be_parked(
+def test_search_runs_inline_where_the_process_cannot_be_parked(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """An example is a program's hash function, which the standard library calls."""
+    """An example is a user-defined hash function that the standard library calls."""
     threads = []
     monkeypatch.setattr(pattern, "search", lambda *_: threads.append(threading.current_thread()))
     source = """

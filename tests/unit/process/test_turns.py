@@ -1,5 +1,7 @@
-"""Turns that another Trio task takes for the dispatcher, which sleeps: `hooks.in_turn`; and who
-else has one."""
+"""Scheduler turns that another Trio task runs while the dispatcher sleeps (`hooks.in_turn`).
+
+The module also checks that socket traffic does not starve timers.
+"""
 
 from __future__ import annotations
 
@@ -11,8 +13,8 @@ import pytest
 
 Program = Callable[..., Any]
 
-# `outside(body)` runs `body(hold)` in a Trio task when the dispatcher sleeps. The program
-# lives until the task is over. `waked` counts how often the dispatcher was woken.
+# `outside(body)` runs `body()` in a Trio task once the dispatcher is asleep, and the program stays
+# alive until that task finishes. `count_waking()` logs each wakeup of the dispatcher.
 OUTSIDE = """
 from meshrt.process.core.scheduler import scheduler
 
@@ -42,8 +44,8 @@ def listener(me):
 """
 
 
-class TestATurnInATrioTask:
-    def test_steps_what_it_makes_runnable_without_the_dispatcher(self, program: Program) -> None:
+class TestTurnInTrioTask:
+    def test_runs_woken_processes_without_the_dispatcher(self, program: Program) -> None:
         ran = program(
             OUTSIDE
             + """
@@ -64,7 +66,7 @@ def main(me):
         )
         assert (ran.status, ran.log[:2]) == (0, [(1, "passed on"), 1])
 
-    def test_is_none_when_the_dispatcher_is_awake(self, program: Program) -> None:
+    def test_defers_to_the_dispatcher_if_it_is_awake(self, program: Program) -> None:
         ran = program(
             OUTSIDE
             + """
@@ -84,7 +86,7 @@ def main(me):
         )
         assert ran.log == ["not yet", "first", "second", "done"]
 
-    def test_that_starts_a_timer_wakes_the_dispatcher_for_it(self, program: Program) -> None:
+    def test_earlier_timer_wakes_the_dispatcher(self, program: Program) -> None:
         ran = program(
             OUTSIDE
             + """
@@ -106,7 +108,7 @@ def main(me):
         )
         assert ran.log == ["begun", True]
 
-    def test_that_starts_a_later_timer_does_not_wake_it(self, program: Program) -> None:
+    def test_later_timer_does_not_wake_the_dispatcher(self, program: Program) -> None:
         ran = program(
             OUTSIDE
             + """
@@ -128,7 +130,7 @@ def main(me):
         )
         assert ran.log == ["over", "woken"]
 
-    def test_leaves_what_is_too_much_to_the_dispatcher(self, program: Program) -> None:
+    def test_hands_excess_work_to_the_dispatcher(self, program: Program) -> None:
         ran = program(
             OUTSIDE
             + """
@@ -152,7 +154,7 @@ def main(me):
         )
         assert ran.log == ["left", "spun"]
 
-    def test_may_begin_an_operation_of_trio(self, program: Program) -> None:
+    def test_process_can_start_a_trio_operation(self, program: Program) -> None:
         ran = program(
             OUTSIDE
             + """
@@ -176,7 +178,7 @@ def main(me):
         )
         assert (ran.status, ran.log) == (0, ["begun", 55, "again"])
 
-    def test_is_left_by_one_that_computes(self, program: Program) -> None:
+    def test_cpu_bound_process_is_preempted(self, program: Program) -> None:
         ran = program(
             OUTSIDE
             + """
@@ -198,7 +200,7 @@ def main(me):
         )
         assert (ran.status, ran.log) == (0, ["beside it"])
 
-    def test_that_raises_wakes_the_dispatcher(self, program: Program) -> None:
+    def test_exception_wakes_the_dispatcher(self, program: Program) -> None:
         ran = program(
             OUTSIDE
             + """
@@ -221,7 +223,7 @@ def main(me):
         )
         assert (ran.status, ran.log) == (0, ["broken", "before"])
 
-    def test_may_be_the_end_of_the_program(self, program: Program) -> None:
+    def test_crash_of_main_terminates_the_program(self, program: Program) -> None:
         ran = program(
             OUTSIDE
             + """
@@ -237,7 +239,7 @@ def main(me):
         assert ran.status == 1
         assert "the end" in ran.error
 
-    def test_without_work_sets_no_timer_that_would_wake_the_program(self, program: Program) -> None:
+    def test_empty_turn_does_not_arm_the_preemption_timer(self, program: Program) -> None:
         ran = program(
             OUTSIDE
             + """
@@ -261,9 +263,9 @@ def main(me):
         assert ran.log == [False, "work", True]
 
 
-@pytest.mark.skipif(not hasattr(select, "epoll"), reason="sockets are waited for by Trio")
-def test_timers_go_on_beside_a_conversation(program: Program) -> None:
-    """Each message of its comes a moment after the answer to the last: nobody ever waits for it."""
+@pytest.mark.skipif(not hasattr(select, "epoll"), reason="needs the epoll reactor")
+def test_constant_socket_traffic_does_not_starve_timers(program: Program) -> None:
+    """Each request arrives just after the previous reply, so the reactor never has to block."""
     ran = program("""
 import select, socket
 from importlib import import_module
