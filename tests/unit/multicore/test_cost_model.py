@@ -1,4 +1,4 @@
-"""What is learned of the functions that jobs call."""
+"""Cost model: run time estimates for the functions that jobs call."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from meshrt.process import NULL_PID
 from meshrt.process.core.scheduler import scheduler
 
 
-def test_a_reply_counts_before_its_job_has_a_turn() -> None:
-    known = CostEstimate(test_a_reply_counts_before_its_job_has_a_turn.__code__)
+def test_reply_updates_estimate_before_job_resumes() -> None:
+    known = CostEstimate(test_reply_updates_estimate_before_job_resumes.__code__)
     known.note(2 * MIN_SECONDS)
     _Reply(NULL_PID, known).deliver(None)
     assert not known.is_brief()
@@ -20,7 +20,7 @@ def test_a_reply_counts_before_its_job_has_a_turn() -> None:
     assert known.is_brief()
 
 
-def test_one_job_of_each_burst_shows_how_long_they_take(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_one_job_per_large_burst_is_timed_locally(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(scheduler, "nursery", None, raising=False)
     cores = Cores(2)
     for jobs, probes in ((1000, 1), (20, 0), (500, 1)):

@@ -1,5 +1,7 @@
-"""Programs whose jobs are done on all cores: the same as on one, whatever happens to the
-workers."""
+"""End-to-end tests of multicore jobs.
+
+Results must be the same as on one core, even if workers crash or cannot start.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +21,7 @@ from tests.support.tiers import sampled
 ROOT = Path(__file__).parents[3]
 PROGRAMS = ROOT / "tests/programs/actors/cores"
 
-# `place()` is the process of the operating system in which it is called.
+# `place()` returns the ID of the OS process in which it is called.
 PRELUDE = """
 fn work(n) when n < 2 = n
 fn work(n) = work(n - 1) + work(n - 2)
@@ -50,7 +52,7 @@ Start = Callable[..., subprocess.Popen[str]]
 
 @pytest.fixture
 def start(tmp_path: Path) -> Iterator[Start]:
-    """Start a program with two workers; it is killed after the test."""
+    """Return a function that starts a program, on two cores by default. Kill it at teardown."""
     started: list[subprocess.Popen[str]] = []
 
     def start(source: str, cores: int = 2, command: tuple[str, ...] = ()) -> subprocess.Popen[str]:
@@ -75,7 +77,7 @@ def start(tmp_path: Path) -> Iterator[Start]:
 
 
 def printed(process: subprocess.Popen[str]) -> list[str]:
-    """What a program prints, which must succeed and have nothing to complain about."""
+    """Return the program's output lines, asserting that it exits with 0 and stderr is empty."""
     output, errors = process.communicate(timeout=60)
     assert errors == ""
     assert process.returncode == 0
@@ -87,7 +89,7 @@ def printed(process: subprocess.Popen[str]) -> list[str]:
     sampled(sorted([*PROGRAMS.glob("*.mpl"), PROGRAMS / "modules"]), 4),
     ids=lambda path: path.stem,
 )
-def test_the_same_on_any_number_of_cores(program: Path) -> None:
+def test_output_is_independent_of_core_count(program: Path) -> None:
     seen = []
     for cores in ("1", "2", "5"):
         done = forking.run(
@@ -102,7 +104,7 @@ def test_the_same_on_any_number_of_cores(program: Path) -> None:
     assert seen[0] == seen[1] == seen[2]
 
 
-def test_workers_do_the_work(start: Start) -> None:
+def test_jobs_run_in_worker_processes(start: Start) -> None:
     source = """
 fn main() do
   println("${workers().contains(place())}")
@@ -114,12 +116,12 @@ end
     assert printed(start(source)) == ["false", "2"]
 
 
-def test_one_core_has_no_workers(start: Start) -> None:
+def test_single_core_starts_no_workers(start: Start) -> None:
     source = 'fn main() do println("${places(40) == [place()]}") end'
     assert printed(start(source, cores=1)) == ["true"]
 
 
-def test_what_has_effects_stays(start: Start) -> None:
+def test_jobs_with_side_effects_run_locally(start: Start) -> None:
     source = """
 fn main() do
   workers()
@@ -135,7 +137,7 @@ end
     assert printed(start(source)) == ["true"]
 
 
-def test_a_built_program(start: Start, tmp_path: Path) -> None:
+def test_built_executable_uses_workers(start: Start, tmp_path: Path) -> None:
     source = 'fn main() do println("${workers().length()}") end'
     start(source).communicate()
     forking.run(
@@ -147,8 +149,8 @@ def test_a_built_program(start: Start, tmp_path: Path) -> None:
     assert printed(start(source, command=(str(tmp_path / "program"),))) == ["2"]
 
 
-def changed(module: str, name: str, value: object, file: Path) -> tuple[str, ...]:
-    """The command that runs a program with another value of a constant of the runtime."""
+def command_with_override(module: str, name: str, value: object, file: Path) -> tuple[str, ...]:
+    """Return a command that runs `file` with one runtime constant overridden."""
     text = (
         f"import sys, meshrt.multicore.{module} as changed; changed.{name} = {value!r}; "
         "from meshc.cli import main; sys.exit(main())"
@@ -156,7 +158,7 @@ def changed(module: str, name: str, value: object, file: Path) -> tuple[str, ...
     return sys.executable, "-c", text, "run", str(file)
 
 
-def test_workers_without_work_end(start: Start, tmp_path: Path) -> None:
+def test_idle_workers_exit(start: Start, tmp_path: Path) -> None:
     source = """
 fn wait_for_end(pid :: String) do
   case File.read("/proc/${pid}/stat") do
@@ -172,11 +174,11 @@ fn main() do
   println("${workers().filter(fn each -> before.contains(each) end)}")
 end
 """
-    command = changed("driver", "_IDLE", 0.05, tmp_path / "program.mpl")
+    command = command_with_override("driver", "_IDLE", 0.05, tmp_path / "program.mpl")
     assert printed(start(source, command=command)) == ["[]"]
 
 
-def test_workers_that_cannot_be_started(start: Start, tmp_path: Path) -> None:
+def test_jobs_run_locally_if_workers_cannot_start(start: Start, tmp_path: Path) -> None:
     source = """
 fn main() do
   println("${places(200) == [place()]}")
@@ -184,11 +186,13 @@ fn main() do
 Job.await(job) end).last()}")
 end
 """
-    command = changed("fork_server", "_COMMAND", "raise SystemExit", tmp_path / "program.mpl")
+    command = command_with_override(
+        "fork_server", "_COMMAND", "raise SystemExit", tmp_path / "program.mpl"
+    )
     assert printed(start(source, command=command)) == ["true", "Ok(6964)"]
 
 
-def test_the_work_of_killed_workers_is_done_again(start: Start) -> None:
+def test_jobs_of_killed_workers_are_retried(start: Start) -> None:
     source = """
 fn main() do
   let before = workers()
@@ -202,7 +206,7 @@ end
     assert printed(start(source)) == ["[0, 1, 2, 3, 4, 5, 6, 7]", "[]"]
 
 
-def test_a_killed_job_stops_its_worker(start: Start) -> None:
+def test_killing_a_job_stops_its_worker(start: Start) -> None:
     source = """
 fn main() do
   workers()
@@ -220,7 +224,7 @@ end
     ]
 
 
-def test_jobs_end_with_their_owner(start: Start) -> None:
+def test_jobs_exit_with_their_owner(start: Start) -> None:
     source = """
 actor owner(boss) do
   let _ = Job.map((0..10).to_list(), forever)
@@ -238,7 +242,7 @@ end
 
 
 @pytest.mark.slow
-def test_any_number_of_killed_jobs_and_workers(start: Start) -> None:
+def test_pool_survives_random_kills_of_jobs_and_workers(start: Start) -> None:
     source = """
 actor owner(endless) do
   Job.map((0..30).to_list(), fn n -> if n == endless do forever(n) else work(12 + n % 12) end end)
@@ -277,7 +281,7 @@ end
 
 
 @pytest.mark.slow
-def test_a_short_job_behind_endless_ones(start: Start) -> None:
+def test_infinite_jobs_do_not_starve_short_jobs(start: Start) -> None:
     source = """
 fn main() do
   workers()
@@ -290,7 +294,7 @@ end
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM, signal.SIGKILL])
-def test_nothing_is_left_of_a_program_that_is_ended(start: Start, number: signal.Signals) -> None:
+def test_workers_exit_when_the_program_is_killed(start: Start, number: signal.Signals) -> None:
     source = """
 fn main() do
   println(String.join(workers(), " "))
@@ -306,7 +310,7 @@ end
     assert errors == ""
     due = monotonic() + 60
     while any(_is_running(pid) for pid in workers):
-        assert monotonic() < due, "a worker lives on"
+        assert monotonic() < due, "a worker is still running"
         sleep(0.005)
 
 

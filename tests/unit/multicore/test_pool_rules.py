@@ -1,4 +1,4 @@
-"""Who does which piece of work."""
+"""Scheduling policy of the worker pool: which batches run in a worker and which run locally."""
 
 from __future__ import annotations
 
@@ -7,32 +7,32 @@ from typing import Any
 from meshrt.multicore.pool import STALL_TIMEOUT, Batch, Pool
 
 
-def piece() -> Batch:
+def new_batch() -> Batch:
     return Batch(1, b"", b"", lambda _reply: None)
 
 
 def submitted(pool: Pool, count: int, now: float = 0.0) -> list[Batch]:
-    pieces = [piece() for _ in range(count)]
-    for each in pieces:
+    batches = [new_batch() for _ in range(count)]
+    for each in batches:
         pool.submit(each, now)
-    return pieces
+    return batches
 
 
-def taken_here(pool: Pool, now: float) -> int:
+def count_taken_locally(pool: Pool, now: float) -> int:
     count = 0
     while pool.take_here(now) is not None:
         count += 1
     return count
 
 
-def test_workers_take_pieces_in_order() -> None:
+def test_workers_take_batches_in_order() -> None:
     pool = Pool()
     pool.workers = 2
-    pieces = submitted(pool, 3)
-    assert [pool.take(0.0) for _ in range(4)] == [*pieces, None]
+    batches = submitted(pool, 3)
+    assert [pool.take(0.0) for _ in range(4)] == [*batches, None]
 
 
-def test_without_workers_one_is_done_here_after_the_other() -> None:
+def test_without_workers_batches_run_locally_one_at_a_time() -> None:
     pool = Pool()
     first, second, _ = submitted(pool, 3)
     assert pool.take_here(0.0) is first
@@ -41,7 +41,7 @@ def test_without_workers_one_is_done_here_after_the_other() -> None:
     assert pool.take_here(0.1) is second
 
 
-def test_nothing_is_done_here_while_workers_make_progress() -> None:
+def test_nothing_runs_locally_while_workers_make_progress() -> None:
     pool = Pool()
     pool.workers = 1
     submitted(pool, 100)
@@ -51,7 +51,7 @@ def test_nothing_is_done_here_while_workers_make_progress() -> None:
         pool.take(now)
 
 
-def test_behind_endless_jobs_others_get_their_turn() -> None:
+def test_queued_batches_run_locally_when_workers_are_stuck() -> None:
     pool = Pool()
     pool.workers = 2
     submitted(pool, 4)
@@ -61,25 +61,25 @@ def test_behind_endless_jobs_others_get_their_turn() -> None:
     assert pool.take_here(STALL_TIMEOUT * 0.99) is None
     assert pool.take_here(STALL_TIMEOUT) is not None
     assert pool.take_here(STALL_TIMEOUT) is None
-    # It is short: the next one need not wait.
+    # The batch finishes quickly, so the next one starts without a delay.
     pool.done_here()
     assert pool.take_here(STALL_TIMEOUT) is not None
     assert pool.next_check() is None
 
 
-def test_long_jobs_do_not_all_come_here() -> None:
-    """Of many that take minutes each, few are done beside the actors."""
+def test_local_fallback_backs_off_exponentially() -> None:
+    """If many batches take minutes each, only a few compete with the actors for the CPU."""
     pool = Pool()
     pool.workers = 2
     submitted(pool, 100)
     pool.take(0.0)
     pool.take(0.0)
-    counts: list[Any] = [taken_here(pool, float(second)) for second in range(61)]
+    counts: list[Any] = [count_taken_locally(pool, float(second)) for second in range(61)]
     assert sum(counts) == 6
     assert counts[1] == counts[2] == counts[4] == counts[8] == 1
 
 
-def test_the_next_check_is_when_there_is_something_to_take() -> None:
+def test_next_poll_is_due_exactly_when_a_batch_can_run_locally() -> None:
     for workers in (0, 2):
         pool = Pool()
         pool.workers = workers
@@ -91,7 +91,7 @@ def test_the_next_check_is_when_there_is_something_to_take() -> None:
             assert pool.take_here(due) is not None
 
 
-def test_a_second_piece_is_for_a_worker_if_the_others_have_one() -> None:
+def test_worker_gets_second_batch_only_if_there_is_one_for_each_worker() -> None:
     pool = Pool()
     pool.workers = 2
     submitted(pool, 2)
@@ -100,7 +100,7 @@ def test_a_second_piece_is_for_a_worker_if_the_others_have_one() -> None:
     assert not pool.has_plenty
 
 
-def test_what_a_lost_worker_had_not_begun_comes_first() -> None:
+def test_unstarted_batches_of_a_lost_worker_are_requeued_first() -> None:
     pool = Pool()
     pool.workers = 1
     first, second, third = submitted(pool, 3)
@@ -111,7 +111,7 @@ def test_what_a_lost_worker_had_not_begun_comes_first() -> None:
     assert [pool.take(0.0) for _ in range(3)] == [first, third, None]
 
 
-def test_what_nobody_wants() -> None:
+def test_withdrawn_batch_is_dequeued_or_marked_abandoned() -> None:
     pool = Pool()
     pool.workers = 1
     first, second = submitted(pool, 2)

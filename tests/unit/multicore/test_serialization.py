@@ -1,4 +1,4 @@
-"""Values and functions on their way between processes of one program."""
+"""Serialization of values and functions between the OS processes of one program."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ end
 
 @pytest.fixture(scope="module")
 def names(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Any]]:
-    """The definitions of a compiled program."""
+    """Compile and load `PROGRAM`, and yield its module namespace."""
     file = tmp_path_factory.mktemp("program") / "main.mpl"
     file.write_text(PROGRAM)
     inputs: Inputs = discover(str(file))
@@ -72,14 +72,14 @@ def names(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Any]]:
     install(codes)
     module = __import__("mesh.main", fromlist=["main"])
     module.__mesh_init__()
-    # Function values may be ones that wait.
+    # Function values may suspend, so calling them requires a running process.
     scheduler.running = Process(1, None)
     yield module.__dict__
     scheduler.running = None
     install({})
 
 
-def returned(value: Any) -> Any:
+def round_trip(value: Any) -> Any:
     return decode(encode(value))
 
 
@@ -95,69 +95,69 @@ def returned(value: Any) -> Any:
     ],
     ids=repr,
 )
-def test_values(value: Any) -> None:
-    assert returned(value) == value
-    assert repr(returned(value)) == repr(value)
+def test_builtin_values_round_trip(value: Any) -> None:
+    assert round_trip(value) == value
+    assert repr(round_trip(value)) == repr(value)
 
 
-def test_values_that_are_one_stay_one() -> None:
-    assert returned(Atom("ok")) is Atom("ok")
-    assert returned(NONE) is NONE
+def test_identity_of_singletons_and_shared_values_is_preserved() -> None:
+    assert round_trip(Atom("ok")) is Atom("ok")
+    assert round_trip(NONE) is NONE
     shared = List.of(1)
-    first, second = returned((shared, shared))
+    first, second = round_trip((shared, shared))
     assert first is second
 
 
-def test_types_of_the_program(names: dict[str, Any]) -> None:
+def test_user_defined_types_round_trip(names: dict[str, Any]) -> None:
     for make in ("item", "shapes"):
         value = names[make]()
-        assert returned(value) == value
-        assert returned(value).__class__ is value.__class__
+        assert round_trip(value) == value
+        assert round_trip(value).__class__ is value.__class__
 
 
-def test_a_pattern() -> None:
-    pattern = returned(Regex(r"(\d+)", "i"))
+def test_regex_round_trips() -> None:
+    pattern = round_trip(Regex(r"(\d+)", "i"))
     assert pattern == Regex(r"(\d+)", "i")
     assert pattern.captures("a 12") == ["12", "12"]
 
 
-def test_a_list_is_a_copy() -> None:
-    """Lists share what they are made of, and change it in place when nobody else has it."""
+def test_deserialized_list_has_its_own_buffer() -> None:
+    """Lists share buffers and update them in place when unshared, so a copy must not alias."""
     whole = List.of(1, 2, 3)
-    part = returned(whole.take(2))
+    part = round_trip(whole.take(2))
     assert part.append(9) == List.of(1, 2, 9)
     assert whole == List.of(1, 2, 3)
 
 
-def test_functions(names: dict[str, Any]) -> None:
-    assert returned(names["twice"]) is names["twice"]
-    assert returned(names["adds"](5))(2) == 7
-    assert returned(names["applies"](names["adds"](1)))(2) == 3
-    assert returned(names["counts"]())(4) == 4
-    assert returned(names["scaled"])(2) == 6
+def test_functions_and_closures_round_trip(names: dict[str, Any]) -> None:
+    assert round_trip(names["twice"]) is names["twice"]
+    assert round_trip(names["adds"](5))(2) == 7
+    assert round_trip(names["applies"](names["adds"](1)))(2) == 3
+    assert round_trip(names["counts"]())(4) == 4
+    assert round_trip(names["scaled"])(2) == 6
 
 
-def test_a_function_that_may_wait_for_all_that_is_known(names: dict[str, Any]) -> None:
-    function = returned(Suspending(names["twice"]))
+def test_suspending_wrapper_round_trips(names: dict[str, Any]) -> None:
+    function = round_trip(Suspending(names["twice"]))
     assert function.__class__ is Suspending
     assert function.generator is names["twice"]
 
 
-def test_functions_that_stay(names: dict[str, Any]) -> None:
+def test_functions_with_side_effects_are_not_portable(names: dict[str, Any]) -> None:
     for function in (names["says"], names["printing"](), names["waits"]()):
         assert not is_portable(function)
         with pytest.raises(NotPortable):
             encode(function)
 
 
-def test_what_a_function_captures_decides_too(names: dict[str, Any]) -> None:
+def test_closure_is_portable_only_if_its_captures_are(names: dict[str, Any]) -> None:
     assert is_portable(names["applies"](names["says"]))
     with pytest.raises(NotPortable):
         encode(names["applies"](names["says"]))
     from meshrt.std.list import length
     from meshrt.std.prelude import println
 
-    assert returned(names["applies"](length))(List.of(1, 2)) == 2
+    assert round_trip(names["applies"](length))(List.of(1, 2)) == 2
     with pytest.raises(NotPortable):
         encode(names["applies"](println))
 
@@ -165,12 +165,12 @@ def test_what_a_function_captures_decides_too(names: dict[str, Any]) -> None:
 @pytest.mark.parametrize(
     "value", [NULL_PID, Iter(iter([1])), object(), List.of(NULL_PID)], ids=type
 )
-def test_what_belongs_to_a_process_stays(value: Any) -> None:
+def test_process_local_values_are_not_portable(value: Any) -> None:
     with pytest.raises(NotPortable):
         encode(value)
 
 
-def test_nesting_without_end() -> None:
+def test_deeply_nested_value_is_not_portable() -> None:
     deep = None
     for _ in range(100_000):
         deep = (deep,)
@@ -178,7 +178,7 @@ def test_nesting_without_end() -> None:
         encode(deep)
 
 
-def test_what_takes_long_to_write_down_stays(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_value_that_is_slow_to_serialize_is_not_portable(monkeypatch: pytest.MonkeyPatch) -> None:
     many = List.adopt([str(n) for n in range(50_000)])
     assert decode(encode(many, timeout=60)) == many
     clock = itertools.count()
