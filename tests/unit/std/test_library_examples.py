@@ -1,4 +1,4 @@
-"""Every example in the library's documentation, compiled and run."""
+"""Compile and run every example in the standard library's documentation."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from tests.support import forking
 
 meshrt.std.load()
 
-# What the examples of processes start.
-SETTING = """
+# Definitions that the process, HTTP and database examples use.
+PRELUDE = """
 actor idle() do
   receive do
     _ -> ()
@@ -56,19 +56,23 @@ end
 """
 
 
-def program(entries: list[LibraryFunction], setting: str = "") -> str:
-    """A program that prints the name of every entry and whether its example holds. An example
-    may use `?`."""
+def program(entries: list[LibraryFunction], prelude: str = "") -> str:
+    """Return a program that prints each entry's name and the result of its example.
+
+    An example may use `?`.
+    """
     functions: list[str] = []
     calls: list[str] = []
     for number, entry in enumerate(entries):
         functions.append(f"fn e{number}() -> Bool!String do\n  Ok({entry.example})\nend\n")
         calls.append(f'  println("{entry.name} ${{e{number}()}}")\n')
-    return f"{setting}{''.join(functions)}fn main() do\n{''.join(calls)}end\n"
+    return f"{prelude}{''.join(functions)}fn main() do\n{''.join(calls)}end\n"
 
 
 def outcomes(text: str, directory: Path) -> tuple[list[str], str]:
-    """What the program prints, without what the examples themselves print."""
+    """Run the program, and return its result lines (without the examples' own output) and
+    stderr.
+    """
     path = directory / "examples.mpl"
     path.write_text(text)
     done = forking.run(
@@ -86,7 +90,7 @@ def outcomes(text: str, directory: Path) -> tuple[list[str], str]:
 
 
 def library() -> list[LibraryFunction]:
-    """The library; a benchmark adds functions of its own to the table."""
+    """Return the standard library's entries, excluding any that a benchmark has registered."""
     return [e for e in LIBRARY.values() if e.python_module.startswith("meshrt.")]
 
 
@@ -98,15 +102,15 @@ def test_every_function_has_documentation_and_an_example() -> None:
     assert [entry.name for entry in library() if not (entry.doc and entry.example)] == []
 
 
-def test_examples(tmp_path: Path) -> None:
+def test_examples_evaluate_to_true(tmp_path: Path) -> None:
     checked = entries(process=False)
     lines, _ = outcomes(program(checked), tmp_path)
     assert lines == [f"{entry.name} Ok(true)" for entry in checked]
     assert len(lines) > 150
 
 
-def test_examples_among_processes(tmp_path: Path) -> None:
-    """The functions that let others go on, in a program that has others."""
+def test_examples_evaluate_to_true_in_a_program_with_processes(tmp_path: Path) -> None:
+    """Run the examples of process functions and suspending functions under the scheduler."""
     checked = entries(process=True) + [entry for entry in entries(process=False) if entry.suspends]
-    lines, _ = outcomes(program(checked, SETTING), tmp_path)
+    lines, _ = outcomes(program(checked, PRELUDE), tmp_path)
     assert lines == [f"{entry.name} Ok(true)" for entry in checked]

@@ -1,4 +1,4 @@
-"""What `meshrt.library_types` says of each type, against values of the type."""
+"""Check the type descriptions in `meshrt.library_types` against sample values."""
 
 from __future__ import annotations
 
@@ -78,20 +78,20 @@ OF_RUNNING_PROGRAMS = {"Pid", "Request", "PgConn", "PoolHandle"}
 OF_ANY_CLASS = {name for name, type_ in LIBRARY_TYPES.items() if not type_.classes}
 
 
-def test_each_type_has_a_value_here() -> None:
+def test_every_type_has_a_sample_value_or_is_exempt() -> None:
     ours = {name for name in LIBRARY_TYPES if not name.startswith("Continuity")}
     assert ours == {*VALUES, *OF_RUNNING_PROGRAMS, *OF_ANY_CLASS}
 
 
 @pytest.mark.parametrize("name", LIBRARY_TYPES)
-def test_its_classes_are_there(name: str) -> None:
+def test_declared_classes_exist(name: str) -> None:
     for full in LIBRARY_TYPES[name].classes:
         module, _, cls = full.rpartition(".")
         assert isinstance(getattr(import_module(module), cls), type)
 
 
 @pytest.mark.parametrize("name", VALUES)
-def test_a_value(name: str) -> None:
+def test_sample_value_supports_the_declared_traits(name: str) -> None:
     type_, value = LIBRARY_TYPES[name], VALUES[name]
     cls = value.__class__
     assert f"{cls.__module__}.{cls.__name__}" in {_defined(full) for full in type_.classes}
@@ -115,7 +115,7 @@ def test_a_value(name: str) -> None:
 
 
 def _defined(full: str) -> str:
-    """The full name of a class in the module that defines it."""
+    """Return the qualified name of a class, using the module that defines it."""
     module, _, name = full.rpartition(".")
     cls = getattr(import_module(module), name)
     return f"{cls.__module__}.{cls.__name__}"

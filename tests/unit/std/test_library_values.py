@@ -1,5 +1,8 @@
-"""Every function of the library does the same as a value, behind a generic function and in a pipe
-as where it is called outright: the examples of the documentation, rewritten."""
+"""Standard library functions as first-class values.
+
+The documentation examples are rewritten to call each function as a value, through a generic wrapper
+and in a pipe. The result must be the same as for a direct call.
+"""
 
 from __future__ import annotations
 
@@ -15,18 +18,18 @@ from tests.unit.std.test_library_examples import entries, outcomes
 
 meshrt.std.load()
 
-# Which component it gives is known where the index is written out.
+# The result type depends on the index, which must therefore be a literal.
 BY_ARGUMENT = frozenset({"Tuple.nth"})
 
 
 def arity(entry: LibraryFunction) -> int:
-    """The number of parameters, of which the running process is none."""
+    """Return the number of Mesh parameters, excluding the implicit current process."""
     code = entry.function.__code__
     return int(code.co_argcount) - len(entry.function.__defaults__ or ()) - entry.suspends
 
 
 def variants(entry: LibraryFunction, number: int) -> Iterator[tuple[str, str]]:
-    """Programs' parts that define `w<number>`, each with what the example becomes."""
+    """Yield each alternative definition of `w<number>`, with the example rewritten to call it."""
     name, name_of = entry.name.partition("/")[0], f"w{number}"
     called = re.compile(rf"(?<![\w.]){re.escape(name)}\(")
     if entry.value or not called.search(entry.example):
@@ -38,16 +41,16 @@ def variants(entry: LibraryFunction, number: int) -> Iterator[tuple[str, str]]:
     if params:
         yield f"fn {name_of}({listing}) = {params[0]} |> {name}({rest})\n", example
     if "/" in entry.name:
-        # The second arity of a function is found by the arguments of a call.
+        # An arity overload can only be resolved from the arguments of a call.
         return
     if "FromJson" not in entry.signature:
-        # What is wanted of these would have to be known there.
+        # A `FromJson` function needs a known result type, which a top-level `let` lacks.
         yield f"let {name_of} = {name}\n", example
     yield f"fn {name_of}(f) = f\n", called.sub(f"{name_of}({name})(", entry.example)
 
 
 @pytest.mark.slow
-def test_functions_as_values(tmp_path: Path) -> None:
+def test_indirect_calls_match_direct_calls(tmp_path: Path) -> None:
     parts: list[str] = []
     calls: list[str] = []
     expected: list[str] = []

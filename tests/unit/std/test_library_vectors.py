@@ -1,4 +1,4 @@
-"""The vectors of the library: expressions inside an interpolation, and what is printed."""
+"""Test vectors for the standard library: expressions and their interpolated output."""
 
 from __future__ import annotations
 
@@ -106,7 +106,7 @@ File.read("/nonexistent")                               | \
 Err(No such file or directory (os error 2))
 """  # noqa: E501 (one vector per line)
 
-SETTING = """
+PRELUDE = """
 struct Pair do
   a :: Int
   b :: Int
@@ -130,11 +130,11 @@ REGEXES = r"""
 """
 
 
-def test_vectors(tmp_path: Path) -> None:
+def test_expressions_print_the_expected_output(tmp_path: Path) -> None:
     rows = [row.rsplit(" | ", 1) for row in VECTORS.strip().replace("\\\n", "").splitlines()]
     body = "".join(f'  println("${{{expression.strip()}}}")\n' for expression, _ in rows)
     path = tmp_path / "vectors.mpl"
-    path.write_text(f"{SETTING}\nfn main() do\n{REGEXES}{body}end\n")
+    path.write_text(f"{PRELUDE}\nfn main() do\n{REGEXES}{body}end\n")
     done = forking.run(
         [sys.executable, "-m", "meshc", "run", "--no-color", str(path)],
         env={**os.environ, "XDG_CACHE_HOME": str(tmp_path / "cache")},

@@ -1,5 +1,7 @@
-"""`List`: groups, pieces and searches against the same in plain Python, for keys that C code
-compares and for others."""
+"""Grouping, chunking and searching in `List`, compared with reference implementations in Python.
+
+The tests cover both natively compared keys and keys that need Mesh's structural equality.
+"""
 
 from __future__ import annotations
 
@@ -26,16 +28,16 @@ VALUES = st.one_of(
 )
 
 
-def first_of_each(values: list[Any]) -> list[tuple[Any, list[int]]]:
-    """The different values with the places of each."""
+def occurrences(values: list[Any]) -> list[tuple[Any, list[int]]]:
+    """Return the distinct values in order of first occurrence, each with its indexes."""
     found: list[tuple[Any, list[int]]] = []
-    for place, value in enumerate(values):
-        for known, places in found:
+    for index, value in enumerate(values):
+        for known, indexes in found:
             if equal(known, value):
-                places.append(place)
+                indexes.append(index)
                 break
         else:
-            found.append((value, [place]))
+            found.append((value, [index]))
     return found
 
 
@@ -44,23 +46,23 @@ def same(a: Any, b: Any) -> bool:
 
 
 @given(VALUES)
-def test_groups(values: list[Any]) -> None:
+def test_frequencies_group_by_and_uniq_match_the_model(values: list[Any]) -> None:
     items = List.from_iterable(values)
-    model = first_of_each(values)
+    model = occurrences(values)
     counted = groups.frequencies(items).pairs()
-    assert [count for _, count in counted] == [len(places) for _, places in model]
+    assert [count for _, count in counted] == [len(indexes) for _, indexes in model]
     assert all(same(key, known) for (key, _), (known, _) in zip(counted, model, strict=True))
     numbered = List.from_iterable(enumerate(values))
     grouped = groups.group_by(numbered, lambda pair: pair[1]).values()
-    assert [[place for place, _ in group] for group in grouped] == [places for _, places in model]
-    firsts = [places[0] for _, places in model]
-    assert [place for place, _ in groups.uniq_by(numbered, lambda pair: pair[1])] == firsts
+    assert [[index for index, _ in group] for group in grouped] == [indexes for _, indexes in model]
+    firsts = [indexes[0] for _, indexes in model]
+    assert [index for index, _ in groups.uniq_by(numbered, lambda pair: pair[1])] == firsts
     assert all(same(a, values[at]) for a, at in zip(groups.uniq(items), firsts, strict=True))
     assert items.to_python() == values or nan in values
 
 
 @given(VALUES)
-def test_extremes(values: list[Any]) -> None:
+def test_min_and_max_match_the_model(values: list[Any]) -> None:
     items = List.from_iterable(values)
     numbers = [at for at, value in enumerate(values) if value == value] or [0]
     for function, by, sign in (
@@ -76,19 +78,19 @@ def test_extremes(values: list[Any]) -> None:
                 best = at
         found: Any = function(items)
         assert same(found._0, values[best])
-        place: Any = by(List.from_iterable(range(len(values))), values.__getitem__)
-        assert place._0 == best
+        index: Any = by(List.from_iterable(range(len(values))), values.__getitem__)
+        assert index._0 == best
 
 
 @given(VALUES)
-def test_places(values: list[Any]) -> None:
+def test_index_of_returns_the_first_occurrence(values: list[Any]) -> None:
     items = List.from_iterable(values)
     for value in values:
         expected = next((at for at, other in enumerate(values) if equal(other, value)), None)
         assert search.index_of(items, value) == (NONE if expected is None else Some(expected))
 
 
-def test_lists_that_are_views() -> None:
+def test_functions_respect_the_bounds_of_a_list_view() -> None:
     tail = List.of(1, 2, 3, 2).tail()
     assert search.index_of(tail, 2) == Some(0)
     assert search.index_of(tail, 1) == NONE
@@ -108,13 +110,15 @@ def test_lists_that_are_views() -> None:
         (search.set_item, (List.of(1), 1, 5), "List.set: index 1 out of bounds (len 1)"),
     ],
 )
-def test_panics(function: Any, arguments: tuple[Any, ...], message: str) -> None:
+def test_invalid_size_or_index_panics(
+    function: Any, arguments: tuple[Any, ...], message: str
+) -> None:
     with pytest.raises(Panic, match=message.replace("(", r"\(").replace(")", r"\)")):
         function(*arguments)
 
 
 @given(st.lists(st.tuples(st.integers(0, 4), st.integers(0, 9))))
-def test_maps(pairs: list[tuple[int, int]]) -> None:
+def test_map_functions_match_the_model(pairs: list[tuple[int, int]]) -> None:
     counts = Map()
     for key, value in pairs:
         before = counts

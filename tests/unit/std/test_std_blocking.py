@@ -1,4 +1,4 @@
-"""Calls that wait for the world outside: meanwhile the other processes go on."""
+"""Blocking I/O calls block only the calling process."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ import pytest
 
 from tests.support import forking
 
-# Seconds after which a program that should have ended is taken to hang.
-HANGS = 60
+# Seconds after which the program is considered hung and is killed.
+HANG_TIMEOUT = 60
 
-# Says that it waits, does what may wait, and tells what came of it. Who hears that it waits
-# then does a thousand rounds of messages.
+# The waiter announces itself, executes the blocking call and prints the result. While it is
+# blocked, main performs 1,000 message round trips.
 PROGRAM = """
 actor echo(boss :: Pid) do
   receive do
@@ -63,8 +63,8 @@ KILL_IT = """Process.monitor(pid)
   end"""
 
 
-# More than the threads that Trio has by default.
-CROWD = """
+# Block more processes than Trio's default thread limit.
+MANY_BLOCKED = """
 actor stuck(boss :: Pid) do
   send(boss, :waiting)
   File.read("FIFO")
@@ -91,7 +91,7 @@ end
 def running(
     directory: Path, call: str, end: str, program: str = PROGRAM
 ) -> Iterator[tuple[subprocess.Popen[str], Path]]:
-    """The program, started, and its named pipe. It is killed if it hangs."""
+    """Start the program and yield it with the path of its named pipe. Kill it if it hangs."""
     fifo = directory / "fifo"
     os.mkfifo(fifo)
     path = directory / "waiting.mpl"
@@ -105,7 +105,7 @@ def running(
         stderr=subprocess.PIPE,
         text=True,
     ) as process:
-        watchdog = threading.Timer(HANGS, process.kill)
+        watchdog = threading.Timer(HANG_TIMEOUT, process.kill)
         watchdog.start()
         try:
             yield process, fifo
@@ -120,7 +120,7 @@ def type_a_line(process: subprocess.Popen[str], fifo: Path) -> None:
     process.stdin.flush()
 
 
-def type_the_end(process: subprocess.Popen[str], fifo: Path) -> None:
+def type_a_line_and_eof(process: subprocess.Popen[str], fifo: Path) -> None:
     assert process.stdin is not None
     process.stdin.write("typed\n")
     process.stdin.close()
@@ -138,7 +138,7 @@ CALLS: list[tuple[str, Callable[[subprocess.Popen[str], Path], None], str]] = [
     ("IO.read_line()", type_a_line, "Ok(typed)"),
     ("IO.next_line()", type_a_line, "Some(typed)"),
     ("IO.lines().take(1).collect()", type_a_line, "[typed]"),
-    ("IO.read_all()", type_the_end, "Ok(typed\n)"),
+    ("IO.read_all()", type_a_line_and_eof, "Ok(typed\n)"),
     ("File.read(path)", write_the_pipe, "Ok(written)"),
     ("File.lines(path)?.collect()", write_the_pipe, "[written]"),
     ('File.write(path, "sent")', read_the_pipe, "Ok(())"),
@@ -146,10 +146,10 @@ CALLS: list[tuple[str, Callable[[subprocess.Popen[str], Path], None], str]] = [
 ]
 
 
-@pytest.mark.parametrize(("call", "answer", "result"), CALLS, ids=lambda value: str(value)[:12])
-def test_others_go_on_while_one_waits(
+@pytest.mark.parametrize(("call", "unblock", "result"), CALLS, ids=lambda value: str(value)[:12])
+def test_other_processes_run_during_a_blocking_call(
     call: str,
-    answer: Callable[[subprocess.Popen[str], Path], None],
+    unblock: Callable[[subprocess.Popen[str], Path], None],
     result: str,
     tmp_path: Path,
 ) -> None:
@@ -157,15 +157,15 @@ def test_others_go_on_while_one_waits(
         assert process.stdout is not None and process.stderr is not None
         assert process.stdout.readline() == "waiting\n"
         assert process.stdout.readline() == "went on\n"
-        answer(process, fifo)
+        unblock(process, fifo)
         assert process.stdout.read() == f"{result}\ndone\n"
         assert process.wait() == 0
         assert process.stderr.read() == ""
 
 
 @pytest.mark.parametrize("call", [call for call, _, _ in CALLS])
-def test_who_waits_can_be_killed(call: str, tmp_path: Path) -> None:
-    """Nobody ever answers the call, and the program ends all the same."""
+def test_blocked_process_can_be_killed(call: str, tmp_path: Path) -> None:
+    """The call never completes, but the program still exits."""
     with running(tmp_path, call, KILL_IT) as (process, _):
         assert process.stdout is not None and process.stderr is not None
         assert process.stdout.read() == "waiting\nwent on\ndown: killed\n"
@@ -173,8 +173,8 @@ def test_who_waits_can_be_killed(call: str, tmp_path: Path) -> None:
         assert process.stderr.read() == ""
 
 
-def test_many_that_wait_hold_up_no_other(tmp_path: Path) -> None:
-    with running(tmp_path, "", "", CROWD) as (process, _):
+def test_many_blocked_calls_do_not_exhaust_the_thread_pool(tmp_path: Path) -> None:
+    with running(tmp_path, "", "", MANY_BLOCKED) as (process, _):
         assert process.stdout is not None and process.stderr is not None
         assert process.stdout.read() == "[true, true, true]\n"
         assert process.wait() == 0

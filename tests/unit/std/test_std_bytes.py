@@ -1,4 +1,4 @@
-"""`Bytes`, compared with Python's own, and what takes them as well as texts."""
+"""`Bytes`, compared with Python's `bytes`, and the functions that accept bytes or strings."""
 
 from __future__ import annotations
 
@@ -21,7 +21,9 @@ DATA = st.binary(max_size=12)
 
 
 @given(DATA, DATA, st.integers(-2, 14), st.integers(-2, 14))
-def test_parts(data: bytes, other: bytes, start: int, stop: int) -> None:
+def test_basic_operations_match_a_list_of_ints(
+    data: bytes, other: bytes, start: int, stop: int
+) -> None:
     model = list(data)
     assert octets.to_list(data) == List.adopt(model)
     assert octets.from_list(List.adopt(model)) == data
@@ -35,7 +37,7 @@ def test_parts(data: bytes, other: bytes, start: int, stop: int) -> None:
 
 
 @given(st.text())
-def test_texts(text: str) -> None:
+def test_string_and_its_utf8_bytes_hash_and_encode_the_same(text: str) -> None:
     data = string.to_bytes(text)
     assert octets.to_string(data) == Ok(text)
     assert hash_value(data) == hash_value(text)
@@ -52,13 +54,13 @@ def test_texts(text: str) -> None:
 
 
 @given(DATA)
-def test_digests_of_what_is_no_text(data: bytes) -> None:
+def test_sha256_and_hex_accept_arbitrary_bytes(data: bytes) -> None:
     assert crypto.sha256(data) == hashlib.sha256(data).hexdigest()
     assert hexadecimal.encode(data) == data.hex()
 
 
 @given(st.binary(max_size=5000) | st.integers(0, 200_000).map(lambda n: b"ab" * n))
-def test_gzip(data: bytes) -> None:
+def test_gzip_round_trips(data: bytes) -> None:
     packed = octets.gzip(data)
     assert gzip.decompress(packed) == data
     assert octets.gunzip(packed) == Ok(data)
@@ -67,18 +69,18 @@ def test_gzip(data: bytes) -> None:
 
 
 @pytest.mark.parametrize("data", [b"", b"mesh", b"\x1f\x8b", gzip.compress(b"a", mtime=0) + b"x"])
-def test_what_is_no_gzip_file(data: bytes) -> None:
+def test_gunzip_rejects_invalid_data(data: bytes) -> None:
     assert octets.gunzip(data) == Err("invalid gzip data")
 
 
-def test_what_is_no_byte() -> None:
+def test_from_list_panics_on_out_of_range_values() -> None:
     for number in (-1, 256, 1 << 62):
         with pytest.raises(Panic, match=rf"^Bytes.from_list: {number} is not a byte \(0 to 255\)$"):
             octets.from_list(List.of(1, number))
 
 
 @given(DATA)
-def test_they_go_to_other_nodes(data: bytes) -> None:
+def test_bytes_round_trip_through_the_wire_format(data: bytes) -> None:
     codec = TermCodec(lambda _value: None, lambda triple: triple)
     value = (data, List.of(data, data), Map.from_pairs([(data, Some(data))]))
     assert codec.decode(codec.pack(value)) == value
@@ -86,7 +88,7 @@ def test_they_go_to_other_nodes(data: bytes) -> None:
 
 
 @given(DATA)
-def test_bytes_of_encoded_texts(data: bytes) -> None:
+def test_base64_and_hex_round_trip(data: bytes) -> None:
     padded = base64.encode(data)
     for text in (padded, padded.rstrip("="), base64.encode_url(data)):
         assert octets.from_base64(text) == Ok(data)
@@ -96,10 +98,10 @@ def test_bytes_of_encoded_texts(data: bytes) -> None:
 
 
 @pytest.mark.parametrize("text", ["a", "aGk=a", "a===", "aG k", "aGk==", "+_AA", "é", "aGl"])
-def test_what_is_no_base64(text: str) -> None:
+def test_from_base64_rejects_invalid_input(text: str) -> None:
     assert octets.from_base64(text) == Err("invalid base64")
 
 
 @pytest.mark.parametrize("text", ["a", "0x", "a b ", "éé", "+f"])
-def test_what_is_no_hex(text: str) -> None:
+def test_from_hex_rejects_invalid_input(text: str) -> None:
     assert octets.from_hex(text) == Err("invalid hex")

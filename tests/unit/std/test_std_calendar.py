@@ -1,4 +1,4 @@
-"""`DateTime`: calendar fields, patterns and time zones."""
+"""`DateTime`: calendar fields, format strings and time zones."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ def test_midnight_and_noon_are_12() -> None:
 
 
 @pytest.mark.parametrize("pattern", ["%", "%Q", "%-", "%-a", "%-%", "%d %é", "%%%"])
-def test_unknown_codes(pattern: str) -> None:
+def test_unknown_format_code_panics(pattern: str) -> None:
     with pytest.raises(Panic, match=r"^DateTime\.format: unknown code %"):
         dates.format_utc(0, pattern)
     with pytest.raises(Panic, match=r"^DateTime\.parse: unknown code %"):
@@ -72,7 +72,7 @@ def test_unknown_codes(pattern: str) -> None:
 
 
 @given(st.datetimes(datetime(1000, 1, 1), datetime(9998, 1, 1), timezones=st.just(UTC)))
-def test_format_is_that_of_python(moment: datetime) -> None:
+def test_format_and_fields_match_python(moment: datetime) -> None:
     instant = (moment - EPOCH) // timedelta(milliseconds=1)
     pattern = "%Y %m %d %H %M %S %y %j %I %p %a %A %b %B %z %Z %%"
     assert dates.format_utc(instant, pattern) == moment.strftime(pattern)
@@ -85,20 +85,20 @@ def test_format_is_that_of_python(moment: datetime) -> None:
     INSTANTS,
     st.sampled_from(["%Y-%m-%dT%H:%M:%S.%L%z", "%-d %B %-Y, %-I:%M:%S %p %f", "%Y %j %H %M %S %L"]),
 )
-def test_what_is_written_is_read(instant: int, pattern: str) -> None:
+def test_format_and_parse_round_trip(instant: int, pattern: str) -> None:
     assert dates.parse(dates.format_utc(instant, pattern), pattern) == Ok(instant)
     assert dates.format_utc(instant, "%Y-%m-%dT%H:%M:%S.%LZ") == dates.to_iso8601(instant)
 
 
 @given(INSTANTS, ZONES)
-def test_local_times_are_read(instant: int, zone: str) -> None:
+def test_local_times_round_trip(instant: int, zone: str) -> None:
     pattern = "%Y-%m-%d %H:%M:%S.%L %Z"
     text = dates.format_in_zone(instant, pattern, zone)
     assert dates.parse_in_zone(text, pattern, zone) == Ok(instant)
 
 
 @given(st.integers(at("1900-01-01T00:00:00Z"), at("2200-01-01T00:00:00Z")), ZONES)
-def test_zones_are_those_of_python(instant: int, zone: str) -> None:
+def test_zone_offsets_match_zoneinfo(instant: int, zone: str) -> None:
     there = python(instant).astimezone(ZoneInfo(zone))
     assert dates.format_in_zone(instant, "%H:%M:%S %z %Z", zone) == there.strftime("%H:%M:%S %z %Z")
     offset = there.utcoffset()
@@ -161,17 +161,17 @@ def test_parse(text: str, pattern: str, expected: str | None) -> None:
         ("CET", "%Z", '"CET" is an ambiguous time zone abbreviation'),
     ],
 )
-def test_what_cannot_be_read(text: str, pattern: str, reason: str) -> None:
+def test_parse_rejects_invalid_input(text: str, pattern: str, reason: str) -> None:
     assert dates.parse(text, pattern) == Err(reason)
 
 
 @given(st.text("0123 +-:.Z", max_size=12), st.text("%YmdHMSLfzZjIp:. ", max_size=8))
-def test_any_text_is_read_or_refused(text: str, pattern: str) -> None:
+def test_parse_never_panics_on_arbitrary_input(text: str, pattern: str) -> None:
     if dates.check_pattern(pattern) is None:
         assert dates.parse(text, pattern).__class__ in (Ok, Err)
 
 
-def test_clocks_that_are_put_back_and_forward() -> None:
+def test_parse_resolves_daylight_saving_gaps_and_overlaps() -> None:
     def there(text: str, pattern: str = "%Y-%m-%d %H:%M") -> str:
         found = dates.parse_in_zone(text, pattern, "Europe/Berlin")
         return dates.to_iso8601(found._0)[:16] if found.__class__ is Ok else str(found._0)
@@ -187,7 +187,7 @@ def test_clocks_that_are_put_back_and_forward() -> None:
 
 
 @pytest.mark.parametrize("zone", ["", "Berlin", "../etc/passwd", "Europe", "Europe/Berlin\0", "é"])
-def test_unknown_zones(zone: str) -> None:
+def test_unknown_zones_are_rejected(zone: str) -> None:
     assert dates.offset(0, zone) == NONE
     with pytest.raises(Panic, match=r"^DateTime\.format: unknown time zone"):
         dates.format_in_zone(0, "%H", zone)
@@ -196,12 +196,12 @@ def test_unknown_zones(zone: str) -> None:
     assert dates.check_zone(zone) is not None
 
 
-def test_all_zones_are_there() -> None:
+def test_zone_database_is_available() -> None:
     assert {"Europe/Berlin", "Asia/Tokyo", "UTC"} <= set(names())
     assert dates.check_zone("Asia/Tokyo") is None
 
 
-def test_new() -> None:
+def test_new_validates_the_date() -> None:
     assert dates.new(2024, 2, 29) == Ok(at("2024-02-29T00:00:00Z"))
     for date in (
         (2023, 2, 29),
@@ -216,7 +216,7 @@ def test_new() -> None:
 
 
 @given(INSTANTS, st.integers(-5000, 5000))
-def test_add_months(instant: int, count: int) -> None:
+def test_add_months_clamps_to_the_end_of_the_month(instant: int, count: int) -> None:
     try:
         later = dates.add_months(instant, count)
     except Panic as panic:

@@ -1,5 +1,7 @@
-"""`List`, `Map`, `Set`, `Range`, `Queue`, `Tuple` and the prelude: vectors, order of
-callbacks, panics."""
+"""`List`, `Map`, `Set`, `Range`, `Queue`, `Tuple` and the prelude.
+
+The tests cover expected results, callback order and panics.
+"""
 
 from collections.abc import Callable
 from typing import Any
@@ -54,7 +56,7 @@ def test_list_panics() -> None:
     assert panic_of(prelude.head, empty) == "List.head: empty list"
 
 
-def test_sort_is_stable_and_ordered_by_any_ord() -> None:
+def test_sort_is_stable_and_accepts_any_ord_type() -> None:
     pairs = List.of((2, "a"), (1, "b"), (2, "c"), (1, "d"))
     by_first = lists.sort(pairs, lambda a, b: a[0] - b[0])
     assert by_first == List.of((1, "b"), (1, "d"), (2, "a"), (2, "c"))
@@ -66,7 +68,7 @@ def test_sort_is_stable_and_ordered_by_any_ord() -> None:
     assert lists.sort_ascending(List.of(NONE, Some(2), Some(1))) == List.of(Some(1), Some(2), NONE)
 
 
-def test_sort_bears_an_inconsistent_comparison() -> None:
+def test_sort_tolerates_an_inconsistent_comparator() -> None:
     items = List.of(*range(50))
     assert sorted(lists.sort(items, lambda _a, _b: 1)) == list(range(50))
     nans = List.of(float("nan"), 1.0, float("nan"), 0.0)
@@ -91,7 +93,7 @@ def test_callbacks_run_in_order_and_stop_early() -> None:
     assert seen == [1, 2, 3]
 
 
-def test_deep_recursion_through_a_callback_is_pythons_own() -> None:
+def test_recursion_through_a_callback_does_not_use_the_c_stack() -> None:
     import sys
 
     def nest(depth: int) -> int:
@@ -124,11 +126,11 @@ def test_map_vectors() -> None:
     assert maps.size(maps.new()) == 0
 
 
-def test_map_get_names_the_absent_key() -> None:
+def test_map_get_panic_includes_the_missing_key() -> None:
     assert panic_of(maps.get, maps.new(), (1, "k")) == "Map.get: key not found: (1, k)"
 
 
-def test_map_keys_of_every_type() -> None:
+def test_map_accepts_composite_keys() -> None:
     key = List.of(Some((1, "a")))
     entries = maps.put(maps.new(), key, 1)
     assert maps.get(entries, List.of(Some((1, "a")))) == 1

@@ -1,4 +1,4 @@
-"""`Command`: other programs, among processes and without."""
+"""`Command`: running external programs, with and without the process scheduler."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ end
 
 
 @pytest.mark.parametrize("processes", ["", 'println("${Process.alive(self())}")'])
-def test_calls(processes: str, tmp_path: Path) -> None:
+def test_run_returns_status_and_output_or_an_error(processes: str, tmp_path: Path) -> None:
     path = tmp_path / "commands.mpl"
     path.write_text(CALLS.replace("PROCESSES", processes))
     done = forking.run(
@@ -52,7 +52,7 @@ def test_calls(processes: str, tmp_path: Path) -> None:
     ]
 
 
-def test_what_cannot_be_an_argument() -> None:
+def test_argument_may_be_empty_but_not_contain_nul() -> None:
     assert command.run_now("echo", List.of("a\0b")) == Err("embedded null byte")
     assert command.run_now("echo", List.of("")) == Ok((0, "\n", ""))
 
@@ -82,7 +82,7 @@ end
 
 
 @pytest.mark.parametrize("trap", ["", "trap '' TERM;"])
-def test_it_ends_with_the_process_that_runs_it(trap: str, tmp_path: Path) -> None:
+def test_subprocess_is_killed_with_the_calling_process(trap: str, tmp_path: Path) -> None:
     fifo = tmp_path / "fifo"
     os.mkfifo(fifo)
     path = tmp_path / "killed.mpl"

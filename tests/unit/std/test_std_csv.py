@@ -1,4 +1,4 @@
-"""`Csv`: tables as texts, compared with Python's own module and with themselves."""
+"""`Csv`: round trips, and comparisons with Python's `csv` module."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def table(rows: list[list[str]]) -> List:
 
 
 @given(st.lists(st.lists(FIELDS, min_size=1, max_size=4), max_size=5))
-def test_what_is_written_can_be_read(rows: list[list[str]]) -> None:
+def test_encode_and_parse_round_trip(rows: list[list[str]]) -> None:
     text = csv.encode(table(rows))
     if not text.startswith("\ufeff"):
         assert csv.parse(text) == Ok(table(rows))
@@ -32,7 +32,7 @@ def test_what_is_written_can_be_read(rows: list[list[str]]) -> None:
 
 
 @given(st.text(st.sampled_from('ab,"\n\r'), max_size=20))
-def test_any_text(text: str) -> None:
+def test_parse_agrees_with_python_on_arbitrary_input(text: str) -> None:
     result = csv.parse(text)
     try:
         lines = text.split("\n")
@@ -45,7 +45,7 @@ def test_any_text(text: str) -> None:
 
 
 @given(st.text(st.sampled_from('ab,,,""\n\r'), max_size=20), st.integers(1, 4))
-def test_reading_in_pieces_changes_nothing(text: str, part: int) -> None:
+def test_chunked_parsing_returns_the_same_result(text: str, part: int) -> None:
     expected = csv.parse(text), csv.rows(text)
     with patch.multiple(csv, LONG=0, PART=part):
         assert (csv.parse(text), csv.rows(text)) == expected
@@ -74,19 +74,19 @@ def test_parse(text: str, rows: list[list[str]]) -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "wrong"),
+    ("text", "error"),
     [
         ('a\n\n"b"c\n', "line 3: ',' expected after '\"'"),
         ('a\n"b\nc\nd', "line 2: unclosed quote"),
         ("a\nb\rc\n", "line 2: carriage return outside quotes"),
     ],
 )
-def test_what_is_no_table(text: str, wrong: str) -> None:
-    assert csv.parse(text) == Err(wrong)
-    assert csv.rows(text) == Err(wrong)
+def test_invalid_csv_reports_the_line(text: str, error: str) -> None:
+    assert csv.parse(text) == Err(error)
+    assert csv.rows(text) == Err(error)
 
 
-def test_rows() -> None:
+def test_rows_maps_fields_to_column_names() -> None:
     text = 'id;name\n7;"Ann; Bo"\n\n8\n'
     first = Map.from_pairs([("id", "7"), ("name", "Ann; Bo")])
     second = Map.from_pairs([("id", "8")])
@@ -96,6 +96,6 @@ def test_rows() -> None:
 
 
 @pytest.mark.parametrize("separator", ["", ",,", '"', "\n"])
-def test_what_cannot_separate(separator: str) -> None:
+def test_invalid_separator_panics(separator: str) -> None:
     with pytest.raises(Panic, match=r"^Csv.parse: invalid separator `"):
         csv.parse_separated("a", separator)

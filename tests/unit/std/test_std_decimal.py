@@ -1,4 +1,4 @@
-"""`Decimal`: exact arithmetic against fractions, rounding, texts, and JSON that keeps digits."""
+"""`Decimal`: exact arithmetic (checked with `Fraction`), rounding, formatting and JSON."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def value(number: Decimal) -> Fraction:
         ("9" * 5000, "9" * 5000),
     ],
 )
-def test_texts(text: str, shown: str) -> None:
+def test_parse_and_display_preserve_the_scale(text: str, shown: str) -> None:
     assert display(dec(text)) == shown
     assert display((dec(text), 1)) == f"({shown}, 1)"
 
@@ -65,7 +65,7 @@ def test_texts(text: str, shown: str) -> None:
 @pytest.mark.parametrize(
     "text", ["", ".", "-", "+.", "1e5", "1_0", "NaN", "inf", "٣", "1.2.3", "1 2", "--1"]
 )
-def test_what_is_no_number(text: str) -> None:
+def test_invalid_strings_are_rejected(text: str) -> None:
     assert decimals.from_text(text) == NONE
 
 
@@ -82,7 +82,7 @@ def test_arithmetic_is_exact(left: str, right: str) -> None:
 
 
 def rounded(number: Fraction, places: int) -> Fraction:
-    """Halves away from zero."""
+    """Round `number` to `places` decimal places, with ties away from zero."""
     scaled = abs(number) * Fraction(10) ** places
     whole = int(scaled + Fraction(1, 2))
     return (whole if number >= 0 else -whole) / Fraction(10) ** places
@@ -93,7 +93,7 @@ def rounded(number: Fraction, places: int) -> Fraction:
 @example("0.0", "3.0", 2)
 @example("5.0", "1.0", -1)
 @example("4.0", "1.0", -1)
-def test_rounding_and_division(left: str, right: str, places: int) -> None:
+def test_round_and_divide_round_half_away_from_zero(left: str, right: str, places: int) -> None:
     a, b = dec(left), dec(right)
     assert value(decimals.round_number(a, places)) == rounded(value(a), places)
     if value(b):
@@ -102,13 +102,13 @@ def test_rounding_and_division(left: str, right: str, places: int) -> None:
         assert len(quotient.text().partition(".")[2]) == max(places, 0)
 
 
-def test_division_by_zero() -> None:
+def test_division_by_zero_raises() -> None:
     with pytest.raises(ZeroDivisionError):
         decimals.divide(dec("1"), dec("0.0"), 2)
 
 
 @pytest.mark.parametrize("places", [-(10**18), INT_MIN])
-def test_places_beyond_all_digits(places: int) -> None:
+def test_rounding_to_extreme_precision(places: int) -> None:
     assert decimals.round_number(dec("123.45"), places).text() == "0"
     assert decimals.divide(dec("123.45"), dec("0.001"), places).text() == "0"
     with pytest.raises(MemoryError):
@@ -123,13 +123,13 @@ def test_format() -> None:
 
 
 @given(st.floats(-1e15, 1e15), st.integers(0, 10))
-def test_format_is_that_of_floats(number: float, places: int) -> None:
+def test_format_agrees_with_float_format(number: float, places: int) -> None:
     exact = dec(floats.to_string(number))
     assert decimals.format_number(exact, places) == floats.format_number(number, places)
     assert decimals.to_float(exact) == number
 
 
-def test_conversions() -> None:
+def test_int_and_float_conversions() -> None:
     assert decimals.to_int(dec("-7.9")) == Some(-7)
     assert decimals.to_int(dec(f"{INT_MAX}.9")) == Some(INT_MAX)
     assert decimals.to_int(dec(str(INT_MIN))) == Some(INT_MIN)
@@ -140,7 +140,7 @@ def test_conversions() -> None:
     assert decimals.from_int(INT_MIN).text() == str(INT_MIN)
 
 
-def test_keys() -> None:
+def test_equality_and_map_lookup_ignore_trailing_zeros() -> None:
     prices = Map.from_pairs([(dec("1.50"), "a")])
     assert prices.get(dec("1.5")) == "a"
     assert List.of(dec("1.0")) == List.of(dec("1"))
@@ -162,11 +162,11 @@ def test_keys() -> None:
         ("1e400", "1" + "0" * 400),
     ],
 )
-def test_json_keeps_digits(text: str, expected: str) -> None:
+def test_json_decoding_preserves_all_digits(text: str, expected: str) -> None:
     found = decode_json(text, json_to_decimal)
     assert found.__class__ is Ok
     assert found._0.text() == expected
-    # With an escape that the exact reader sees to.
+    # A surrogate escape forces the document through the strict parser.
     both = decode_json(f'["\\ud83d\\ude00", {text}]', lambda tree: json_to_decimal(tree[1]))
     assert both._0.text() == expected
 

@@ -1,4 +1,4 @@
-"""The table of library functions itself."""
+"""Consistency checks of the standard library's function registry."""
 
 import inspect
 import re
@@ -16,7 +16,7 @@ FUNCTIONS = list(LIBRARY.values())
 
 
 @pytest.mark.parametrize("entry", FUNCTIONS, ids=lambda entry: entry.name)
-def test_entry(entry: LibraryFunction) -> None:
+def test_entry_matches_its_python_function(entry: LibraryFunction) -> None:
     module = sys.modules[entry.python_module]
     found = getattr(module, entry.python_name)
     assert entry.summary.endswith(".")
@@ -25,9 +25,9 @@ def test_entry(entry: LibraryFunction) -> None:
     assert found is entry.function
     remote = ("Node.spawn", "Node.spawn_link", "Node.call", "Node.call_within")
     if entry.name in (*remote, "HTTP.clustered"):
-        # Lowering passes them what the program does not write.
+        # Lowering passes extra arguments to these functions.
         return
-    # Those with a default are passed by the compiler.
+    # The compiler supplies the parameters that have a default.
     known = inspect.signature(found).parameters.values()
     parameters = [each.name for each in known if each.default is inspect.Parameter.empty]
     if entry.suspends:
@@ -41,7 +41,7 @@ def test_entry(entry: LibraryFunction) -> None:
 
 
 def arity(signature: str) -> int:
-    """The number of parameters, from the commas of the outermost parentheses."""
+    """Return the number of parameters in a signature, by counting its top-level commas."""
     depth = commas = 0
     for position, character in enumerate(re.sub("->", "", signature)):
         if character in "(<":
@@ -55,7 +55,7 @@ def arity(signature: str) -> int:
     raise AssertionError(signature)
 
 
-SPECIFIED = {
+REQUIRED = {
     "": "println print panic compare map filter reduce head tail",
     "String": "length slice contains starts_with ends_with trim trim_start trim_end to_upper "
     "to_lower replace split join to_int to_float from collect",
@@ -88,10 +88,10 @@ SPECIFIED = {
 }
 
 
-def test_names_of_the_specification_are_there() -> None:
+def test_all_required_functions_are_registered() -> None:
     names = [
         f"{module}.{name}" if module else name
-        for module, listing in SPECIFIED.items()
+        for module, listing in REQUIRED.items()
         for name in listing.split()
     ]
     assert [name for name in names if name not in LIBRARY] == []

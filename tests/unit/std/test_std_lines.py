@@ -1,4 +1,4 @@
-"""Lines that are read bit by bit, of standard input and of files."""
+"""Incremental line reading from standard input and from files."""
 
 from __future__ import annotations
 
@@ -21,20 +21,20 @@ PIECES = st.lists(st.sampled_from([b"a", b"\xc3\xa9", b"\xff", b"\r", b"\n", b"\
 
 
 def reader_of(chunks: list[bytes]) -> LineReader:
-    """A reader that is given these chunks, one after the other."""
+    """Return a reader whose successive reads return these chunks."""
     left = iter([*[chunk for chunk in chunks if chunk], b""])
     return LineReader(lambda _size: next(left))
 
 
 def lines_of(data: bytes) -> list[str]:
-    """The model: what stands before each `\\n`, without a `\\r` before that, and what is left."""
+    """Split `data` into lines at LF or CRLF. This is the reference model."""
     *lines, last = data.split(b"\n")
     found = [line.removesuffix(b"\r") for line in lines] + ([last] if last else [])
     return [line.decode("utf-8", "replace") for line in found]
 
 
 @given(st.lists(PIECES.map(b"".join)))
-def test_lines_do_not_depend_on_how_they_come(chunks: list[bytes]) -> None:
+def test_lines_do_not_depend_on_chunk_boundaries(chunks: list[bytes]) -> None:
     data = b"".join(chunks)
     valid = list(takewhile(lambda line: "\ufffd" not in line, lines_of(data)))
     texts = texts_of(reader_of(chunks), "f")
@@ -53,7 +53,7 @@ def test_lines_do_not_depend_on_how_they_come(chunks: list[bytes]) -> None:
 
 
 @given(st.lists(PIECES.map(b"".join)), st.integers(0, 5))
-def test_the_rest_is_as_it_was(chunks: list[bytes], taken: int) -> None:
+def test_rest_returns_the_unread_input_unchanged(chunks: list[bytes], taken: int) -> None:
     data = b"".join(chunks)
     reader = reader_of(chunks)
     for _ in range(taken):
@@ -69,7 +69,7 @@ def test_the_rest_is_as_it_was(chunks: list[bytes], taken: int) -> None:
     assert reader.next() is None
 
 
-def test_who_stops_in_the_middle_loses_nothing() -> None:
+def test_stopping_iteration_early_loses_no_lines() -> None:
     reader = reader_of([b"a\nb\nc\nd"])
     for line in texts_of(reader, "f"):
         if line == "b":
@@ -78,10 +78,10 @@ def test_who_stops_in_the_middle_loses_nothing() -> None:
     assert list(texts_of(reader, "f")) == ["d"]
 
 
-def test_a_read_that_came_meanwhile_is_not_waited_for() -> None:
+def test_fill_is_skipped_if_another_reader_already_filled_the_buffer() -> None:
     reader = reader_of([b"a\n"])
     reader._fill(0)
-    # Another process saw the same state: were this to read, the end would have come.
+    # Simulate a second process that saw the same state. If it did read, it would reach EOF.
     reader._fill(0)
     assert reader.next() == "a"
     assert not reader._ended
@@ -108,7 +108,7 @@ def test_several_threads_get_each_line_once() -> None:
     assert sorted(int(str(line)) for lines in found for line in lines) == list(range(count))
 
 
-def test_a_file_is_closed_at_its_end(tmp_path: Path) -> None:
+def test_file_is_closed_at_eof(tmp_path: Path) -> None:
     path = tmp_path / "log"
     path.write_bytes(b"one\r\ntwo\n" + b"x" * 1_000_000)
     with open(path, "rb", buffering=0) as opened:
@@ -126,7 +126,7 @@ def test_invalid_utf8_on_standard_input_is_not_replaced(monkeypatch: pytest.Monk
     assert io.read_bytes()._0 == b"b\xff\r\n"
 
 
-def test_a_failure_later_on_is_a_panic() -> None:
+def test_read_error_during_iteration_panics() -> None:
     def read(_size: int) -> bytes:
         raise OSError(5, "")
 
@@ -145,8 +145,8 @@ end
 
 
 @pytest.mark.parametrize("processes", ["", 'println("${Process.alive(self())}")'])
-def test_one_after_the_other(processes: str, tmp_path: Path) -> None:
-    """Each function goes on where the one before it has stopped, among processes and without."""
+def test_stdin_functions_share_one_read_position(processes: str, tmp_path: Path) -> None:
+    """Each function continues where the previous one stopped, with or without the scheduler."""
     path = tmp_path / "reading.mpl"
     path.write_text(PROGRAM.replace("PROCESSES", processes))
     done = forking.run(
@@ -166,7 +166,7 @@ def test_one_after_the_other(processes: str, tmp_path: Path) -> None:
     assert done.stdout.decode().split("\n")[3] == "e) None Ok()"
 
 
-def test_standard_input_that_cannot_be_read(tmp_path: Path) -> None:
+def test_unreadable_stdin_reports_the_os_error(tmp_path: Path) -> None:
     path = tmp_path / "reading.mpl"
     path.write_text('fn main() do\n  println("${IO.read_all()}")\n  IO.next_line()\nend\n')
     with open(os.devnull, "wb") as for_writing:

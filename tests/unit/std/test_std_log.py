@@ -1,4 +1,4 @@
-"""`Log`: what stands on standard error."""
+"""`Log`: log levels and the output formats on standard error."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def lines(capfd: pytest.CaptureFixture[str]) -> list[str]:
     return [re.sub(TIME, "TIME", line) for line in capfd.readouterr().err.splitlines()]
 
 
-def test_lines(capfd: pytest.CaptureFixture[str]) -> None:
+def test_text_format(capfd: pytest.CaptureFixture[str]) -> None:
     log.write("info", "saved")
     log.write("info", "saved", '{"by":"ann b","id":7,"tags":["a"],"x":"a=b","y":""}')
     log.write("debug", "hidden")
@@ -34,7 +34,9 @@ def test_lines(capfd: pytest.CaptureFixture[str]) -> None:
     ]
 
 
-def test_levels(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_entries_below_the_level_are_suppressed(
+    capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setenv("MESH_LOG", "warning")
     for level in ("debug", "info", "warning", "error"):
         log.write(level, level)
@@ -43,7 +45,7 @@ def test_levels(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPat
     assert lines(capfd) == ["TIME [warning] warning", "TIME [error] error"]
 
 
-def test_json(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_json_format(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MESH_LOG_FORMAT", "json")
     log.write("info", 'a "b"')
     log.write("info", "c", '{"id":7}')

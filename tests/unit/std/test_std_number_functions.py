@@ -1,4 +1,4 @@
-"""`Int`, `Float` and `Math`: rounding, bases, bits, and what C's functions give at their edges."""
+"""`Int`, `Float` and `Math`: rounding, number bases, bitwise operations and IEEE 754 edge cases."""
 
 from __future__ import annotations
 
@@ -40,13 +40,13 @@ def test_format(number: float, places: int, expected: str) -> None:
 
 
 def shown(number: float, places: int) -> Decimal:
-    """What the text form shows, rounded."""
+    """Round the displayed decimal form of `number` to `places` decimal places."""
     return EXACT.quantize(Decimal(float_text(number)), EXACT.scaleb(Decimal(1), -places))
 
 
 @given(st.floats(allow_nan=False, allow_infinity=False), st.integers(0, 20))
 @example(0.125, 2)
-def test_format_rounds_what_is_shown(number: float, places: int) -> None:
+def test_format_rounds_the_displayed_decimal_value(number: float, places: int) -> None:
     expected = f"{shown(number, places):f}"
     if not expected.strip("-0."):
         expected = expected.removeprefix("-")
@@ -57,12 +57,12 @@ def test_format_rounds_what_is_shown(number: float, places: int) -> None:
 
 @given(st.floats(allow_nan=False, allow_infinity=False), st.integers(-330, 30))
 @example(50.0, -2)
-def test_round_rounds_what_is_shown(number: float, places: int) -> None:
+def test_round_rounds_the_displayed_decimal_value(number: float, places: int) -> None:
     assert floats.round_number(number, places) == float(shown(number, places))
     assert float_text(floats.round_number(-0.001, 2)) == "0"
 
 
-def test_round_of_what_is_no_number() -> None:
+def test_round_handles_non_finite_values_and_extreme_precision() -> None:
     assert floats.round_number(math.inf, 2) == math.inf
     assert math.isnan(floats.round_number(math.nan, 2))
     assert floats.round_number(2.5, 10**9) == 2.5
@@ -82,7 +82,7 @@ def test_pow() -> None:
         ints.power(2, -1)
 
 
-def test_format_of_ints() -> None:
+def test_int_format_groups_digits() -> None:
     assert ints.format_number(-1234567, " ") == "-1 234 567"
     assert ints.format_number(999, ",") == "999"
     assert ints.format_number(1000, "") == "1000"
@@ -95,7 +95,7 @@ def test_modulo_has_the_sign_of_the_divisor() -> None:
 
 
 @given(whole, st.integers(2, 36))
-def test_bases_read_what_they_write(number: int, base: int) -> None:
+def test_to_base_and_from_base_round_trip(number: int, base: int) -> None:
     text = ints.to_base(number, base)
     assert int(text, base) == number
     assert ints.from_base(text, base) == Some(number)
@@ -132,7 +132,7 @@ def test_from_base(text: str, base: int, expected: object) -> None:
 
 
 @pytest.mark.parametrize("base", [-2, 0, 1, 37])
-def test_there_are_no_such_bases(base: int) -> None:
+def test_invalid_base_panics(base: int) -> None:
     with pytest.raises(Panic, match=rf"^Int\.to_base: base {base} is not"):
         ints.to_base(1, base)
     with pytest.raises(Panic, match=rf"^Int\.from_base: base {base} is not"):
@@ -140,14 +140,14 @@ def test_there_are_no_such_bases(base: int) -> None:
 
 
 @given(whole, whole, st.integers(0, 63))
-def test_bits(a: int, b: int, count: int) -> None:
+def test_bitwise_operations_satisfy_arithmetic_identities(a: int, b: int, count: int) -> None:
     assert ints.bit_or(a, b) - ints.bit_and(a, b) == ints.bit_xor(a, b)
     assert ints.bit_not(a) == -a - 1
     assert ints.shift_left(a, count) == wrap(a * 2**count)
     assert ints.shift_right(a, count) == a // 2**count
 
 
-def test_shifts_beyond_all_bits() -> None:
+def test_oversized_and_negative_shift_counts() -> None:
     assert ints.shift_left(-1, 64) == 0
     assert ints.shift_left(1, INT_MAX) == 0
     assert ints.shift_right(5, INT_MAX) == 0
@@ -183,7 +183,7 @@ EDGES = [
 @pytest.mark.parametrize(
     ("function", "cases"), EDGES, ids=lambda case: getattr(case, "__name__", "")
 )
-def test_edges(function, cases) -> None:  # type: ignore[no-untyped-def]
+def test_edge_cases_follow_ieee_754(function, cases) -> None:  # type: ignore[no-untyped-def]
     for number, expected in [*cases, (math.nan, math.nan)]:
         found = function(number)
         assert found == expected or (math.isnan(found) and math.isnan(expected))

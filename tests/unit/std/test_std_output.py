@@ -1,4 +1,4 @@
-"""Standard output of whole programs: one call is one write, and the end of a reader."""
+"""Standard output of complete programs: one write per call, and handling of a closed pipe."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import pytest
 
 from tests.support import forking
 
-PLAIN = """
+WITHOUT_PROCESSES = """
 fn main() do
   for n in 0..1000000 do
     println("line ${n}")
@@ -20,7 +20,7 @@ fn main() do
 end
 """
 
-AMONG_PROCESSES = """
+WITH_PROCESSES = """
 actor talker(n :: Int) do
   println("line ${n}")
   Timer.sleep(0)
@@ -66,9 +66,11 @@ def environment(directory: Path) -> dict[str, str]:
     return {**os.environ, "XDG_CACHE_HOME": str(directory / "cache")}
 
 
-@pytest.mark.parametrize("text", [PLAIN, AMONG_PROCESSES], ids=["plain", "among processes"])
-def test_a_reader_that_has_enough_ends_the_program_quietly(text: str, tmp_path: Path) -> None:
-    """As `meshc run program.mpl | head -1` does."""
+@pytest.mark.parametrize(
+    "text", [WITHOUT_PROCESSES, WITH_PROCESSES], ids=["without processes", "with processes"]
+)
+def test_program_exits_quietly_when_the_reader_closes_the_pipe(text: str, tmp_path: Path) -> None:
+    """This is the behaviour of `meshc run program.mpl | head -1`."""
     with forking.Popen(
         command(tmp_path, text),
         env=environment(tmp_path),
@@ -83,9 +85,11 @@ def test_a_reader_that_has_enough_ends_the_program_quietly(text: str, tmp_path: 
         assert process.stderr.read() == ""
 
 
-@pytest.mark.skipif(not hasattr(os, "RWF_NOWAIT"), reason="writes to sockets in pieces")
+@pytest.mark.skipif(
+    not hasattr(os, "RWF_NOWAIT"), reason="socket writes are chunked without RWF_NOWAIT"
+)
 def test_one_call_is_one_write(tmp_path: Path) -> None:
-    """A socket that keeps writes apart takes the place of standard output."""
+    """Standard output is a `SOCK_SEQPACKET` socket, which preserves write boundaries."""
     ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
     theirs.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1 << 20)
     with ours:

@@ -1,4 +1,4 @@
-"""`Path` and `Env.options`: texts that are taken apart."""
+"""Path manipulation (`Path`) and command-line option parsing (`Env.options`)."""
 
 from __future__ import annotations
 
@@ -34,14 +34,14 @@ PATHS = st.text(st.sampled_from("ab./"), max_size=8)
         ("..", ".", "..", ""),
     ],
 )
-def test_parts(whole: str, directory: str, name: str, end: str) -> None:
+def test_dirname_basename_and_extension(whole: str, directory: str, name: str, end: str) -> None:
     assert path.dirname(whole) == directory
     assert path.basename(whole) == name
     assert path.extension(whole) == end
 
 
 @given(PATHS)
-def test_a_path_is_its_parts(whole: str) -> None:
+def test_dirname_and_basename_rejoin_to_the_path(whole: str) -> None:
     again = path.join(path.dirname(whole), path.basename(whole))
     assert os.path.normpath(again).lstrip("/") == os.path.normpath(whole).lstrip("/")
     stripped = whole.rstrip("/")
@@ -50,12 +50,12 @@ def test_a_path_is_its_parts(whole: str) -> None:
 
 
 @given(PATHS, PATHS)
-def test_one_slash_between(before: str, behind: str) -> None:
-    joined = path.join(before, behind)
+def test_join_inserts_exactly_one_slash(before: str, after: str) -> None:
+    joined = path.join(before, after)
     assert joined.startswith(before.rstrip("/"))
-    assert joined.endswith(behind.lstrip("/"))
-    if before and behind:
-        assert joined == before.rstrip("/") + "/" + behind.lstrip("/")
+    assert joined.endswith(after.lstrip("/"))
+    if before and after:
+        assert joined == before.rstrip("/") + "/" + after.lstrip("/")
 
 
 def test_absolute(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -97,7 +97,7 @@ def test_options(arguments: str, found: dict[str, str], others: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("arguments", "wrong"),
+    ("arguments", "error"),
     [
         ("--x1 a", "unknown option --x1"),
         ("a -vq", "unknown option -q"),
@@ -109,8 +109,8 @@ def test_options(arguments: str, found: dict[str, str], others: str) -> None:
         ("-v=yes", "option -v takes no value"),
     ],
 )
-def test_options_that_are_wrong(arguments: str, wrong: str) -> None:
-    assert env.options(List.of(*arguments.split()), KNOWN) == Err(wrong)
+def test_invalid_options_are_rejected(arguments: str, error: str) -> None:
+    assert env.options(List.of(*arguments.split()), KNOWN) == Err(error)
 
 
 @given(
@@ -135,8 +135,8 @@ def test_options_that_are_wrong(arguments: str, wrong: str) -> None:
         )
     )
 )
-def test_options_are_those_of_getopt(arguments: list[str]) -> None:
-    """But for names that are not written out, which that takes."""
+def test_options_agree_with_gnu_getopt(arguments: list[str]) -> None:
+    """Abbreviated long options are excluded, because only `getopt` accepts them."""
     result = env.options(List.of(*arguments), KNOWN)
     try:
         pairs, others = getopt.gnu_getopt(arguments, "vxp:", ["port=", "verbose"])

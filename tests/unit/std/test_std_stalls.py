@@ -1,7 +1,8 @@
-"""Library functions can be preempted while they work on large, hostile input.
+"""Standard library functions can be preempted while they process large, hostile input.
 
-A timer samples each call as the scheduler's does. The tests compare the longest stretch without a
-safepoint with the CPU time of the whole call, so they do not depend on the speed of the machine.
+A timer signal samples each call, as the scheduler's timer does. The tests compare the longest
+interval without a safepoint with the CPU time of the whole call, so they do not depend on the speed
+of the machine.
 """
 
 from __future__ import annotations

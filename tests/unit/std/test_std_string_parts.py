@@ -1,4 +1,4 @@
-"""`String`: lines, words, padding, searching, and Unicode numbers."""
+"""`String`: lines, words, padding, searching and Unicode code points."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 from meshrt.std import string
 from meshrt.values import NONE, List, Panic, Some
 
-# The property White_Space of Unicode, as its data files list it.
+# The Unicode White_Space property, as listed in the Unicode Character Database.
 WHITE_SPACE = re.compile("[\t-\r \x85\xa0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]")
 
 texts = st.text(alphabet="ab \n\r\x1c\u2028é👍", max_size=12)
@@ -42,7 +42,7 @@ def test_lines(text: str, expected: list[str]) -> None:
 
 
 @given(texts)
-def test_lines_are_what_newlines_end(text: str) -> None:
+def test_lines_are_terminated_by_lf_or_crlf(text: str) -> None:
     whole = text if text.endswith("\n") or not text else text + "\n"
     expected = [line.removesuffix("\r") for line in whole.split("\n")[:-1]]
     if text and not text.endswith("\n"):
@@ -51,20 +51,20 @@ def test_lines_are_what_newlines_end(text: str) -> None:
 
 
 @given(texts)
-def test_words_are_what_stands_between_white_space(text: str) -> None:
+def test_words_splits_on_whitespace(text: str) -> None:
     assert string.words(text) == mesh([word for word in WHITE_SPACE.split(text) if word])
 
 
-def test_white_space_is_that_of_unicode() -> None:
+def test_whitespace_follows_the_unicode_property() -> None:
     for number in range(sys.maxunicode + 1):
         if 0xD800 <= number <= 0xDFFF:
             continue
         character = chr(number)
-        blank = WHITE_SPACE.match(character) is not None
-        if blank or character.isspace():
-            assert string.is_space(character) == blank
+        is_space = WHITE_SPACE.match(character) is not None
+        if is_space or character.isspace():
+            assert string.is_space(character) == is_space
             assert string.words(f"a{character}b").to_python() == (
-                ["a", "b"] if blank else [f"a{character}b"]
+                ["a", "b"] if is_space else [f"a{character}b"]
             )
     assert not string.is_space("")
     assert not string.is_space(" a ")
@@ -76,7 +76,7 @@ def test_chars() -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "length", "fill", "before", "behind"),
+    ("text", "length", "fill", "before", "after"),
     [
         ("7", 3, "0", "007", "700"),
         ("ab", 7, "xyz", "xyzxyab", "abxyzxy"),
@@ -86,13 +86,13 @@ def test_chars() -> None:
         ("", 2, "é👍é", "é👍", "é👍"),
     ],
 )
-def test_padding(text: str, length: int, fill: str, before: str, behind: str) -> None:
+def test_padding(text: str, length: int, fill: str, before: str, after: str) -> None:
     assert string.pad_start(text, length, fill) == before
-    assert string.pad_end(text, length, fill) == behind
+    assert string.pad_end(text, length, fill) == after
 
 
 @given(texts, sizes, texts)
-def test_padding_gives_the_length(text: str, length: int, fill: str) -> None:
+def test_padding_reaches_the_requested_length(text: str, length: int, fill: str) -> None:
     padded = string.pad_end(text, length, fill)
     assert len(padded) == (max(len(text), length) if fill else len(text))
     assert padded.startswith(text)
@@ -120,7 +120,7 @@ def test_split_once(text: str, separator: str, expected: object) -> None:
 
 
 @given(texts, texts)
-def test_searching_agrees(text: str, part: str) -> None:
+def test_index_of_split_once_and_count_agree(text: str, part: str) -> None:
     found = string.index_of(text, part)
     once = string.split_once(text, part)
     if found == NONE:
@@ -152,19 +152,19 @@ def test_reverse_and_capitalize() -> None:
 
 
 @given(st.text(max_size=8))
-def test_codes_and_back(text: str) -> None:
+def test_code_points_round_trip(text: str) -> None:
     numbers = string.codes(text)
     assert numbers.to_python() == [ord(character) for character in text]
     assert string.from_codes(numbers) == text
 
 
 @pytest.mark.parametrize("number", [-1, 0xD800, 0xDFFF, 0x110000, 2**63 - 1])
-def test_numbers_of_no_scalar_value(number: int) -> None:
+def test_from_codes_panics_on_invalid_scalar_values(number: int) -> None:
     with pytest.raises(Panic, match=rf"^String.from_codes: {number} is not"):
         string.from_codes(List.of(65, number))
 
 
-def test_kinds_of_text() -> None:
+def test_is_digit_and_is_alpha() -> None:
     assert string.is_digit("0123456789")
     assert not any(map(string.is_digit, ["", "1.5", "-1", "²", "٣"]))
     assert string.is_alpha("Ωmega語")

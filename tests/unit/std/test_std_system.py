@@ -1,4 +1,4 @@
-"""Output, input and environment: what reaches the operating system and what comes from it."""
+"""Standard streams, environment variables and command-line arguments."""
 
 import os
 import subprocess
@@ -20,7 +20,7 @@ def run(code: str, **options: Any) -> "subprocess.CompletedProcess[bytes]":
     )
 
 
-def test_output_is_utf8_with_plain_newlines() -> None:
+def test_output_is_utf8_without_newline_translation() -> None:
     code = (
         "from meshrt.std.prelude import println, print_text\n"
         "from meshrt.std.io import eprintln, puts\n"
@@ -32,7 +32,7 @@ def test_output_is_utf8_with_plain_newlines() -> None:
     assert result.returncode == 0
 
 
-def test_a_lone_surrogate_does_no_harm() -> None:
+def test_lone_surrogate_is_printed_as_an_escape() -> None:
     result = run("from meshrt.std.prelude import println; println('a\\ud800b')")
     assert result.stdout == b"a\\ud800b\n"
 
@@ -43,7 +43,7 @@ def test_every_call_is_flushed() -> None:
     assert (result.returncode, result.stdout) == (7, b"kept\n")
 
 
-def test_a_closed_pipe_ends_the_program_quietly() -> None:
+def test_program_exits_quietly_on_a_closed_pipe() -> None:
     code = (
         "from meshrt.std.prelude import println\n"
         "import sys; sys.stdin.read()\n"
@@ -63,14 +63,14 @@ def test_a_closed_pipe_ends_the_program_quietly() -> None:
     process.stderr.close()
 
 
-def test_no_standard_output_ends_the_program_quietly() -> None:
+def test_program_exits_quietly_without_stdout() -> None:
     code = "import sys; sys.stdout = None; from meshrt.std.prelude import println; println('x')"
     result = run(code)
     assert (result.returncode, result.stderr) == (1, b"")
 
 
 @pytest.mark.skipif(not os.path.exists("/dev/full"), reason="needs /dev/full")
-def test_a_full_disk_is_named() -> None:
+def test_full_disk_is_reported() -> None:
     with open("/dev/full", "wb") as full:
         result = subprocess.run(
             [sys.executable, "-c", "from meshrt.std.prelude import println; println('x')"],
@@ -83,7 +83,7 @@ def test_a_full_disk_is_named() -> None:
     assert result.stderr == b"cannot write to standard output: No space left on device\n"
 
 
-def test_lost_standard_error_is_no_failure() -> None:
+def test_missing_stderr_is_ignored() -> None:
     code = (
         "import sys; sys.stderr = None\n"
         "from meshrt.std.io import eprintln; eprintln('x'); print('on')"
@@ -91,7 +91,7 @@ def test_lost_standard_error_is_no_failure() -> None:
     assert run(code).stdout == b"on\n"
 
 
-def test_output_waits_for_a_descriptor_that_does_not_block() -> None:
+def test_write_to_a_non_blocking_descriptor_completes() -> None:
     reading, writing = os.pipe()
     os.set_blocking(writing, False)
     received = bytearray()
@@ -143,7 +143,9 @@ def test_env_args(monkeypatch: pytest.MonkeyPatch) -> None:
     assert env.args() == List.of("a", "é", "\U0010feff")
 
 
-def test_the_folder_of_a_program(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_env_folder_is_the_directory_of_the_program(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     (tmp_path / "shop").mkdir()
     monkeypatch.chdir(tmp_path)
     for path in ("shop", "shop/main.mpl", f"{tmp_path}/shop/shop"):

@@ -1,4 +1,4 @@
-"""`String`, `Int`, `Float` and `Math`: vectors and edges of the language specification."""
+"""`String`, `Int`, `Float` and `Math`: test vectors and edge cases."""
 
 import math
 
@@ -33,7 +33,7 @@ def test_slice(text: str, start: int, stop: int, expected: str) -> None:
     assert string.slice_text(text, start, stop) == expected
 
 
-def test_searching() -> None:
+def test_contains_starts_with_and_ends_with() -> None:
     assert string.contains("banana", "")
     assert string.starts_with("x", "")
     assert string.ends_with("x", "")
@@ -41,7 +41,7 @@ def test_searching() -> None:
     assert not string.starts_with("mesh", "e")
 
 
-def test_trim_removes_white_space_only() -> None:
+def test_trim_removes_only_whitespace() -> None:
     assert string.trim("\u3000\t\n\v\f\r \x85\xa0a b\u2028\u205f") == "a b"
     assert string.trim("\x1c\x1f x \x1d") == "\x1c\x1f x \x1d"
     assert string.trim("\u200bx") == "\u200bx"
@@ -49,7 +49,7 @@ def test_trim_removes_white_space_only() -> None:
     assert string.trim_end(" a ") == " a"
 
 
-def test_cases() -> None:
+def test_case_conversion() -> None:
     assert string.to_upper("straße") == "STRASSE"
     assert string.to_lower("ΟΔΟΣ") == "οδος"
 
@@ -136,14 +136,14 @@ def test_to_float_reads_nan() -> None:
 
 
 @given(st.floats(allow_nan=False))
-def test_the_text_of_a_float_reads_back(number: float) -> None:
+def test_floats_round_trip_through_strings(number: float) -> None:
     text = floats.to_string(number)
     assert "e" not in text
     assert string.to_float(text) == Some(number)
 
 
 @given(st.integers(INT_MIN, INT_MAX))
-def test_the_text_of_an_int_reads_back(number: int) -> None:
+def test_ints_round_trip_through_strings(number: int) -> None:
     assert string.to_int(ints.to_string(number)) == Some(number)
 
 
@@ -196,7 +196,7 @@ def test_pow(base: float, exponent: float, result: float) -> None:
     assert maths.power(base, exponent) == result
 
 
-def test_pow_and_sqrt_without_value() -> None:
+def test_pow_and_sqrt_return_nan_outside_their_domain() -> None:
     assert math.isnan(maths.power(-8.0, 0.5))
     assert math.isnan(maths.square_root(-1.0))
     assert math.isnan(maths.square_root(math.nan))

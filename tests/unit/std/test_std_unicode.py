@@ -1,4 +1,4 @@
-"""Texts are Unicode scalar values: what is not never gets in, and the library keeps to them."""
+"""Unicode handling: strings contain only scalar values, and invalid input is rejected."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ SCALARS = "".join(chr(n) for n in range(sys.maxunicode + 1) if n not in SURROGAT
 TEXTS = st.text(st.characters(exclude_categories=("Cs",)), max_size=20)
 
 INVALID = {
-    "a byte that begins nothing": b"a\xff",
-    "an end in the middle": b"\xf0\x9f\x91",
+    "an invalid start byte": b"a\xff",
+    "a truncated sequence": b"\xf0\x9f\x91",
     "a surrogate": b"\xed\xa0\x80",
     "a pair of surrogates": b"\xed\xa0\xbd\xed\xb1\x8d",
     "an overlong form": b"\xc0\x80",
@@ -36,7 +36,7 @@ INVALID = {
 
 
 @pytest.mark.parametrize("data", INVALID.values(), ids=INVALID.keys())
-def test_what_is_not_utf8_is_reported_wherever_it_comes_from(data: bytes, tmp_path: Path) -> None:
+def test_every_decoder_rejects_invalid_utf8(data: bytes, tmp_path: Path) -> None:
     path = tmp_path / "file"
     path.write_bytes(data)
     assert file.read(str(path)) == Err(NOT_UTF8)
@@ -54,7 +54,7 @@ def test_what_is_not_utf8_is_reported_wherever_it_comes_from(data: bytes, tmp_pa
 
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture], deadline=None)
 @given(st.binary(max_size=12) | TEXTS.map(str.encode))
-def test_a_file_is_its_text_or_an_error(tmp_path: Path, data: bytes) -> None:
+def test_file_read_returns_the_exact_contents_or_an_error(tmp_path: Path, data: bytes) -> None:
     path = tmp_path / "file"
     path.write_bytes(data)
     result = file.read(str(path))
@@ -68,14 +68,14 @@ def test_a_file_is_its_text_or_an_error(tmp_path: Path, data: bytes) -> None:
         assert path.read_bytes() == data + data
 
 
-def test_escapes_of_json_make_no_surrogates() -> None:
+def test_json_escapes_cannot_create_lone_surrogates() -> None:
     for text in (r'"\ud800"', r'"\udc00\ud800"', r'"\ud800x"', r'{"a":"\udfff"}'):
         assert isinstance(json.parse(text), Err)
         assert json.get(text, "a") == ""
     assert json.parse(r'"\ud83d\udc4d"') == Ok('"👍"')
 
 
-def test_arguments_and_variables_that_are_not_utf8(tmp_path: Path) -> None:
+def test_arguments_and_environment_variables_may_be_invalid_utf8(tmp_path: Path) -> None:
     path = tmp_path / "environment.mpl"
     path.write_text(
         'fn main() do\n  println("${Env.args()} ${Env.get("ODD", '
@@ -102,7 +102,7 @@ def test_arguments_and_variables_that_are_not_utf8(tmp_path: Path) -> None:
     assert done.stdout.decode() == "[a\U0010feff, é] 1\U0010feff 7\n"
 
 
-def test_white_space_is_one_thing() -> None:
+def test_trim_and_regex_agree_on_whitespace() -> None:
     """`trim` and `\\s` agree on every scalar."""
     spaces = [scalar for scalar in SCALARS if not string.trim(scalar)]
     assert len(spaces) == 25
@@ -115,14 +115,14 @@ def test_white_space_is_one_thing() -> None:
         assert string.trim_end(f"{space}a{space}") == f"{space}a"
 
 
-def test_digits_are_ascii_ones() -> None:
+def test_number_parsing_accepts_only_ascii_digits() -> None:
     for scalar in SCALARS:
         if unicodedata.category(scalar) in ("Nd", "No", "Nl") and not scalar.isascii():
             assert string.to_int(scalar) is NONE
             assert string.to_float(scalar) is NONE
 
 
-def test_combining_characters_are_scalars_of_their_own() -> None:
+def test_combining_characters_are_separate_scalars() -> None:
     composed, decomposed = "é", "e\u0301"
     assert string.length(composed) == 1 and string.length(decomposed) == 2
     assert composed != decomposed
@@ -135,7 +135,9 @@ def test_combining_characters_are_scalars_of_their_own() -> None:
 
 
 @given(TEXTS, TEXTS, st.integers(-3, 24), st.integers(-3, 24))
-def test_slices_and_pieces(text: str, separator: str, start: int, stop: int) -> None:
+def test_slice_split_and_replace_on_arbitrary_unicode(
+    text: str, separator: str, start: int, stop: int
+) -> None:
     part = string.slice_text(text, start, stop)
     model = [text[at] for at in range(len(text)) if max(start, 0) <= at < max(stop, 0)]
     assert part == "".join(model)

@@ -1,4 +1,4 @@
-"""`Url` and `Html`, on hostile input and against Python's library."""
+"""`Url` and `Html`: hostile input, and comparisons with Python's standard library."""
 
 from __future__ import annotations
 

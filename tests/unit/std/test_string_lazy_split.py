@@ -1,5 +1,4 @@
-"""The pieces of a text are the same whether they are made at once or part by part, and so is the
-text of a file."""
+"""Chunked string splitting and file decoding return the same results as the one-shot versions."""
 
 from __future__ import annotations
 
@@ -15,7 +14,9 @@ from meshrt.values import Err, Ok, Panic
 
 
 @pytest.mark.parametrize("part", [1, 2, 3, 7, 20])
-def test_parts_may_end_anywhere(part: int, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_results_do_not_depend_on_chunk_boundaries(
+    part: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(string_lazy_split, "LONG", part)
     monkeypatch.setattr(string_lazy_split, "PART", part)
     choose = random.Random(part)
@@ -38,7 +39,7 @@ def test_parts_may_end_anywhere(part: int, monkeypatch: pytest.MonkeyPatch) -> N
 
 
 @pytest.mark.parametrize("piece", [1, 2, 3])
-def test_case_conversion_in_pieces_keeps_the_final_sigma(
+def test_chunked_case_conversion_handles_the_final_sigma(
     piece: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(string, "LONG", 0)
@@ -52,14 +53,14 @@ def test_case_conversion_in_pieces_keeps_the_final_sigma(
         assert string.capitalize(text) == text.capitalize()
 
 
-def test_pieces_that_are_passed_over() -> None:
+def test_leading_items_can_be_skipped() -> None:
     assert list(string_lazy_split.each_behind(iter("abc"), 2)) == ["c"]
     assert list(string_lazy_split.each_but_first(["a", "b"])) == ["b"]
     with pytest.raises(Panic, match="empty list"):
         string_lazy_split.each_but_first([])
 
 
-def test_the_pieces_of_a_long_text_are_never_all_there() -> None:
+def test_lazy_split_does_not_hold_all_substrings_in_memory() -> None:
     text = "a few words\n" * 200_000
     tracemalloc.start()
     try:
@@ -70,15 +71,15 @@ def test_the_pieces_of_a_long_text_are_never_all_there() -> None:
                 string_lazy_split.each_piece(text, "\n"),
             )
         ]
-        most = tracemalloc.get_traced_memory()[1]
+        peak = tracemalloc.get_traced_memory()[1]
     finally:
         tracemalloc.stop()
     assert counts == [200_000, 200_001]
-    assert most < len(text) / 2
+    assert peak < len(text) / 2
 
 
 @pytest.mark.parametrize("parts", [7, 64, 200])
-def test_a_large_file_is_decoded_in_parts(
+def test_large_file_is_decoded_in_chunks(
     parts: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(file, "_LARGE", 200)

@@ -1,5 +1,7 @@
-"""The vectors of the additions to the library that have to do with texts and data: expressions
-inside an interpolation, or of a type that is wanted, and what is printed."""
+"""Test vectors for `Csv`, `Path`, `Env.options` and `Json`.
+
+Each vector is an expression, with a type annotation where one is needed, and its printed output.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +26,7 @@ String?          | Json.find("{\"a/b\":\"x\"}", "/a~1b")            | Some(x)
 """
 
 
-def test_vectors(tmp_path: Path) -> None:
+def test_expressions_print_the_expected_output(tmp_path: Path) -> None:
     rows = [row.rsplit(" | ", 1) for row in VECTORS.strip().splitlines()]
     lines = [f'println("${{{expression.strip()}}}")' for expression, _ in rows]
     outputs = [output.strip() for _, output in rows]

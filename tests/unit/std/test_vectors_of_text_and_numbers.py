@@ -1,4 +1,4 @@
-"""The vectors of the specification for text, numbers, chance and dates."""
+"""Test vectors for strings, numbers and dates."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ Decimal.div(Decimal.from(2), Decimal.from(3), 4)             | 0.6667
 """
 
 
-def test_vectors(tmp_path: Path) -> None:
+def test_expressions_print_the_expected_output(tmp_path: Path) -> None:
     rows = [[part.strip() for part in row.rsplit(" | ", 1)] for row in VECTORS.strip().splitlines()]
     functions = [
         f'fn v{number}() -> String!String do\n  Ok("${{{expression}}}")\nend\n'
