@@ -1,4 +1,4 @@
-"""Long calls in pieces give what the whole ones give."""
+"""Chunked (preemptible) operations return the same results as the built-in ones."""
 
 from __future__ import annotations
 
@@ -14,24 +14,24 @@ LENGTHS = (0, 1, 2 * PIECE, 2 * PIECE + 1, 7 * PIECE + 123)
 
 @pytest.mark.parametrize("length", LENGTHS)
 @pytest.mark.parametrize("different", [1, 3, 1000, 10**9])
-def test_sorting(length: int, different: int) -> None:
+def test_chunked_sort_is_correct_and_stable(length: int, different: int) -> None:
     rng = random.Random(length + different)
     values = [rng.randrange(different) for _ in range(length)]
     assert sorted_in_pieces(values) == sorted(values)
-    # Of equal keys the first stays before the others.
-    places = sorted_in_pieces(range(length), values.__getitem__)
-    assert all((values[a], a) < (values[b], b) for a, b in pairwise(places))
-    assert len(places) == length
+    # The sort is stable: equal keys stay in their original order.
+    indexes = sorted_in_pieces(range(length), values.__getitem__)
+    assert all((values[a], a) < (values[b], b) for a, b in pairwise(indexes))
+    assert len(indexes) == length
 
 
-def test_values_in_order_or_the_other_way() -> None:
+def test_chunked_sort_handles_sorted_and_reversed_input() -> None:
     ascending = list(range(5 * PIECE))
     assert sorted_in_pieces(ascending) == ascending
     assert sorted_in_pieces(ascending[::-1]) == ascending
 
 
 @pytest.mark.parametrize("length", LENGTHS)
-def test_lists_and_texts(length: int) -> None:
+def test_chunked_list_dict_and_join_match_the_builtins(length: int) -> None:
     values = range(length)
     assert listed(iter(values), length) == list(values)
     assert list(mapped(enumerate(values), length).items()) == list(enumerate(values))

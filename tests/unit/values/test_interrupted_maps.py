@@ -1,4 +1,4 @@
-"""Ctrl-C in the middle of an operation on a map, whose versions share one dict."""
+"""`KeyboardInterrupt` during an operation on a map whose versions share one dict."""
 
 from __future__ import annotations
 
@@ -13,7 +13,10 @@ from meshrt.values import Map, Some
 
 
 def is_interrupted(action: Callable[[Map], object], table: Map, point: int) -> bool:
-    """Run `action(table)`, and raise at the given one of the points where signal handlers run."""
+    """Run `action(table)`, interrupting it at the `point`-th opportunity for a signal handler.
+
+    Return False if the action finished before that point.
+    """
     points = count()
 
     def hook(_frame: object, event: str, _argument: object) -> None:

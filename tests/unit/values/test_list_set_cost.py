@@ -1,4 +1,4 @@
-"""A call of `List.set` allocates O(log n) bytes wherever a Mesh program makes it."""
+"""`List.set` allocates O(log n) bytes, in any calling context."""
 
 import subprocess
 import sys
@@ -75,8 +75,8 @@ end
 """.replace("BUMP", BUMP)
 
 # Each tick records the peak allocation since the last tick, so a copy counts even if it is freed.
-# The report is the median, because the scheduler also allocates during a few steps. A tick runs in
-# place: waking a process from a thread allocates a buffer that is larger than the list.
+# The report is the median, because the scheduler also allocates during a few steps. Ticks run
+# inline, because waking a process from a thread allocates a buffer that is larger than the list.
 PROBE = """import tracemalloc
 
 steps = []
@@ -102,7 +102,7 @@ start("mesh.main", uses_processes=True)
 
 
 @pytest.mark.parametrize("optimizer", ["on", "off"])
-def test_list_set_is_not_quadratic_in_any_place(tmp_path: Path, optimizer: str) -> None:
+def test_list_set_is_not_quadratic_in_any_context(tmp_path: Path, optimizer: str) -> None:
     write_files(tmp_path, {"main.mpl": MAIN, "cells.mpl": BUMP, "probe.py": PROBE})
     done = subprocess.run(
         [sys.executable, "-c", SCRIPT, optimizer],
@@ -117,5 +117,5 @@ def test_list_set_is_not_quadratic_in_any_place(tmp_path: Path, optimizer: str) 
         assert total == size
         allocated[place, int(size)] = int(count)
     for place in ("pub", "module", "service", "actor", "original"):
-        # A copy in each call makes the ratio 4.
+        # If each call copied the list, the ratio would be 4.
         assert 0 < allocated[place, 4000] < 2.5 * allocated[place, 1000], place

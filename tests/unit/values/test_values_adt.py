@@ -1,4 +1,4 @@
-"""Atoms, structs, variants and their text forms, equality, order and hashes."""
+"""Atoms, structs and variants: formatting, equality, ordering and hashing."""
 
 import math
 from typing import Any
@@ -128,7 +128,7 @@ def chain(length: int, last: Any = 0) -> Any:
     return nodes
 
 
-def test_atoms_are_interned_and_constant() -> None:
+def test_atoms_are_interned_and_immutable() -> None:
     assert Atom("ok") is Atom("ok")
     assert Atom("ok") is not Atom("error")
     assert display(Atom("ok")) == "ok"
@@ -238,11 +238,11 @@ def test_inspect(value: Any, text: str) -> None:
         (math.nan, "NaN"),
     ],
 )
-def test_float_text(number: float, text: str) -> None:
+def test_float_display_never_uses_an_exponent(number: float, text: str) -> None:
     assert display(number) == text
 
 
-def test_a_foreign_class_brings_its_text() -> None:
+def test_foreign_class_can_define_its_display() -> None:
     class Handle:
         def mesh_display(self) -> str:
             return "#PID<0.7>"
@@ -298,7 +298,7 @@ def test_equal_values_have_equal_hashes() -> None:
     one = Map.from_pairs([(1, 2), (3, 4)])
     other = Map.from_pairs([(3, 4), (1, 2)])
     assert hash(one) == hash(other)
-    # Sizes and classes are part of it: the parts alone do not tell these apart.
+    # Lengths and classes are hashed too, because the elements alone do not distinguish these.
     hashes = {
         hash(List.of(List.of(1), List.of(2))),
         hash(List.of(List.of(1, 2), List.of())),
@@ -309,7 +309,7 @@ def test_equal_values_have_equal_hashes() -> None:
     assert len(hashes) == 5
 
 
-def test_order() -> None:
+def test_ordering_is_lexicographic() -> None:
     assert less(Rgb(1, 9, 0), Rgb(2, 0, 0))
     assert not less(Rgb(1, 2, 3), Rgb(1, 2, 3))
     assert less(Rgb(1, 2, 3), Rgb(1, 2, 4))
@@ -336,13 +336,13 @@ def test_nan_is_neither_less_nor_equal() -> None:
     assert compare(Some(math.nan), Some(math.nan)) is GREATER
 
 
-def test_what_has_no_order_panics() -> None:
+def test_ordering_unorderable_values_panics() -> None:
     with pytest.raises(Panic, match="ordering a Python `object` raised TypeError"):
         order(object(), object())
 
 
 @pytest.mark.slow
-def test_deep_values() -> None:
+def test_deeply_nested_values_do_not_overflow_the_stack() -> None:
     length = 100_000
     one, same, other = chain(length), chain(length), chain(length, last=1)
     assert one == same
@@ -363,14 +363,14 @@ def test_deep_values() -> None:
     assert display(nested) == "[(" * length + "0" + ",)]".replace(",", "") * length
 
 
-def test_update() -> None:
+def test_update_returns_a_modified_copy() -> None:
     teal = Rgb(0, 128, 128)
     dark = update(teal, green=64, blue=64)
     assert dark == Rgb(0, 64, 64)
     assert teal == Rgb(0, 128, 128)
 
 
-def test_user_implementations_hold_inside_collections() -> None:
+def test_user_defined_traits_apply_inside_collections() -> None:
     class Money(Struct):
         __slots__ = ("cents", "note")
         mesh_type = "DataTest.Money"

@@ -1,4 +1,7 @@
-"""Sharing and cost of the persistent collections. (Their meaning: tests/properties.)"""
+"""Structural sharing and cost of the persistent collections.
+
+Their semantics are tested in `tests/properties`.
+"""
 
 import copy
 import gc
@@ -18,7 +21,7 @@ from meshrt.values.structural import OWN_EQUALITY
 
 
 class Thing:
-    """Something whose lifetime can be watched."""
+    """An object whose lifetime can be observed through a weak reference."""
 
 
 def test_appending_to_the_newest_version_shares_its_buffer() -> None:
@@ -46,7 +49,7 @@ def test_appending_many_is_linear() -> None:
 
 
 def count_copies(step: Any, times: int) -> int:
-    """How many items the `times` steps copied into new buffers."""
+    """Apply `step` `times` times, and return the number of items copied into new buffers."""
     items = EMPTY_LIST
     copied = 0
     for number in range(times):
@@ -67,9 +70,9 @@ def count_copies(step: Any, times: int) -> int:
         lambda items, number: List.of(number).concat(items),
         lambda items, number: items.append(number) if number % 2 else items.prepend(number),
     ],
-    ids=["append", "prepend", "concat behind", "concat before", "both ends"],
+    ids=["append", "prepend", "concat after", "concat before", "both ends"],
 )
-def test_growing_copies_a_constant_number_of_times(step: Any) -> None:
+def test_growing_a_list_is_amortized_constant_time(step: Any) -> None:
     assert count_copies(step, 20_000) <= 4 * 20_000
 
 
@@ -146,7 +149,7 @@ SHARED_UPDATES = {
 
 @pytest.mark.parametrize("name", SHARED_UPDATES)
 def test_updates_of_a_shared_list_do_not_copy_it(name: str) -> None:
-    # A copy in each step makes the ratio 16.
+    # If each step copied the list, the ratio would be 16.
     step = SHARED_UPDATES[name]
     assert _retained_bytes(step, 4_000) < 8 * _retained_bytes(step, 1_000)
 
@@ -159,19 +162,19 @@ def test_a_long_queue_on_an_overlay_releases_its_old_items() -> None:
     assert items.to_python() == list(range(9_500, 10_000))
 
 
-def test_lists_of_different_lengths_are_not_gone_through() -> None:
+def test_comparing_lists_of_different_lengths_copies_nothing() -> None:
     long = List.from_iterable(range(100_000))
     tracemalloc.start()
     try:
         assert long != EMPTY_LIST
         assert long != long.tail()
-        _, most = tracemalloc.get_traced_memory()
+        _, peak = tracemalloc.get_traced_memory()
     finally:
         tracemalloc.stop()
-    assert most < 10_000
+    assert peak < 10_000
 
 
-def test_prepending_twice_to_one_version() -> None:
+def test_two_prepends_to_one_version_are_independent() -> None:
     base = List.of(2).prepend(1)
     one = base.prepend(0)
     other = base.prepend(9)
@@ -179,7 +182,7 @@ def test_prepending_twice_to_one_version() -> None:
     assert list(List.of(7, 8).concat(base)) == [7, 8, 1, 2]
 
 
-def test_tails_share() -> None:
+def test_tails_share_the_buffer() -> None:
     items = List.from_iterable(range(100_000))
     rest = items
     while rest:
@@ -188,7 +191,7 @@ def test_tails_share() -> None:
     assert len(items) == 100_000
 
 
-def test_a_list_used_as_a_queue_gives_up_its_past() -> None:
+def test_list_used_as_a_queue_releases_removed_items() -> None:
     items = List.of(*range(10))
     for number in range(10_000):
         items = items.append(number).tail()
@@ -196,7 +199,7 @@ def test_a_list_used_as_a_queue_gives_up_its_past() -> None:
     assert len(items) == 10
 
 
-def test_queue_gives_up_its_past() -> None:
+def test_queue_releases_removed_items() -> None:
     queue = Queue()
     past = []
     for _ in range(500):
@@ -210,7 +213,7 @@ def test_queue_gives_up_its_past() -> None:
     assert sum(reference() is not None for reference in past) < 200
 
 
-def test_iterating_does_not_see_what_is_appended_meanwhile() -> None:
+def test_iteration_does_not_see_items_added_during_the_loop() -> None:
     items = List.of(1, 2)
     longer = items
     for item in items:
@@ -224,12 +227,12 @@ def test_iterating_does_not_see_what_is_appended_meanwhile() -> None:
     assert mapping.pairs() == [(1, 1), (2, 2)]
 
 
-def test_list_reading() -> None:
+def test_list_indexing_take_drop_and_membership() -> None:
     items = List.of("a", "b", "c")
     assert (items[0], items[2], items[1]) == ("a", "c", "b")
     assert list(items.take(2)) == ["a", "b"]
     assert list(items.take(-1)) == []
-    # Who takes a few may change them in place.
+    # A small `take` returns a copy, because the caller may update it in place.
     assert items.take(9) == items
     assert items.take(9).items is not items.items
     assert items.take(99) is items
@@ -244,11 +247,11 @@ def test_list_reading() -> None:
         items.take(1)[1]
 
 
-def test_collections_in_python_code() -> None:
+def test_collections_support_python_protocols() -> None:
     items = List.of("a", "b", "c").drop(1)
     assert (items[-1], items[-2], items[1:], items[::-1]) == ("c", "b", ["c"], ["c", "b"])
     with pytest.raises(IndexError):
-        # It is in the buffer, and belongs to another list.
+        # This element is in the shared buffer, but outside this list.
         items[-3]
     assert items == ["b", "c"]
     assert items == ["b", "c"]
@@ -266,7 +269,7 @@ def test_collections_in_python_code() -> None:
         )
 
 
-def test_map_keeps_places() -> None:
+def test_map_preserves_insertion_order() -> None:
     entries = Map().put("b", 1).put("a", 2)
     assert entries.put("b", 3).pairs() == [("b", 3), ("a", 2)]
     assert entries.delete("b").put("b", 4).pairs() == [("a", 2), ("b", 4)]
@@ -275,7 +278,7 @@ def test_map_keeps_places() -> None:
     assert entries.delete("b").delete("a").put("c", 1).pairs() == [("c", 1)]
 
 
-def test_map_versions_by_turns() -> None:
+def test_map_versions_can_be_read_alternately() -> None:
     versions = [Map()]
     for number in range(200):
         versions.append(versions[-1].put(number % 50, number))
@@ -292,7 +295,7 @@ def _has_entries(version: Map) -> bool:
     return version.entries is not None
 
 
-def test_two_map_versions_used_by_turns_are_separated() -> None:
+def test_alternately_read_map_versions_get_separate_stores() -> None:
     old = Map.from_pairs((number, 0) for number in range(1000))
     new = old
     for number in range(500):
@@ -303,7 +306,7 @@ def test_two_map_versions_used_by_turns_are_separated() -> None:
     assert _has_entries(old) and _has_entries(new)
 
 
-def test_an_old_map_holds_no_more_than_in_proportion_to_its_size() -> None:
+def test_old_map_retains_memory_proportional_to_its_size() -> None:
     first = Map.from_pairs([(1, 0), (2, 0)])
     newest = first
     past = []
@@ -317,7 +320,7 @@ def test_an_old_map_holds_no_more_than_in_proportion_to_its_size() -> None:
     assert first.pairs() == [(1, 0), (2, 0)]
 
 
-def test_an_empty_map_holds_nothing() -> None:
+def test_empty_map_does_not_retain_later_entries() -> None:
     empty = Map()
     thing = Thing()
     alive = weakref.ref(thing)
@@ -328,7 +331,7 @@ def test_an_empty_map_holds_nothing() -> None:
     assert len(empty) == 0
 
 
-def test_a_long_chain_of_map_versions_can_die() -> None:
+def test_long_chain_of_map_versions_can_be_freed() -> None:
     first = Map().put(-1, 0)
     newest = first
     for number in range(200_000):
@@ -346,7 +349,7 @@ def test_deleting_many_keys_is_not_quadratic() -> None:
     assert sys.getsizeof(entries.own_entries()) < 5_000
 
 
-def test_a_dict_that_was_emptied_in_place_is_small_when_it_is_gone_through() -> None:
+def test_iteration_compacts_a_dict_emptied_in_place() -> None:
     entries = Map(dict.fromkeys(range(50_000), 0))
     for number in range(49_998):
         entries = entries.delete_in_place(number)
@@ -365,11 +368,11 @@ def test_nan_keys_are_never_equal() -> None:
     assert len(Set.from_iterable([math.nan, math.nan, 0.0, -0.0])) == 3
 
 
-def test_who_stops_early_copies_little() -> None:
+def test_iterator_copies_entries_lazily() -> None:
     entries = Map.from_pairs((n, n) for n in range(10_000))
     cursor = entries.items()
     assert [next(cursor) for _ in range(100)] == [(n, n) for n in range(100)]
-    del entries.own_entries()[5_000]  # Behind what has been copied.
+    del entries.own_entries()[5_000]  # after the part copied so far
     assert len(list(cursor)) == 9_899
     elements = Set.from_iterable(range(10_000))
     first = elements.cursor()
@@ -379,24 +382,24 @@ def test_who_stops_early_copies_little() -> None:
     assert list(grown.cursor()) == [*range(10_000), -1]
 
 
-def test_merging_joins_no_nan_keys() -> None:
+def test_merge_does_not_combine_nan_keys() -> None:
     floats = Map.from_pairs([(math.nan, 1), (0.0, 2)])
     merged = floats.merge(Map.from_pairs([(-0.0, 3), (1.0, 4)]))
     assert repr(merged.pairs()) == "[(nan, 1), (0.0, 3), (1.0, 4)]"
     assert floats.merge(floats).values() == [1, 2, 1]
 
 
-def test_merging_with_many_is_no_chain_of_puts() -> None:
+def test_merge_with_a_large_map_builds_a_new_store() -> None:
     large = Map.from_pairs((n, n) for n in range(1000))
     merged = Map.from_pairs([(5, 0), (-1, 0)]).merge(large)
     assert merged.keys() == [5, -1, *(n for n in range(1000) if n != 5)]
     assert merged.get(5) == 5
-    # Nothing changed what was there.
+    # The input is unchanged.
     assert large.keys() == list(range(1000))
     assert merged._undo_log is None
 
 
-def test_set_operations_keep_order() -> None:
+def test_set_operations_preserve_order() -> None:
     one = Set.from_iterable([5, 6, 7])
     assert one.union(Set.from_iterable([8, 6, 4])).to_python() == [5, 6, 7, 8, 4]
     assert one.intersection(Set.from_iterable([7, 5])).to_python() == [5, 7]
@@ -416,8 +419,8 @@ def test_range_is_lazy() -> None:
     assert Range(2, 5).to_list() == List.of(2, 3, 4)
 
 
-class _Own:
-    """As if of a class with an `impl` of Eq."""
+class _CustomEq:
+    """A stand-in for a type with a user-defined `impl Eq`."""
 
     mesh_pairs = None
 
@@ -425,7 +428,7 @@ class _Own:
         self.number = number
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, _Own) and self.number == other.number
+        return isinstance(other, _CustomEq) and self.number == other.number
 
     def __hash__(self) -> int:
         return self.number % 4
@@ -434,7 +437,7 @@ class _Own:
 @pytest.fixture
 def own_equality() -> Iterator[None]:
     before = set(OWN_EQUALITY)
-    OWN_EQUALITY.add(_Own)
+    OWN_EQUALITY.add(_CustomEq)
     yield
     OWN_EQUALITY.clear()
     OWN_EQUALITY.update(before)
@@ -444,35 +447,39 @@ def _numbers(entries: Map) -> list[tuple[int, object]]:
     return [(key.number, value) for key, value in entries.pairs()]
 
 
-def test_a_map_that_is_older_than_the_first_impl_of_equality(own_equality: None) -> None:
+def test_map_created_before_the_first_eq_impl_still_works(own_equality: None) -> None:
     OWN_EQUALITY.clear()
-    old = Map.from_pairs([(_Own(1), "a"), (_Own(5), "b")])
-    newer = old.put(_Own(2), "c")
-    OWN_EQUALITY.add(_Own)
-    assert (old.get(_Own(5)), newer.get(_Own(2)), _Own(2) in old) == ("b", "c", False)
-    assert _numbers(old.put(_Own(9), "d")) == [(1, "a"), (5, "b"), (9, "d")]
-    assert _numbers(old.put(_Own(1), "d")) == [(1, "d"), (5, "b")]
-    assert _numbers(newer.delete(_Own(5))) == [(1, "a"), (2, "c")]
+    old = Map.from_pairs([(_CustomEq(1), "a"), (_CustomEq(5), "b")])
+    newer = old.put(_CustomEq(2), "c")
+    OWN_EQUALITY.add(_CustomEq)
+    assert (old.get(_CustomEq(5)), newer.get(_CustomEq(2)), _CustomEq(2) in old) == (
+        "b",
+        "c",
+        False,
+    )
+    assert _numbers(old.put(_CustomEq(9), "d")) == [(1, "a"), (5, "b"), (9, "d")]
+    assert _numbers(old.put(_CustomEq(1), "d")) == [(1, "d"), (5, "b")]
+    assert _numbers(newer.delete(_CustomEq(5))) == [(1, "a"), (2, "c")]
     assert _numbers(old.merge(newer)) == [(1, "a"), (5, "b"), (2, "c")]
     assert _numbers(old) == [(1, "a"), (5, "b")]
 
 
-def test_keys_of_all_kinds_in_one_map(own_equality: None) -> None:
-    # The checker does not let a program make one; a message that is not checked can be one.
-    keys = [1, _Own(1), "x", (1, _Own(1)), (1, 2), _Own(5), 5]
-    entries = Map.from_pairs((key, place) for place, key in enumerate(keys))
+def test_map_supports_keys_of_mixed_types(own_equality: None) -> None:
+    # The type checker rejects such a map, but an untyped message can contain one.
+    keys = [1, _CustomEq(1), "x", (1, _CustomEq(1)), (1, 2), _CustomEq(5), 5]
+    entries = Map.from_pairs((key, index) for index, key in enumerate(keys))
     grown = Map()
-    for place, key in enumerate(keys):
-        grown = grown.put(key, place)
-    for made in (entries, grown):
-        again = [1, _Own(1), "x", (1, _Own(1)), (1, 2), _Own(5), 5]
-        assert [made.get(key) for key in again] == list(range(7))
-        assert len(made.delete(5).delete(_Own(1)).put(5, 0)) == 6
-        assert made.get(9, None) is None and _Own(9) not in made
+    for index, key in enumerate(keys):
+        grown = grown.put(key, index)
+    for table in (entries, grown):
+        again = [1, _CustomEq(1), "x", (1, _CustomEq(1)), (1, 2), _CustomEq(5), 5]
+        assert [table.get(key) for key in again] == list(range(7))
+        assert len(table.delete(5).delete(_CustomEq(1)).put(5, 0)) == 6
+        assert table.get(9, None) is None and _CustomEq(9) not in table
     assert entries == grown
 
 
-def test_many_changes_of_keys_with_equality_of_their_own(own_equality: None) -> None:
+def test_random_updates_with_user_defined_equality_match_the_model(own_equality: None) -> None:
     choose = random.Random(1)
     versions: list[tuple[Map, dict[int, int]]] = [(Map(), {})]
     for value in range(6000):
@@ -480,12 +487,12 @@ def test_many_changes_of_keys_with_equality_of_their_own(own_equality: None) -> 
         number = choose.randrange(40)
         if choose.random() < 0.4:
             versions.append(
-                (entries.delete(_Own(number)), {k: v for k, v in model.items() if k != number})
+                (entries.delete(_CustomEq(number)), {k: v for k, v in model.items() if k != number})
             )
         else:
-            versions.append((entries.put(_Own(number), value), {**model, number: value}))
+            versions.append((entries.put(_CustomEq(number), value), {**model, number: value}))
         if len(versions) > 200:
             del versions[choose.randrange(190)]
         entries, model = choose.choice(versions)
         assert _numbers(entries) == list(model.items())
-        assert entries.get(_Own(number), None) == model.get(number)
+        assert entries.get(_CustomEq(number), None) == model.get(number)

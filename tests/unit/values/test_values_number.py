@@ -1,4 +1,4 @@
-"""Arithmetic: the vectors of the language and a model in exact integers."""
+"""Integer and float arithmetic: test vectors, and properties checked with unbounded integers."""
 
 import math
 
@@ -57,7 +57,7 @@ def test_division_truncates(a: int, b: int, quotient: int, rest: int) -> None:
 
 
 @given(ints, ints.filter(bool))
-def test_division_is_exact(a: int, b: int) -> None:
+def test_quotient_and_remainder_reconstruct_the_dividend(a: int, b: int) -> None:
     assert wrap(divide(a, b) * b + remainder(a, b)) == a
     assert abs(remainder(a, b)) < abs(b)
     assert remainder(a, b) == 0 or (remainder(a, b) < 0) == (a < 0)
@@ -90,7 +90,7 @@ def test_float_remainder() -> None:
     assert math.isnan(float_remainder(math.nan, 2.0))
 
 
-def test_unequal_floats_are_ordered() -> None:
+def test_float_not_equal_is_false_for_nan() -> None:
     assert not_equal_float(1.0, 2.0)
     assert not not_equal_float(1.0, 1.0)
     assert not not_equal_float(math.nan, 1.0)
