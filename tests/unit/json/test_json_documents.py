@@ -1,4 +1,4 @@
-"""Reading documents: what is JSON, what is wrong with what is not, and canonical texts."""
+"""JSON parsing: valid documents, syntax error messages and canonical output."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from meshrt.json.parse import parse
 from meshrt.json.strict_parser import JsonSyntaxError, Reader
 from meshrt.values import Panic
 
-WRONG = [
+INVALID = [
     ('{"a":}', "expected value at line 1 column 6"),
     ("", "EOF while parsing a value at line 1 column 0"),
     ("  ", "EOF while parsing a value at line 1 column 2"),
@@ -69,21 +69,21 @@ WRONG = [
 ]
 
 
-@pytest.mark.parametrize(("text", "message"), WRONG, ids=lambda value: value[:20])
-def test_what_is_no_json(text: str, message: str) -> None:
+@pytest.mark.parametrize(("text", "message"), INVALID, ids=lambda value: value[:20])
+def test_invalid_json_reports_message_and_position(text: str, message: str) -> None:
     with pytest.raises(JsonSyntaxError) as caught:
         parse(text)
     assert str(caught.value) == message
 
 
-def test_a_control_character_in_a_string() -> None:
+def test_control_character_in_string_is_rejected() -> None:
     with pytest.raises(JsonSyntaxError) as caught:
         parse('"a\tb"')
     assert "control character" in str(caught.value)
     assert str(caught.value).endswith(" at line 1 column 3")
 
 
-RIGHT = [
+VALID = [
     (" [ ] ", "[]"),
     ('\t{ "b" : 1 ,\r\n "a" : { } }\n', '{"a":{},"b":1}'),
     ('{"a":1,"b":2,"a":3}', '{"a":3,"b":2}'),
@@ -112,17 +112,17 @@ RIGHT = [
 ]
 
 
-@pytest.mark.parametrize(("text", "expected"), RIGHT, ids=lambda value: value[:20])
-def test_canonical_texts(text: str, expected: str) -> None:
+@pytest.mark.parametrize(("text", "expected"), VALID, ids=lambda value: value[:20])
+def test_valid_json_has_a_canonical_form(text: str, expected: str) -> None:
     assert canonical(parse(text)) == expected
-    # The exact reader, which the C code usually spares us, agrees.
+    # The strict parser, which the C fast path usually bypasses, must agree.
     assert canonical(Reader(text).document()) == expected
     assert canonical(parse(expected)) == expected
-    # Integers in a longer document take another path.
+    # Integers in longer documents take a different code path.
     assert canonical(parse(text[0] + " " * 300 + text[1:] if text[0] == "[" else text)) == expected
 
 
-def test_brackets_in_strings_hide_no_depth() -> None:
+def test_brackets_in_strings_do_not_bypass_the_depth_limit() -> None:
     for hidden in ('"]"', '"\\"]"', '"\\\\", "]"', '"[\\"]\\\\"'):
         text = ("[" + hidden + ",") * 200 + "1" + "]" * 200
         with pytest.raises(JsonSyntaxError, match="recursion limit"):
@@ -157,17 +157,17 @@ def test_encoding_a_number_that_is_not_finite_panics(number: str) -> None:
         (-0.0, "-0.0"),
     ],
 )
-def test_floats(number: float, text: str) -> None:
+def test_float_encoding(number: float, text: str) -> None:
     assert json_float(number) == text
 
 
-def test_strings() -> None:
+def test_string_escaping() -> None:
     assert json_string('a"b\\c/\x00\x1f\x7f\u2028é👍\n') == (
         '"a\\"b\\\\c/\\u0000\\u001f\x7f\u2028é👍\\n"'
     )
 
 
-def test_writing_json_loads_no_parser() -> None:
+def test_encoder_does_not_import_the_parser() -> None:
     code = (
         "import sys, meshrt.json.encode, meshrt.json.decode, meshrt.std.json\n"
         "assert not {'json', 're'} & set(sys.modules)\n"

@@ -1,4 +1,4 @@
-"""`Json.find` and `Json.pretty`, compared with plain Python."""
+"""`Json.find` and `Json.pretty`, compared with reference implementations in Python."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ TREES = st.recursive(
 
 
 def parts(tree: Any, path: str = "") -> list[tuple[str, Any]]:
-    """All parts of a document with their paths."""
+    """Return every value in a document, paired with its JSON Pointer."""
     found = [(path, tree)]
     if isinstance(tree, list):
         for at, item in enumerate(tree):
@@ -35,7 +35,7 @@ def parts(tree: Any, path: str = "") -> list[tuple[str, Any]]:
 
 
 @given(TREES)
-def test_every_part_is_found(tree: Any) -> None:
+def test_find_resolves_every_pointer(tree: Any) -> None:
     document = canonical(tree)
     for path, part in parts(tree):
         expected = NONE if part is None else Some(canonical(part))
@@ -44,7 +44,7 @@ def test_every_part_is_found(tree: Any) -> None:
 
 
 @given(TREES)
-def test_the_layout_is_that_of_others(tree: Any) -> None:
+def test_pretty_output_matches_python_json_module(tree: Any) -> None:
     text = pretty_print(canonical(tree))
     assert text == json.dumps(tree, indent=2, ensure_ascii=False, sort_keys=True)
 
@@ -52,10 +52,10 @@ def test_the_layout_is_that_of_others(tree: Any) -> None:
 @pytest.mark.parametrize(
     "path", ["/1", "/-1", "/00", "/-", "/+0", "/٠", "/ 0", "/0/0", "/", f"/{'9' * 99}"]
 )
-def test_what_is_no_index(path: str) -> None:
+def test_invalid_array_index_returns_none(path: str) -> None:
     assert find_part("[7]", path, json_to_int) is NONE
 
 
-def test_a_path_that_is_none() -> None:
+def test_path_without_leading_slash_panics() -> None:
     with pytest.raises(Panic, match=r"^Json.find: the path must start with `/`, got users/0$"):
         find_part("{}", "users/0", json_to_int)

@@ -1,4 +1,4 @@
-"""Values to JSON by their class, and out of documents by decoders."""
+"""JSON encoding of Mesh values by runtime class, and the typed decoders."""
 
 from __future__ import annotations
 
@@ -50,11 +50,11 @@ class Point:
         (List.of(Point()), '[{"x":1}]'),
     ],
 )
-def test_values_by_their_class(value: Any, text: str) -> None:
+def test_values_are_encoded_by_class(value: Any, text: str) -> None:
     assert json_value(value) == text
 
 
-def test_what_has_no_form() -> None:
+def test_encoding_an_unsupported_value_panics() -> None:
     for value in (Set.from_iterable([1]), (1, 2), object()):
         with pytest.raises(Panic):
             json_value(value)
@@ -79,7 +79,7 @@ def test_keys_are_sorted_by_code_point() -> None:
         (json_to_json, {"b": [b"1.50"], "a": None}, '{"a":null,"b":[1.5]}'),
     ],
 )
-def test_plain_values(decode: Any, tree: Any, value: Any) -> None:
+def test_scalar_decoders(decode: Any, tree: Any, value: Any) -> None:
     result = decode(tree)
     assert result == value
     assert type(result) is type(value)
@@ -97,7 +97,7 @@ def test_plain_values(decode: Any, tree: Any, value: Any) -> None:
         (json_members, "expected Object", [1, None, "a", []]),
     ],
 )
-def test_other_kinds(decode: Any, expected: str, trees: list[Any]) -> None:
+def test_decoders_reject_other_json_types(decode: Any, expected: str, trees: list[Any]) -> None:
     for tree in trees:
         with pytest.raises(JsonMismatch) as caught:
             decode(tree)
@@ -145,7 +145,7 @@ def test_a_number_that_overflows_does_not_reach_python_as_infinity() -> None:
         from_json("[1e400]")
 
 
-def test_composite_values() -> None:
+def test_list_map_option_and_field_decoders() -> None:
     assert json_to_list([1, 2], json_to_int) == List.of(1, 2)
     assert json_to_map({"b": 1, "a": 2}, json_to_int) == Map.from_pairs([("b", 1), ("a", 2)])
     assert json_to_option(None, json_to_int) is NONE
@@ -179,11 +179,11 @@ def _items(tree: Any) -> Any:
         ('{"items"', "EOF while parsing an object at line 1 column 8"),
     ],
 )
-def test_errors_name_the_path(text: str, error: str) -> None:
+def test_errors_include_the_path(text: str, error: str) -> None:
     assert decode_json(text, _items) == Err(error)
 
 
-def test_paths_through_maps_and_payloads() -> None:
+def test_error_paths_include_map_keys_and_variant_fields() -> None:
     def shape(tree: Any) -> Any:
         members = json_members(tree)
         if json_field(members, "tag", json_to_string) != "Circle":

@@ -1,4 +1,4 @@
-"""Values of the columns of a row."""
+"""Decoding of SQL row columns into Mesh values."""
 
 from __future__ import annotations
 
@@ -41,11 +41,11 @@ ROW = Map.from_pairs([("n", " 5 "), ("empty", ""), ("blank", " "), ("text", " a 
         (row_string, " a ", " a "),
     ],
 )
-def test_columns(parse: Any, text: str, value: Any) -> None:
+def test_valid_column_values_are_parsed(parse: Any, text: str, value: Any) -> None:
     assert parse(text) == value
 
 
-def test_nan() -> None:
+def test_nan_is_parsed_as_a_float() -> None:
     assert math.isnan(row_float("NaN"))
 
 
@@ -61,13 +61,13 @@ def test_nan() -> None:
         (row_bool, "maybe", "cannot parse 'maybe' as Bool"),
     ],
 )
-def test_what_does_not_parse(parse: Any, text: str, error: str) -> None:
+def test_invalid_column_values_are_rejected(parse: Any, text: str, error: str) -> None:
     with pytest.raises(RowMismatch) as caught:
         parse(text)
     assert str(caught.value) == error
 
 
-def test_absent_and_optional_columns() -> None:
+def test_missing_and_optional_columns() -> None:
     assert row_column(ROW, "n", row_int) == 5
     assert row_column(ROW, "empty", row_string) == ""
     assert row_optional(ROW, "n", row_int) == Some(5)
