@@ -1,4 +1,4 @@
-"""What is wrong with patterns: the message, the place, the text that programs get."""
+"""Regex syntax errors: the message, the span and the formatted error string."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ import pytest
 from meshrt.regex.pattern import Regex, RegexTooLarge
 from meshrt.regex.syntax import RegexSyntaxError
 
-LOOK = "look-around, including look-ahead and look-behind, is not supported"
+LOOK_AROUND = "look-around, including look-ahead and look-behind, is not supported"
 INCOMPLETE = "incomplete escape sequence, reached end of pattern prematurely"
 
-WRONG = [
-    # pattern, message, the part that is marked
+INVALID = [
+    # pattern, message, underlined substring
     ("(a", "unclosed group", "("),
     ("a(?:b", "unclosed group", "("),
     ("(?i", "unclosed group", "("),
@@ -31,10 +31,10 @@ WRONG = [
     ("a{,3}", "repetition quantifier expects a valid decimal", ","),
     ("a{3,2}", "invalid repetition count range, the start must be <= the end", "{3,2}"),
     ("a{99999999999}", "decimal literal invalid", "99999999999"),
-    ("x(?=y)", LOOK, "(?=y"),
-    ("x(?!y)", LOOK, "(?!y"),
-    ("(?<=y)x", LOOK, "(?<="),
-    ("(?<!y)x", LOOK, "(?<!"),
+    ("x(?=y)", LOOK_AROUND, "(?=y"),
+    ("x(?!y)", LOOK_AROUND, "(?!y"),
+    ("(?<=y)x", LOOK_AROUND, "(?<="),
+    ("(?<!y)x", LOOK_AROUND, "(?<!"),
     ("(?>a)", "atomic groups are not supported", "(?>"),
     (r"(a)\1", "backreferences are not supported", r"\1"),
     (r"\0", "backreferences are not supported", r"\0"),
@@ -70,8 +70,8 @@ WRONG = [
 ]
 
 
-@pytest.mark.parametrize(("pattern", "message", "marked"), WRONG, ids=lambda value: value[:20])
-def test_errors(pattern: str, message: str, marked: str) -> None:
+@pytest.mark.parametrize(("pattern", "message", "marked"), INVALID, ids=lambda value: value[:20])
+def test_invalid_pattern_reports_message_and_span(pattern: str, message: str, marked: str) -> None:
     with pytest.raises(RegexSyntaxError) as caught:
         Regex(pattern).check()
     error = caught.value
@@ -84,13 +84,13 @@ def test_errors(pattern: str, message: str, marked: str) -> None:
     assert lines[3] == f"error: {message}"
 
 
-def test_the_line_at_fault_is_shown() -> None:
+def test_multiline_pattern_shows_only_the_line_with_the_error() -> None:
     with pytest.raises(RegexSyntaxError) as caught:
         Regex("one\n t(wo\nthree").check()
     assert str(caught.value) == "regex parse error:\n     t(wo\n      ^\nerror: unclosed group"
 
 
-def test_an_error_at_the_end_has_a_place() -> None:
+def test_error_at_the_end_of_the_pattern_is_underlined() -> None:
     with pytest.raises(RegexSyntaxError) as caught:
         Regex("a{2,").check()
     assert str(caught.value).splitlines()[2] == "     ^^^"
@@ -103,14 +103,14 @@ def test_an_error_at_the_end_has_a_place() -> None:
         "(a{1000}){1000}",
         "a{4000000000}",
         r"(\pL{50}){50}",
-        # Not for RE2, but for the machine that texts beyond ASCII need.
+        # RE2 accepts this, but it is too large for the Pike VM, which non-ASCII input needs.
         r"(?:\b){1000}" * 101,
-        # Each of its counts is written as twenty.
+        # Each repetition is expanded into twenty, because RE2 limits counts to 1000.
         f"{'(?:' * 9}a{'){20000}' * 9}",
     ],
     ids=lambda pattern: pattern[:20],
 )
-def test_patterns_beyond_all_bounds(pattern: str) -> None:
+def test_oversized_patterns_are_rejected(pattern: str) -> None:
     with pytest.raises(RegexTooLarge) as caught:
         Regex(pattern).check()
     assert str(caught.value).startswith("regex parse error:")

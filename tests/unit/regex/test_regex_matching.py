@@ -1,4 +1,4 @@
-"""What patterns match: the dialect, feature by feature."""
+"""Regex matching, tested for each feature of the syntax."""
 
 from __future__ import annotations
 
@@ -195,7 +195,7 @@ def test_replace(pattern: str, text: str, template: str, result: str) -> None:
     assert Regex(pattern).replace(text, template) == result
 
 
-def test_values() -> None:
+def test_regex_equality_hash_and_display() -> None:
     assert Regex("a", "i") == Regex("a", "i")
     assert Regex("a", "i") != Regex("a")
     assert Regex("a") != "a"
@@ -203,8 +203,8 @@ def test_values() -> None:
     assert Regex(r"\d/x", "im").mesh_display() == r"~r/\d/x/im"
 
 
-def test_groups_in_repetitions_that_are_written_as_several() -> None:
-    """RE2 takes no count above 1000."""
+def test_groups_capture_correctly_in_expanded_repetitions() -> None:
+    """RE2 limits repetition counts to 1000, so larger ones are split into several."""
     for letter in "aé":
         found = Regex("(a|é){1500}(b)").captures(letter * 1500 + "b")
         assert found is not None and found[1:] == [letter, "b"]
@@ -219,7 +219,7 @@ def test_a_chain_of_optional_parts_is_compiled_in_linear_time() -> None:
     began = time.process_time()
     for source in ("a?" * 40_000, "a{0,1000}" * 45, "a{0,20000}", "(?:|ba?)" * 12_000):
         assert Regex(source).check().captures("aab") is not None
-    # RE2 by itself takes minutes over the second one.
+    # Without our rewriting, RE2 takes minutes to compile the second pattern.
     assert time.process_time() - began < scaled(30)
 
 
@@ -230,11 +230,11 @@ def test_hostile_patterns_take_linear_time() -> None:
     assert not Regex("(a|a)+$").is_match(text + "!")
     assert not Regex(r"(\w+)@(\w+)\.com").is_match(text)
     assert not Regex(r"\b(a|aa)+\b!").is_match("é" + "a" * 1000)
-    # Backtracking would take minutes for the third, and for the first the age of the universe.
+    # A backtracking engine would take minutes on the third pattern and never finish the first.
     assert time.process_time() - began < scaled(20)
 
 
-def test_the_engine_is_loaded_when_a_pattern_is_used() -> None:
+def test_re2_is_imported_on_first_use() -> None:
     code = (
         "import sys\n"
         "from meshrt.regex.pattern import Regex\n"
@@ -259,7 +259,9 @@ FOUND = [
 
 
 @pytest.mark.parametrize(("pattern", "text", "found"), FOUND)
-def test_all_matches(pattern: str, text: str, found: list[list[str]]) -> None:
+def test_find_all_and_parts_return_every_match(
+    pattern: str, text: str, found: list[list[str]]
+) -> None:
     regex = Regex(pattern).check()
     assert regex.find_all(text) == [groups[0] for groups in found]
     between, again = regex.parts(text)
@@ -274,7 +276,7 @@ def test_all_matches(pattern: str, text: str, found: list[list[str]]) -> None:
 
 
 @given(st.text(max_size=20), st.sampled_from(["", "i", "m", "s"]))
-def test_an_escaped_text_matches_itself_only(text: str, flags: str) -> None:
+def test_escaped_string_matches_only_itself(text: str, flags: str) -> None:
     regex = Regex(f"^(?:{escape(text)})$", flags).check()
     assert regex.captures(text) == [text]
     assert not regex.is_match(text + "!")
