@@ -1,5 +1,4 @@
-"""What counts as a value of a type when it comes from Python, and what is said of everything
-else."""
+"""Conversion of Python values to Mesh types, and the error messages for type mismatches."""
 
 from __future__ import annotations
 
@@ -17,12 +16,12 @@ from meshrt.values import Atom, Err, Panic
 
 
 def named(value: object) -> str:
-    """For the name of a test: no address is in it."""
+    """Return a stable test ID for `value`, with no memory address in it."""
     return str(getattr(value, "__name__", type(value).__name__))
 
 
 class Index:
-    """As numpy's integers are."""
+    """A stand-in for a NumPy integer."""
 
     def __init__(self, value: int) -> None:
         self.value = value
@@ -41,7 +40,7 @@ class Row(NamedTuple):
 
 
 class Array:
-    """As numpy's arrays are."""
+    """A stand-in for a NumPy array."""
 
     def __init__(self, *items: Any) -> None:
         self.items = items
@@ -75,7 +74,7 @@ class Array:
     ],
     ids=named,
 )
-def test_values_of_a_type(reader: Any, value: object, expected: object) -> None:
+def test_compatible_values_are_converted(reader: Any, value: object, expected: object) -> None:
     found = reader(value)
     assert found == expected
     assert found.__class__ is expected.__class__
@@ -111,13 +110,13 @@ def test_values_of_a_type(reader: Any, value: object, expected: object) -> None:
     ],
     ids=named,
 )
-def test_values_that_are_none(reader: Any, value: object, text: str) -> None:
+def test_incompatible_values_are_rejected(reader: Any, value: object, text: str) -> None:
     with pytest.raises(Mismatch) as failure:
         reader(value)
     assert str(failure.value).startswith(text)
 
 
-def test_tuples_have_their_length() -> None:
+def test_tuple_length_is_checked() -> None:
     assert convert.to_tuple([1, 2], 2) == [1, 2]
     with pytest.raises(Mismatch, match="expected a tuple of 2, found a list of 3"):
         convert.to_tuple([1, 2, 3], 2)
@@ -125,15 +124,15 @@ def test_tuples_have_their_length() -> None:
         convert.to_tuple({1: 2, 3: 4}, 2)
 
 
-@pytest.mark.parametrize("made", [{"a": 1}, OrderedDict(a=1), UserDict(a=1)], ids=named)
-def test_maps(made: Any) -> None:
-    found = convert.to_plain_map(made, str, int)
+@pytest.mark.parametrize("mapping", [{"a": 1}, OrderedDict(a=1), UserDict(a=1)], ids=named)
+def test_any_mapping_converts_to_a_map(mapping: Any) -> None:
+    found = convert.to_plain_map(mapping, str, int)
     assert found.pairs() == [("a", 1)]
     with pytest.raises(Mismatch, match="expected Int, found str: 'a'"):
-        convert.to_plain_map(made, int, int)
+        convert.to_plain_map(mapping, int, int)
 
 
-def test_nothing_of_python_sees_or_changes_what_mesh_has() -> None:
+def test_converted_collections_are_copies() -> None:
     given = [1, 2]
     assert convert.to_ints(given) is not given
     entries = {"a": 1.5}
@@ -142,7 +141,7 @@ def test_nothing_of_python_sees_or_changes_what_mesh_has() -> None:
     assert len(found) == 1
 
 
-def test_a_coroutine_says_what_to_declare() -> None:
+def test_unexpected_coroutine_suggests_an_async_declaration() -> None:
     async def fetch() -> int:
         return 1
 
@@ -158,7 +157,7 @@ class Item:
         self.price = price
 
 
-def test_structs_are_made_of_whatever_has_their_fields() -> None:
+def test_struct_converts_from_any_value_with_its_fields() -> None:
     read = convert.struct_reader("Item", ("name", "price"), lambda: Item, Item)
     whole = Item("tea", 4)
     assert read(whole) is whole

@@ -1,4 +1,4 @@
-"""`[python] requires` in `mesh.toml`."""
+"""Python package requirements (`[python] requires` in `mesh.toml`)."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def problems(requires: str) -> list[str]:
     return [f"{d.source.text[d.span.start : d.span.end]}: {d.message}" for d in found]
 
 
-def test_what_is_missing() -> None:
+def test_unsatisfied_and_invalid_requirements_are_reported() -> None:
     assert problems('["trio", "trio>=0.1", "nosuch; python_version < \'3\'"]') == []
     assert problems('["nosuch-package", "trio<0.1", "?"]') == [
         f"nosuch-package: the Python package `nosuch-package` is not installed in {sys.prefix}",
@@ -39,18 +39,20 @@ def test_what_is_missing() -> None:
     ]
 
 
-def test_a_manifest_that_lists_something_else() -> None:
+def test_requires_must_be_a_list_of_strings() -> None:
     with pytest.raises(ProjectError, match=r"\[python\].requires must be a list of strings"):
         problems('"trio"')
 
 
-def test_installing(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
+def test_install_reads_requirements_from_the_manifest(
+    tmp_path: Path, capfd: pytest.CaptureFixture[str]
+) -> None:
     assert install(str(tmp_path)) == 1
     assert f"no mesh.toml found in '{tmp_path}'" in capfd.readouterr().err
     (tmp_path / "mesh.toml").write_text(MANIFEST.format("[]"))
     assert install(str(tmp_path)) == 0
     assert capfd.readouterr().err == "No dependencies\n"
-    # It is there already, which takes no network.
+    # Trio is already installed, so this needs no network access.
     (tmp_path / "mesh.toml").write_text(MANIFEST.format('["trio"]'))
     assert install(str(tmp_path)) == 0
     assert capfd.readouterr().err.endswith("Installed 1 dependencies\n")

@@ -1,4 +1,4 @@
-"""`meshc check --python` and `meshc python`: what Python says of its functions."""
+"""Inspection of Python signatures by `meshc check --python` and `meshc python`."""
 
 from __future__ import annotations
 
@@ -34,19 +34,19 @@ def hire(f: Callable[[int], str], n: int) -> tuple[int, bytes]: ...
 
 @pytest.fixture
 def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A directory with a package and nothing in the cache."""
+    """Return a project directory that contains a Python module, with an empty cache."""
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     directory = tmp_path / "project"
     directory.mkdir()
     (directory / "shop.py").write_text(SHOP)
     (directory / "shop.pyi").write_text(STUBS)
-    # Python's own modules of that name do not notice.
+    # A project file must not shadow the standard library module of the same name.
     (directory / "types.py").write_text("raise AssertionError")
     return directory
 
 
 def findings(project: Path, *declarations: str) -> list[str]:
-    """The warnings for a program of some declarations."""
+    """Return the warnings for a program that consists of the given declarations."""
     path = project / "main.mpl"
     path.write_text("\n".join((*declarations, "fn main() = ()")) + "\n")
     found = check_signatures(analyse_program(discover(str(project))).modules, str(project))
@@ -54,7 +54,7 @@ def findings(project: Path, *declarations: str) -> list[str]:
     return [f"{d.source.position(d.span.start)[0]}: {d.message}" for d in found]
 
 
-def test_declarations_against_signatures(project: Path) -> None:
+def test_declarations_are_checked_against_python_signatures(project: Path) -> None:
     assert findings(
         project,
         '@python("shop.prices") fn prices(names :: List<String>) -> Map<String, Float>',
@@ -78,7 +78,7 @@ def test_declarations_against_signatures(project: Path) -> None:
     ]
 
 
-def test_findings_are_kept_until_the_package_changes(
+def test_results_are_cached_until_the_package_changes(
     project: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     asked = []
@@ -93,13 +93,13 @@ def test_findings_are_kept_until_the_package_changes(
     assert findings(project, declared) == []
 
 
-def test_a_package_that_exits(project: Path) -> None:
+def test_system_exit_during_import_is_reported(project: Path) -> None:
     (project / "shop.py").write_text("import sys; sys.exit(3)")
     declared = '@python("shop.pay") fn pay()'
     assert findings(project, declared) == ["1: cannot import `shop`: SystemExit: 3"]
 
 
-def test_a_package_that_ends_the_process(project: Path) -> None:
+def test_os_exit_during_import_fails_the_inspection(project: Path) -> None:
     (project / "shop.py").write_text("import os; os._exit(3)")
     with pytest.raises(InspectionTimeout, match="could not be imported within 10 seconds"):
         findings(project, '@python("shop.pay") fn pay()')
@@ -134,12 +134,14 @@ def test_a_package_that_ends_the_process(project: Path) -> None:
         ),
     ],
 )
-def test_declarations_to_start_from(project: Path, name: str, expected: str) -> None:
+def test_declarations_are_generated_from_python_signatures(
+    project: Path, name: str, expected: str
+) -> None:
     assert propose(name, str(project)) == expected
-    # They hold, as they are.
+    # The generated declarations pass the check unchanged.
     assert findings(project, *expected.splitlines()) == []
 
 
-def test_nothing_to_start_from(project: Path) -> None:
+def test_generating_a_declaration_for_an_unknown_name_fails(project: Path) -> None:
     with pytest.raises(Unknown, match="`shop` has no `nothing`"):
         propose("shop.nothing", str(project))
