@@ -40,7 +40,7 @@ def test_undecodable_byte_of_a_file_name_is_escaped() -> None:
     assert escape_controls("a\udc9b") == r"a\udc9b"
 
 
-def test_cut_through_a_password_does_not_reveal_it() -> None:
+def test_truncating_inside_a_password_does_not_reveal_it() -> None:
     assert safe_line("http://ann:secret@host", 13) == "http://***@ho… (2 more characters)"
 
 
@@ -103,7 +103,7 @@ def test_repl_shows_control_characters_as_mesh_escapes() -> None:
     assert shown("\n\x1b\u202eé") == r'"\n\u{1b}\u{202e}é"'
 
 
-def test_caret_of_a_difference_allows_for_escapes() -> None:
+def test_diff_caret_accounts_for_escapes() -> None:
     common = "\x1b" + "a" * 45
     _, changed, caret = map(escape_controls, difference(common + "tea", common + "pea"))
     assert changed[caret.index("^")] == "p"
