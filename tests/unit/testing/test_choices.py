@@ -1,4 +1,4 @@
-"""The search for the simplest values with which a property fails."""
+"""Shrinking: the search for a minimal counterexample to a property."""
 
 from collections.abc import Callable
 from random import Random
@@ -9,7 +9,7 @@ from meshrt.testing.shrinking import Choices, simplest
 
 
 def numbers(choices: Choices) -> list[int]:
-    """A list that says before each element whether there is one."""
+    """Generate a list. A choice before each element decides whether the list continues."""
     found = []
     while choices.below(8):
         found.append(choices.below(1000))
@@ -27,7 +27,9 @@ def numbers(choices: Choices) -> list[int]:
     ],
 )
 @pytest.mark.parametrize("seed", range(5))
-def test_simplest(holds: Callable[[list[int]], bool], expected: list[int], seed: int) -> None:
+def test_shrinking_finds_the_minimal_counterexample(
+    holds: Callable[[list[int]], bool], expected: list[int], seed: int
+) -> None:
     random = Random(seed)
     choices = Choices(random=random)
     while holds(numbers(choices)):
@@ -36,7 +38,7 @@ def test_simplest(holds: Callable[[list[int]], bool], expected: list[int], seed:
     assert numbers(Choices(found)) == expected
 
 
-def test_the_search_ends() -> None:
+def test_shrinking_stops_after_2000_attempts() -> None:
     tries = 0
 
     def fails(choices: Choices) -> bool:

@@ -1,4 +1,4 @@
-"""What a failed comparison shows of two values."""
+"""The diff that is shown when an equality assertion fails."""
 
 from typing import Any
 
@@ -72,7 +72,7 @@ TEXT = "Once upon a time there was a compiler that told you what was wrong."
   )
 """,
         ),
-        # One element more does not make all behind it differ.
+        # One extra element does not mark all later elements as different.
         (
             LONG.take(100),
             List.from_iterable(n for n in range(100) if n != 50),
@@ -127,7 +127,7 @@ TEXT = "Once upon a time there was a compiler that told you what was wrong."
   }}
 """,
         ),
-        # How these are compared is the program's own affair.
+        # A value with a user-defined `Eq` is compared as a whole, not field by field.
         (
             Item("tea", Hidden(1)),
             Item("tea", Hidden(2)),
@@ -141,17 +141,17 @@ TEXT = "Once upon a time there was a compiler that told you what was wrong."
         ),
     ],
 )
-def test_difference(left: Any, right: Any, expected: str) -> None:
+def test_diff_output(left: Any, right: Any, expected: str) -> None:
     assert "\n".join(difference(left, right)) == expected.strip("\n")
 
 
-def test_many_differences_are_cut() -> None:
+def test_long_diff_is_truncated() -> None:
     lines = difference(LONG, List.from_iterable(range(1, 1001)))
     assert len(lines) == 101
     assert lines[-1] == "  … and more"
 
 
-def test_values_of_any_depth() -> None:
+def test_deeply_nested_values_can_be_diffed() -> None:
     left, right = Some(1), Some(2)
     for _ in range(20_000):
         left, right = Some(left), Some(right)
