@@ -1,4 +1,4 @@
-"""Values of Python as those of Mesh."""
+"""Conversion of nested Python values to Mesh values."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from meshrt.values import List
 
 
 def to_mesh(value: Any) -> Any:
-    """With lists, also those inside, made Lists."""
+    """Convert every Python list in `value` to a `List`, recursively."""
     if isinstance(value, list):
         return List.from_iterable(map(to_mesh, value))
     if isinstance(value, tuple):

@@ -1,4 +1,4 @@
-"""Measured code tells which arm was taken, whatever the patterns and guards became."""
+"""Branch coverage reports the arm that ran, however its patterns and guards were compiled."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from tests.support.tiers import examples
 
 @settings(max_examples=examples(60))
 @given(choices())
-def test_the_arm_that_is_taken_is_told(chosen: Chosen) -> None:
+def test_coverage_reports_the_arm_taken(chosen: Chosen) -> None:
     source = Source(
         "test.mpl",
         f"{SHAPE}fn f(value :: {TYPES[chosen.kind]}, k :: Int) -> Int do\n"
@@ -41,16 +41,16 @@ def test_the_arm_that_is_taken_is_told(chosen: Chosen) -> None:
     names: dict[str, Any] = {}
     exec(compile(generate(typed, analyse([typed]), measured=True), "test", "exec"), names)
     body, *numbers = entries(source, module).values()
-    for made in universe(chosen.kind):
-        value = python_value(made, names)
+    for model in universe(chosen.kind):
+        value = python_value(model, names)
         for k in range(5):
-            want = expected(chosen, made, k)
-            told = _lines(names["f"], value, k) & {body, *numbers}
-            assert told == {body, numbers[want]}, source.text
+            want = expected(chosen, model, k)
+            reported = _lines(names["f"], value, k) & {body, *numbers}
+            assert reported == {body, numbers[want]}, source.text
 
 
 def _lines(function: Any, *arguments: Any) -> set[int]:
-    """The lines that run in a call."""
+    """Call `function` and return the line numbers that it executes."""
     found: set[int] = set()
 
     def trace(frame: FrameType, event: str, _argument: object) -> Any:

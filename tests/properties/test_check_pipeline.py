@@ -1,7 +1,8 @@
-"""Whatever the text, checking it ends soon: with success, or with reports that lie in the file.
+"""Fuzz tests of the compiler pipeline.
 
-Texts are token soup, the test programs cut short or mutated, and every construct nested
-deeply; each goes through all passes of `meshc check`, and what is accepted is lowered too.
+Checking any input must finish quickly, and either succeed or report diagnostics whose spans are
+inside the file. The inputs are random tokens, truncated or mutated test programs, and deeply nested
+constructs. Each runs through all passes of `meshc check`, and accepted inputs are also lowered.
 """
 
 from __future__ import annotations
@@ -28,12 +29,12 @@ MAX_LINES = 200
 # CPU time on the reference machine. A pass with exponential cost takes minutes.
 SECONDS = 20.0
 
-# The slowest text of each kind, for the report of `test_nothing_was_slow`.
+# The slowest input of each kind, for `test_no_input_exceeded_the_time_budget`.
 slowest: dict[str, tuple[float, str]] = {}
 
 
 def check(kind: str, text: str) -> bool:
-    """Compile as far as Python trees; assert what always holds; whether it is accepted."""
+    """Compile `text` to a Python AST, assert the invariants, and return True if it is accepted."""
     text = "".join(text.splitlines(keepends=True)[:MAX_LINES])
     inputs = Inputs("t.mpl", True, None, [InputFile("t.mpl", "t.mpl", text.encode())])
     start = time.process_time()
@@ -54,8 +55,8 @@ def check(kind: str, text: str) -> bool:
         slowest[kind] = seconds, text
     for diagnostic in diagnostics:
         assert diagnostic.message
-        for place in (diagnostic.span, *(label.span for label in diagnostic.labels)):
-            assert 0 <= place.start <= place.end <= len(text)
+        for span in (diagnostic.span, *(label.span for label in diagnostic.labels)):
+            assert 0 <= span.start <= span.end <= len(text)
         assert render(diagnostic) and "\n" not in render_json(diagnostic)
     return accepted
 
@@ -67,7 +68,7 @@ def text_of(path: Path) -> str:
 
 @cache
 def words_of_programs() -> tuple[str, ...]:
-    """Words as programs use them, so that soup has a chance to mean something."""
+    """Return the words of the test programs, which make random input more likely to be valid."""
     words: set[str] = set()
     for path in PROGRAMS:
         words.update(word for word in text_of(path).split() if len(word) < 20)
@@ -80,13 +81,13 @@ few = settings(max_examples=examples(50), suppress_health_check=list(HealthCheck
 
 @few
 @given(st.lists(st.sampled_from((*KEYWORDS, *OPERATORS, *MARKS, "x", "T", "1")), max_size=60))
-def test_token_soup(words: list[str]) -> None:
+def test_random_tokens(words: list[str]) -> None:
     check("soup", " ".join(words))
 
 
 @few
 @given(st.randoms(use_true_random=False), st.integers(1, 80))
-def test_soup_of_words_from_programs(choose: random.Random, count: int) -> None:
+def test_random_words_from_programs(choose: random.Random, count: int) -> None:
     words = words_of_programs()
     chosen = [choose.choice(words if choose.random() < 0.8 else MARKS) for _ in range(count)]
     check("words", " ".join(chosen))
@@ -100,7 +101,7 @@ def test_truncated_programs(path: Path, choose: random.Random) -> None:
 
 
 def mutated(text: str, choose: random.Random) -> str:
-    """A program with up to three lines or words dropped, doubled, swapped or replaced."""
+    """Return `text` with up to three lines or words deleted, duplicated, swapped or replaced."""
     for _ in range(choose.randint(1, 3)):
         by_line = choose.random() < 0.3
         parts = text.splitlines(keepends=True) if by_line else text.split(" ")
@@ -128,8 +129,10 @@ def test_mutated_programs(path: Path, choose: random.Random) -> None:
 
 @settings(few, max_examples=examples(30))
 @given(st.sampled_from(PROGRAMS), st.sampled_from(PROGRAMS), st.randoms(use_true_random=False))
-def test_programs_inside_modules(outer: Path, inner: Path, choose: random.Random) -> None:
-    """Whole programs as inline modules, and as blocks of functions, are lifted."""
+def test_programs_nested_in_modules_and_functions(
+    outer: Path, inner: Path, choose: random.Random
+) -> None:
+    """Wrap a whole program in an inline module or a function to exercise declaration lifting."""
     kind, lines = choose.choice(("module M do", "fn f() do")), text_of(inner).splitlines()[:90]
     check("inside", "\n".join([kind, *lines, "end", *text_of(outer).splitlines()[:90]]))
 
@@ -177,12 +180,12 @@ def nested(name: str, depth: int) -> str:
 
 @pytest.mark.parametrize("name", NESTED)
 @pytest.mark.parametrize("depth", [3, 18, *slow(60, 199, 2000)])
-def test_nesting(name: str, depth: int) -> None:
+def test_deeply_nested_constructs(name: str, depth: int) -> None:
     check(name, nested(name, depth))
 
 
-def test_nothing_was_slow() -> None:
-    """Must stay the last test of this file."""
+def test_no_input_exceeded_the_time_budget() -> None:
+    """Check the times that the other tests recorded. This must be the last test in the file."""
     for kind, (seconds, text) in sorted(slowest.items(), key=lambda item: -item[1][0])[:5]:
         print(f"{seconds:6.2f} s  {kind}: {text[:60]!r}")
         assert seconds < scaled(SECONDS), (kind, text)

@@ -1,4 +1,8 @@
-"""DateTime against Python's datetime, where that reaches, and against itself beyond."""
+"""Property tests of `DateTime`.
+
+Results are compared with Python's `datetime` within its range, and checked by round trips outside
+it.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,7 @@ def milliseconds(moment: datetime) -> int:
 
 
 @given(st.datetimes(timezones=st.just(UTC)))
-def test_text_is_that_of_python(moment: datetime) -> None:
+def test_iso8601_format_matches_python(moment: datetime) -> None:
     moment = moment.replace(microsecond=moment.microsecond // 1000 * 1000)
     text = moment.isoformat(timespec="milliseconds").replace("+00:00", "Z")
     instant = milliseconds(moment)
@@ -36,7 +40,9 @@ def test_text_is_that_of_python(moment: datetime) -> None:
     st.sampled_from("Tt "),
     st.integers(0, 9),
 )
-def test_offsets_and_fractions(moment: datetime, offset: int, separator: str, digits: int) -> None:
+def test_parses_utc_offsets_and_fractional_seconds(
+    moment: datetime, offset: int, separator: str, digits: int
+) -> None:
     zoned = moment.replace(tzinfo=timezone(timedelta(minutes=offset)))
     text = zoned.replace(microsecond=0).isoformat(sep=separator)
     fraction = f"{moment.microsecond:06}000"[:digits]
@@ -49,12 +55,12 @@ def test_offsets_and_fractions(moment: datetime, offset: int, separator: str, di
 
 
 @given(INSTANTS)
-def test_every_instant_has_a_text_of_its_own(instant: int) -> None:
+def test_every_instant_round_trips_through_iso8601(instant: int) -> None:
     text = dates.to_iso8601(instant)
     year = text[: -len("-01-01T00:00:00.000Z")]
     assert len(year) == 4 or year[0] in "+-"
     assert dates.from_iso8601(text) == Ok(instant)
-    after = instant + 86_400_000 * 146_097  # four centuries
+    after = instant + 86_400_000 * 146_097  # 400 years, one Gregorian cycle
     if after <= dates.LAST:
         later = dates.to_iso8601(after)
         assert later[-16:] == text[-16:]
@@ -62,7 +68,7 @@ def test_every_instant_has_a_text_of_its_own(instant: int) -> None:
 
 
 @given(INSTANTS, st.integers(-(10**12), 10**12), st.sampled_from(sorted(dates.UNITS)))
-def test_adding_and_differences(instant: int, count: int, unit: str) -> None:
+def test_add_and_diff_are_consistent(instant: int, count: int, unit: str) -> None:
     size = dates.UNITS[unit]
     result = instant + count * size
     if not dates.FIRST <= result <= dates.LAST:
@@ -75,8 +81,8 @@ def test_adding_and_differences(instant: int, count: int, unit: str) -> None:
 
 
 @given(st.datetimes(timezones=st.just(UTC)), st.data())
-def test_damaged_texts_are_refused(moment: datetime, data: st.DataObject) -> None:
-    """What is taken in spite of a change is a text of the same shape."""
+def test_corrupted_timestamps_are_rejected(moment: datetime, data: st.DataObject) -> None:
+    """A mutated string is accepted only if it is still a well-formed timestamp."""
     text = moment.isoformat(timespec="milliseconds").replace("+00:00", "Z")
     at = data.draw(st.integers(0, len(text)))
     cut = data.draw(st.integers(0, 2))

@@ -1,5 +1,8 @@
-"""Iter against a model that is nothing but `next`: random pipelines that share their cursors,
-with the order of every pull and every call of a function."""
+"""Model-based tests of `Iter`.
+
+Random pipelines with shared cursors are compared with a model that only implements `next`. The
+order of every pull and every callback must match.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,7 @@ ENDED = object()
 
 
 class Model:
-    """An iterator: `next` gives an element, or ENDED, then and ever after."""
+    """A model iterator. `next` returns an element, or `ENDED` on every call once exhausted."""
 
     def __init__(self, step: Callable[[], Any]) -> None:
         self.step = step
@@ -115,7 +118,7 @@ def zipped(source: Model, other: Model) -> Model:
 
 
 class Traced:
-    """Elements whose pulls are logged."""
+    """An iterable that logs each element as it is pulled."""
 
     def __init__(self, items: list[int], log: list[str]) -> None:
         self.items = items
@@ -127,8 +130,8 @@ class Traced:
             yield item
 
 
-class Both:
-    """Iterators made in the same way of Mesh's Iter and of the model, and what each does."""
+class IteratorPairs:
+    """Pairs of equivalent `Iter` and model iterators, with an event log for each side."""
 
     def __init__(self) -> None:
         self.log: list[str] = []
@@ -136,8 +139,8 @@ class Both:
         self.all: list[tuple[Any, Model]] = []
 
     def source(self, items: list[int]) -> None:
-        made = iters.from_items(Traced(items, self.log))
-        self.all.append((made, model_of(items, self.model_log)))
+        actual = iters.from_items(Traced(items, self.log))
+        self.all.append((actual, model_of(items, self.model_log)))
 
     def traced(self, function: Callable[[Any], Any], log: list[str]) -> Callable[[Any], Any]:
         def call(*args: Any) -> Any:
@@ -150,63 +153,63 @@ class Both:
         return self.traced(function, self.log), self.traced(function, self.model_log)
 
     def adapt(self, kind: str, at: int, other: int, number: int) -> None:
-        made, model = self.all[at % len(self.all)]
+        actual, model = self.all[at % len(self.all)]
         more, more_model = self.all[other % len(self.all)]
         if kind == "map":
             f, g = self.functions(lambda n: n * 3 + number)
-            self.all.append((iters.map_items(made, f), mapped(model, g)))
+            self.all.append((iters.map_items(actual, f), mapped(model, g)))
         elif kind == "filter":
             f, g = self.functions(lambda n: n % (abs(number) + 1) != 0)
-            self.all.append((iters.filter_items(made, f), filtered(model, g)))
+            self.all.append((iters.filter_items(actual, f), filtered(model, g)))
         elif kind == "take":
-            self.all.append((iters.take(made, number), taken(model, number)))
+            self.all.append((iters.take(actual, number), taken(model, number)))
         elif kind == "skip":
-            self.all.append((iters.skip(made, number), skipped(model, number)))
+            self.all.append((iters.skip(actual, number), skipped(model, number)))
         elif kind == "enumerate":
             f, g = self.functions(lambda pair: pair[0] * 10 + pair[1])
-            numbered = iters.map_items(iters.enumerate_items(made), f)
+            numbered = iters.map_items(iters.enumerate_items(actual), f)
             self.all.append((numbered, mapped(enumerated(model), g)))
         elif kind == "zip":
             f, g = self.functions(lambda pair: pair[0] - pair[1])
-            pairs = iters.map_items(iters.zip_items(made, more), f)
+            pairs = iters.map_items(iters.zip_items(actual, more), f)
             self.all.append((pairs, mapped(zipped(model, more_model), g)))
         else:
             raise AssertionError(kind)
 
     def end(self, kind: str, at: int, number: int) -> None:
-        """Use an iterator up, or as far as it goes; both have to give the same."""
-        made, model = self.all[at % len(self.all)]
+        """Apply a consuming operation to an iterator and its model, and compare the results."""
+        actual, model = self.all[at % len(self.all)]
         f, g = self.functions(lambda n: n > number)
         rest = model.rest()
         if kind == "next":
             item = model.next()
-            assert iters.next_of(made) == (NONE if item is ENDED else Some(item))
+            assert iters.next_of(actual) == (NONE if item is ENDED else Some(item))
         elif kind == "count":
-            assert iters.count(made) == len(list(rest))
+            assert iters.count(actual) == len(list(rest))
         elif kind == "sum":
-            assert iters.total(made) == wrap(sum(rest))
+            assert iters.total(actual) == wrap(sum(rest))
         elif kind == "any":
-            assert iters.any_item(made, f) == any(g(item) for item in rest)
+            assert iters.any_item(actual, f) == any(g(item) for item in rest)
         elif kind == "all":
-            assert iters.all_items(made, f) == all(g(item) for item in rest)
+            assert iters.all_items(actual, f) == all(g(item) for item in rest)
         elif kind == "find":
             found = next((item for item in rest if g(item)), ENDED)
-            assert iters.find(made, f) == (NONE if found is ENDED else Some(found))
+            assert iters.find(actual, f) == (NONE if found is ENDED else Some(found))
         elif kind == "reduce":
             expected: Any = ""
             for item in rest:
                 expected = f"{expected}{item} "
-            text = iters.reduce(made, "", lambda acc, item: f"{acc}{item} ")
+            text = iters.reduce(actual, "", lambda acc, item: f"{acc}{item} ")
             assert text == expected
         elif kind == "list":
-            assert lists.collect(made) == List.from_iterable(rest)
+            assert lists.collect(actual) == List.from_iterable(rest)
         elif kind == "set":
-            assert list(sets.collect(made)) == list(dict.fromkeys(rest))
+            assert list(sets.collect(actual)) == list(dict.fromkeys(rest))
         elif kind == "map":
-            pairs = iters.map_items(made, lambda n: (n % 3, n))
+            pairs = iters.map_items(actual, lambda n: (n % 3, n))
             assert maps.collect(pairs).pairs() == list({n % 3: n for n in rest}.items())
         elif kind == "string":
-            assert strings.collect(iters.map_items(made, str)) == "".join(map(str, rest))
+            assert strings.collect(iters.map_items(actual, str)) == "".join(map(str, rest))
         else:
             raise AssertionError(kind)
 
@@ -214,20 +217,20 @@ class Both:
 numbers = st.integers(-2, 6)
 at = st.integers(0, 40)
 ADAPTERS = ("map", "filter", "take", "skip", "enumerate", "zip")
-ENDS = ("next", "next", "count", "sum", "any", "all", "find", "reduce", "list", "set", "map")
+CONSUMERS = ("next", "next", "count", "sum", "any", "all", "find", "reduce", "list", "set", "map")
 SOURCES = st.lists(st.integers(-5, 20), max_size=12)
 STEPS = st.one_of(
     st.tuples(st.just("source"), SOURCES),
     st.tuples(st.sampled_from(ADAPTERS), at, at, numbers),
     st.tuples(st.sampled_from(ADAPTERS), at, at, numbers),
-    st.tuples(st.just("end"), st.sampled_from((*ENDS, "string")), at, numbers),
+    st.tuples(st.just("end"), st.sampled_from((*CONSUMERS, "string")), at, numbers),
 )
 
 
 @settings(max_examples=examples(400))
 @given(SOURCES, st.lists(STEPS, max_size=25))
-def test_pipelines(first: list[int], steps: list[Any]) -> None:
-    both = Both()
+def test_random_pipelines_match_the_model(first: list[int], steps: list[Any]) -> None:
+    both = IteratorPairs()
     both.source(first)
     for kind, *arguments in steps:
         if kind == "source":
@@ -239,9 +242,9 @@ def test_pipelines(first: list[int], steps: list[Any]) -> None:
             both.adapt(kind, *arguments)
             assert len(both.log) == before, "something ran before the first pull"
         assert both.log == both.model_log
-    for made, model in both.all:
-        assert list(made) == list(model.rest())
-        assert list(made) == []
+    for actual, model in both.all:
+        assert list(actual) == list(model.rest())
+        assert list(actual) == []
     assert both.log == both.model_log
 
 
@@ -264,7 +267,7 @@ def test_every_collection_is_a_source(items: list[int]) -> None:
 
 
 @given(st.integers(0, 50))
-def test_long_sources_are_pulled_no_further_than_needed(count: int) -> None:
+def test_take_pulls_only_the_elements_it_needs(count: int) -> None:
     pulled: list[str] = []
     source = iters.from_items(Traced(list(range(60)), pulled))
     pipeline = iters.take(iters.map_items(source, lambda n: n + 1), count)

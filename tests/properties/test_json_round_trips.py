@@ -1,4 +1,4 @@
-"""JSON, both ways, on random values, documents and damage."""
+"""Property tests of JSON encoding and parsing, with valid and corrupted documents."""
 
 from __future__ import annotations
 
@@ -18,18 +18,18 @@ from meshrt.json.parse import parse
 from meshrt.json.strict_parser import JsonSyntaxError, Reader
 from meshrt.values import INT_MAX, INT_MIN, NONE, List, Map, Some
 
-TEXTS = st.text(st.characters(exclude_categories=("Cs",)))
+STRINGS = st.text(st.characters(exclude_categories=("Cs",)))
 INTS = st.integers(INT_MIN, INT_MAX)
 FLOATS = st.floats(allow_nan=False, allow_infinity=False)
 TREES = st.recursive(
-    st.none() | st.booleans() | INTS | FLOATS | TEXTS,
-    lambda inner: st.lists(inner, max_size=5) | st.dictionaries(TEXTS, inner, max_size=5),
+    st.none() | st.booleans() | INTS | FLOATS | STRINGS,
+    lambda inner: st.lists(inner, max_size=5) | st.dictionaries(STRINGS, inner, max_size=5),
     max_leaves=30,
 )
 
 
 def same(a: Any, b: Any) -> bool:
-    """Equality that tells True from 1, 1 from 1.0, and 0.0 from -0.0."""
+    """Compare strictly, distinguishing True from 1, 1 from 1.0, and 0.0 from -0.0."""
     a, b = (float(each) if isinstance(each, Numeral) else each for each in (a, b))
     if type(a) is not type(b):
         return False
@@ -43,7 +43,7 @@ def same(a: Any, b: Any) -> bool:
 
 
 @given(TREES)
-def test_documents_survive(tree: Any) -> None:
+def test_documents_round_trip(tree: Any) -> None:
     text = canonical(tree)
     assert same(parse(text), tree)
     assert same(Reader(text).document(), tree)
@@ -52,14 +52,14 @@ def test_documents_survive(tree: Any) -> None:
 
 
 @given(TREES, st.booleans(), st.sampled_from([None, 2, "\t"]))
-def test_texts_of_other_writers_are_read(tree: Any, ascii_only: bool, indent: Any) -> None:
+def test_parses_output_of_python_json_module(tree: Any, ascii_only: bool, indent: Any) -> None:
     text = json.dumps(tree, ensure_ascii=ascii_only, indent=indent)
     assert same(parse(text), tree)
     assert same(Reader(text).document(), tree)
 
 
 @given(FLOATS)
-def test_floats_survive(number: float) -> None:
+def test_floats_round_trip(number: float) -> None:
     text = json_float(number)
     assert same(float(text), number)
     assert "e" in text or "." in text
@@ -68,7 +68,7 @@ def test_floats_survive(number: float) -> None:
 
 
 def value_of(tree: Any) -> Any:
-    """The Mesh value that has the tree as its JSON."""
+    """Return the Mesh value whose JSON encoding is `tree`."""
     if isinstance(tree, list):
         return List.adopt([value_of(item) for item in tree])
     if isinstance(tree, dict):
@@ -77,15 +77,15 @@ def value_of(tree: Any) -> Any:
 
 
 @given(TREES)
-def test_values_are_written_as_their_trees(tree: Any) -> None:
+def test_values_encode_to_canonical_json(tree: Any) -> None:
     assert json_value(value_of(tree)) == canonical(tree)
     assert json_value(Some(value_of(tree))) == canonical(tree)
     assert json_value(List.of(NONE, value_of(tree))) == f"[null,{canonical(tree)}]"
 
 
 @given(TREES, st.data())
-def test_damaged_texts_are_refused_alike(tree: Any, data: st.DataObject) -> None:
-    """Whatever happens to a text, both readers say the same of it."""
+def test_both_parsers_agree_on_corrupted_documents(tree: Any, data: st.DataObject) -> None:
+    """The fast parser and the strict parser return the same value or the same error."""
     text = canonical(tree)
     at = data.draw(st.integers(0, len(text)))
     cut = data.draw(st.integers(0, 3))
@@ -102,12 +102,12 @@ def test_damaged_texts_are_refused_alike(tree: Any, data: st.DataObject) -> None
             raise AssertionError(f"{text!r} was read as {found!r}")
     else:
         assert same(parse(text), expected)
-        # A text that is JSON here is JSON for others.
+        # Other parsers must accept every document that ours accepts.
         json.loads(text, strict=True)
 
 
 @given(st.text('[]{}",:\\ \n0a', max_size=60))
-def test_soup_has_one_answer(text: str) -> None:
+def test_both_parsers_agree_on_random_input(text: str) -> None:
     results = []
     for read in (parse, lambda text: Reader(text).document()):
         try:

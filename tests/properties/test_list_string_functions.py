@@ -1,5 +1,7 @@
-"""The functions of List and String against what Python does with lists and texts, on views
-that share their buffers."""
+"""Property tests that compare `List` and `String` functions with their Python equivalents.
+
+The lists are views that share their buffers with other lists.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +37,7 @@ indexes = st.integers(-3, 12)
 
 @st.composite
 def views(draw: st.DrawFn) -> tuple[List, list[int]]:
-    """A list that may be a part of a larger buffer, and its model."""
+    """Draw a `List` that may be a view of a larger buffer, and the equivalent Python list."""
     before, model, after = draw(st.tuples(*[st.lists(items, max_size=8)] * 3))
     whole = List.from_iterable(before + model)
     view = whole.drop(len(before))
@@ -52,7 +54,7 @@ def mesh(model: list[Any]) -> List:
 
 
 @given(views(), views(), items, indexes)
-def test_lists(view: Any, other: Any, item: int, index: int) -> None:
+def test_list_functions_match_python(view: Any, other: Any, item: int, index: int) -> None:
     (xs, model), (ys, other_model) = view, other
     assert lists.length(xs) == len(model)
     assert lists.reverse(xs) == mesh(model[::-1])
@@ -78,7 +80,7 @@ def test_lists(view: Any, other: Any, item: int, index: int) -> None:
 
 
 @given(views(), indexes)
-def test_items_and_their_absence(view: Any, index: int) -> None:
+def test_element_access_panics_only_out_of_bounds(view: Any, index: int) -> None:
     xs, model = view
     for function, name in ((lists.get, "List.get"), (lists.nth, "List.nth")):
         if 0 <= index < len(model):
@@ -106,14 +108,14 @@ def test_sorting_is_stable(view: Any, divisor: int) -> None:
     xs, model = view
     pairs = list(enumerate(model))
 
-    def by_rest(a: Any, b: Any) -> int:
+    def by_remainder(a: Any, b: Any) -> int:
         return int(a[1] % divisor) - int(b[1] % divisor)
 
     expected = mesh(sorted(pairs, key=lambda pair: pair[1] % divisor))
     numbered = lists.enumerate_items(xs)
-    assert lists.sort(numbered, by_rest) == expected
+    assert lists.sort(numbered, by_remainder) == expected
     ordered = {-1: LESS, 0: EQUAL, 1: GREATER}
-    assert lists.sort(numbered, lambda a, b: compare(by_rest(a, b), 0)) == expected
+    assert lists.sort(numbered, lambda a, b: compare(by_remainder(a, b), 0)) == expected
     assert lists.sort(numbered, lambda a, b: ordered[order(a[1], b[1])]) == mesh(
         sorted(pairs, key=lambda pair: pair[1])
     )
@@ -122,24 +124,24 @@ def test_sorting_is_stable(view: Any, divisor: int) -> None:
 
 
 @given(st.lists(items, max_size=30), st.randoms())
-def test_a_comparison_that_contradicts_itself_loses_nothing(model: list[int], random: Any) -> None:
+def test_sort_with_inconsistent_comparator_loses_no_elements(model: list[int], random: Any) -> None:
     found = lists.sort(mesh(model), lambda _a, _b: random.choice((-1, 0, 1)))
     assert sorted(found) == sorted(model)
 
 
 @given(st.lists(st.floats(), max_size=12))
-def test_sorting_floats_keeps_them_all(model: list[float]) -> None:
+def test_sorting_floats_loses_no_elements(model: list[float]) -> None:
     found = lists.sort_ascending(mesh(model))
     assert sorted(map(repr, found)) == sorted(map(repr, model))
     if not any(map(math.isnan, model)):
         assert list(found) == sorted(model)
 
 
-# ---------------------------------------------------------------- texts
+# ---------------------------------------------------------------- strings
 
 SPACES = st.text(" \t\n\u00a0\u2003\x1c", max_size=2)
 NUMBERS = st.text("0123456789", max_size=21)
-PIECES = st.sampled_from(
+FRAGMENTS = st.sampled_from(
     [
         "",
         "+",
@@ -162,8 +164,8 @@ WHITE_SPACE = "\t\n\v\f\r \x85\xa0\u1680\u2028\u2029\u202f\u205f\u3000" + "".joi
 )
 
 
-@given(SPACES, st.lists(PIECES | NUMBERS, max_size=5).map("".join), SPACES)
-def test_numbers_in_texts(before: str, text: str, after: str) -> None:
+@given(SPACES, st.lists(FRAGMENTS | NUMBERS, max_size=5).map("".join), SPACES)
+def test_to_int_and_to_float_follow_the_number_grammar(before: str, text: str, after: str) -> None:
     trimmed = f"{before}{text}{after}".strip(WHITE_SPACE)
     number = int(trimmed) if re.fullmatch(r"[+-]?[0-9]+", trimmed) else None
     if number is not None and not INT_MIN <= number <= INT_MAX:
@@ -180,7 +182,7 @@ def test_numbers_in_texts(before: str, text: str, after: str) -> None:
 
 
 @given(st.floats())
-def test_floats_come_back_from_their_texts(number: float) -> None:
+def test_floats_round_trip_through_strings(number: float) -> None:
     text = float_text(number)
     assert "e" not in text and not text.endswith(".0")
     found = strings.to_float(text)
@@ -192,7 +194,7 @@ def test_floats_come_back_from_their_texts(number: float) -> None:
 
 
 @given(st.text("abé", max_size=12), st.text("abé", max_size=3), st.text("xé", max_size=2))
-def test_replacing_and_searching(text: str, old: str, new: str) -> None:
+def test_split_replace_and_search_match_the_model(text: str, old: str, new: str) -> None:
     pieces = []
     rest = text
     while old and (at := rest.find(old)) >= 0:

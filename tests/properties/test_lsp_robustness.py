@@ -1,4 +1,8 @@
-"""Every question at any place of any text gets an answer or a refusal, never a failure."""
+"""Fuzz tests of the language server.
+
+Any request at any position in any document must return a result or an error response. The server
+must never crash.
+"""
 
 from __future__ import annotations
 
@@ -20,29 +24,29 @@ PROGRAMS = [
     *("samples/shapes.mpl", "samples/chat/hall.mpl", "tests/programs/actors/selective_receive.mpl"),
     *("tests/programs/traits/generic_types.mpl", "tests/soak/member.mpl"),
 ]
-PLACES = (
+POSITION_METHODS = (
     *("completion", "hover", "definition", "typeDefinition", "references", "documentHighlight"),
     *("prepareRename", "rename", "signatureHelp"),
 )
-WHOLE = (
+DOCUMENT_METHODS = (
     *("documentSymbol", "foldingRange", "semanticTokens/full", "inlayHint", "codeLens"),
     *("formatting", "codeAction"),
 )
 
 
-def ask_everything(projects: Projects, uri: str, random: Random, text: str) -> None:
+def send_all_requests(projects: Projects, uri: str, random: Random, text: str) -> None:
     lines = text.splitlines() or [""]
     line = random.randrange(len(lines))
-    place = {"line": line, "character": random.randrange(len(lines[line]) + 2)}
+    position = {"line": line, "character": random.randrange(len(lines[line]) + 2)}
     params: dict[str, Any] = {
         "textDocument": {"uri": uri},
-        "position": place,
+        "position": position,
         "newName": random.choice(["other", "Other"]),
         "context": {"includeDeclaration": True},
-        "range": {"start": place, "end": place},
+        "range": {"start": position, "end": position},
     }
     published(projects.view(uri))
-    for method in (*PLACES, *WHOLE):
+    for method in (*POSITION_METHODS, *DOCUMENT_METHODS):
         try:
             answer(projects, f"textDocument/{method}", params)
         except ResponseError:
@@ -61,23 +65,23 @@ def run(program: str, seed: int, count: int, directory: Path) -> None:
         text = original if random.random() < 0.25 else edited(random, text)
         projects.changed(uri, version, text)
         try:
-            ask_everything(projects, uri, random, text)
+            send_all_requests(projects, uri, random, text)
         except Exception as failure:
             failure.add_note(f"{program} {seed} {version}")
             raise
     projects.changed(uri, count + 1, original)
     assert published(projects.view(uri)) == first, (
-        f"{program} {seed}: other findings for the same text"
+        f"{program} {seed}: diagnostics changed after restoring the original source"
     )
 
 
 @pytest.mark.parametrize("program", sampled(PROGRAMS, 5))
-def test_anything_can_be_asked_anywhere(program: str, tmp_path: Path) -> None:
+def test_requests_at_random_positions_never_crash(program: str, tmp_path: Path) -> None:
     run(program, 1, 8, tmp_path)
 
 
 if __name__ == "__main__":
-    # python -m tests.properties.test_lsp_robustness SEED COUNT: many more.
+    # For a longer run: python -m tests.properties.test_lsp_robustness SEED COUNT
     from tempfile import mkdtemp
 
     for each in PROGRAMS:

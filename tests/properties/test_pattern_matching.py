@@ -1,7 +1,7 @@
-"""Choices between random patterns, against a matcher that tries them one by one.
+"""Property tests that compare compiled `case` expressions with a naive sequential matcher.
 
-The emitted code has to choose the same arm for every value of a small universe; an arm that
-no value chooses has to be reported as redundant, and a value that no arm matches as missing.
+For every value in a small domain, the generated code must select the same arm as the matcher. The
+compiler must report unreachable arms as redundant, and unmatched values as missing cases.
 """
 
 from __future__ import annotations
@@ -43,46 +43,46 @@ PARTS: dict[str, list[tuple[str, list[str]]]] = {
 
 
 @dataclass(frozen=True)
-class Made:
-    """A value: its constructor and parts; literals are a constructor without parts."""
+class ModelValue:
+    """A model value: a constructor and its fields. A literal is a constructor with no fields."""
 
     of: str
     parts: tuple[Any, ...] = ()
 
 
-def universe(kind: str) -> list[Made]:
+def universe(kind: str) -> list[ModelValue]:
     if kind == "Bool":
-        return [Made("true"), Made("false")]
+        return [ModelValue("true"), ModelValue("false")]
     if kind == "Int":
-        return [Made("0"), Made("1"), Made("2")]
+        return [ModelValue("0"), ModelValue("1"), ModelValue("2")]
     if kind == "Bools":
         bools = universe("Bool")
         sizes = [itertools.product(bools, repeat=size) for size in range(5)]
-        return [Made("list", parts) for parts in itertools.chain(*sizes)]
+        return [ModelValue("list", parts) for parts in itertools.chain(*sizes)]
     return [
-        Made(name, parts)
+        ModelValue(name, parts)
         for name, kinds in PARTS[kind]
         for parts in itertools.product(*map(universe, kinds))
     ]
 
 
-def python_value(made: Made, names: dict[str, Any]) -> Any:
-    parts = [python_value(part, names) for part in made.parts]
-    if made.of == "tuple":
+def python_value(model: ModelValue, names: dict[str, Any]) -> Any:
+    parts = [python_value(part, names) for part in model.parts]
+    if model.of == "tuple":
         return tuple(parts)
-    if made.of == "list":
+    if model.of == "list":
         return List.of(*parts)
     constants: dict[str, Any] = {"true": True, "false": False, "None": NONE}
-    if made.of in constants:
-        return constants[made.of]
-    if made.of.isdigit():
-        return int(made.of)
-    if made.of == "Some":
+    if model.of in constants:
+        return constants[model.of]
+    if model.of.isdigit():
+        return int(model.of)
+    if model.of == "Some":
         return Some(*parts)
-    return names[made.of](*parts) if parts else names[made.of]
+    return names[model.of](*parts) if parts else names[model.of]
 
 
-# A pattern is its text and what it matches.
+# The source of a pattern, and a predicate for the values that it matches.
 Pattern = tuple[str, Any]
 
 
@@ -96,40 +96,40 @@ def patterns(draw: st.DrawFn, kind: str, depth: int = 0) -> Pattern:
         text = " | ".join(f"{part[0]}" for part in parts)
         plain = kind not in ("Bools",) and " :: " not in text
         if plain:
-            return text, lambda made: any(matches(made) for _, matches in parts)
+            return text, lambda model: any(matches(model) for _, matches in parts)
     if kind in ("Bool", "Int"):
         literal = draw(st.sampled_from(["true", "false"] if kind == "Bool" else ["0", "1", "2"]))
-        return literal, lambda made: made.of == literal
+        return literal, lambda model: model.of == literal
     if kind == "Bools":
         items = [
             draw(patterns("Bool", 4 - draw(st.integers(0, 1))))
             for _ in range(draw(st.integers(0, 3)))
         ]
         exact = not items or draw(st.booleans())
-        texts = [text for text, _ in items]
-        whole = f"[{', '.join(texts)}]" if exact else " :: ".join([*texts, "_"])
+        sources = [text for text, _ in items]
+        whole = f"[{', '.join(sources)}]" if exact else " :: ".join([*sources, "_"])
 
-        def matches_list(made: Made) -> bool:
-            enough = len(made.parts) == len(items) if exact else len(made.parts) >= len(items)
-            return enough and all(m(p) for (_, m), p in zip(items, made.parts, strict=False))
+        def matches_list(model: ModelValue) -> bool:
+            enough = len(model.parts) == len(items) if exact else len(model.parts) >= len(items)
+            return enough and all(m(p) for (_, m), p in zip(items, model.parts, strict=False))
 
         return whole, matches_list
     name, kinds = draw(st.sampled_from(PARTS[kind]))
     inside = [draw(patterns(k, depth + 1)) for k in kinds]
     arguments = ", ".join(text for text, _ in inside)
-    spelt = f"({arguments})" if name == "tuple" else f"{name}({arguments})" if kinds else name
+    source = f"({arguments})" if name == "tuple" else f"{name}({arguments})" if kinds else name
 
-    def matches(made: Made) -> bool:
-        return made.of == name and all(m(p) for (_, m), p in zip(inside, made.parts, strict=True))
+    def matches(model: ModelValue) -> bool:
+        return model.of == name and all(m(p) for (_, m), p in zip(inside, model.parts, strict=True))
 
-    return spelt, matches
+    return source, matches
 
 
 @dataclass(frozen=True)
 class Chosen:
     kind: str
     rows: tuple[tuple[Pattern, int | None], ...]
-    """The patterns, each with the bound `k` of a guard `k > bound`."""
+    """The arms. Each is a pattern and the bound of its guard `k > bound`, or None if unguarded."""
 
 
 @st.composite
@@ -157,16 +157,16 @@ def arms(chosen: Chosen) -> Iterator[str]:
         yield f"    {text}{when} -> {number}\n"
 
 
-def expected(chosen: Chosen, made: Made, k: int) -> int:
+def expected(chosen: Chosen, model: ModelValue, k: int) -> int:
     for number, ((_, matches), guard) in enumerate(chosen.rows):
-        if matches(made) and (guard is None or k > guard):
+        if matches(model) and (guard is None or k > guard):
             return number
     return -1
 
 
 @settings(max_examples=examples(150))
 @given(choices())
-def test_the_first_arm_that_matches_runs(chosen: Chosen) -> None:
+def test_first_matching_arm_runs(chosen: Chosen) -> None:
     body = f"case value do\n{''.join(arms(chosen))}    _ -> 0 - 1\n  end"
     head = f"(value :: {TYPES[chosen.kind]}, k :: Int) -> Int do"
     text = (
@@ -175,10 +175,10 @@ def test_the_first_arm_that_matches_runs(chosen: Chosen) -> None:
     )
     names, findings = typed_and_lowered(text)
     assert names, [f.message for f in findings]
-    for made in universe(chosen.kind):
-        value = python_value(made, names)
+    for model in universe(chosen.kind):
+        value = python_value(model, names)
         for k in range(5):
-            want = expected(chosen, made, k)
+            want = expected(chosen, model, k)
             assert names["returned"](value, k) == want, text
             assert names["assigned"](value, k) == want, text
 

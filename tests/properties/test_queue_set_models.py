@@ -1,5 +1,8 @@
-"""Queue, Set and Range against Python's list, dict and range, with every old version checked
-again; and Maps of keys that Python and Mesh compare differently."""
+"""Model-based tests of `Queue`, `Set` and `Range` against Python's list, dict and range.
+
+Old versions are rechecked after later updates. The module also tests maps with keys that Python and
+Mesh compare differently.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +27,7 @@ MANY = settings(max_examples=examples(60), stateful_step_count=60)
 
 
 class QueueVersions(RuleBasedStateMachine):
-    """All queues ever made, each beside a Python list, front first."""
+    """Every queue version created so far, each paired with a Python list (front first)."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -84,7 +87,7 @@ class QueueVersions(RuleBasedStateMachine):
 
 
 class SetVersions(RuleBasedStateMachine):
-    """All sets ever made, each beside a dict whose keys are the elements in order."""
+    """Every set version created so far, each paired with a dict of its elements in order."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -145,7 +148,7 @@ ends = st.integers(-20, 20)
 
 
 @given(ends, ends, st.integers(1, 5))
-def test_ranges(start: int, stop: int, divisor: int) -> None:
+def test_ranges_match_python(start: int, stop: int, divisor: int) -> None:
     numbers, model = ranges.new(start, stop), range(start, stop)
     assert list(numbers) == list(model)
     assert ranges.to_list(numbers) == List.from_iterable(model)
@@ -160,26 +163,26 @@ FLOATS = st.sampled_from([0.0, -0.0, 1.0, -1.5, math.nan, -math.nan, math.inf, 5
 
 
 @given(st.lists(st.tuples(st.booleans(), FLOATS), max_size=30), FLOATS)
-def test_maps_of_floats(changes: list[tuple[bool, float]], asked: float) -> None:
-    """As a list of pairs, searched with `==`: NaN is never found, and zeros are one key."""
+def test_maps_with_float_keys(changes: list[tuple[bool, float]], query: float) -> None:
+    """The model is a list of pairs searched with `==`: NaN is never found, and 0.0 equals -0.0."""
     entries = Map()
     model: list[tuple[float, int]] = []
     for number, (deleted, key) in enumerate(changes):
-        place = next((slot for slot, (other, _) in enumerate(model) if other == key), None)
+        index = next((slot for slot, (other, _) in enumerate(model) if other == key), None)
         if deleted:
             entries = maps.delete(entries, key)
-            if place is not None:
-                model = model[:place] + model[place + 1 :]
+            if index is not None:
+                model = model[:index] + model[index + 1 :]
         else:
             entries = maps.put(entries, key, number)
-            if place is None:
+            if index is None:
                 model = [*model, (key, number)]
             else:
-                model = [*model[:place], (model[place][0], number), *model[place + 1 :]]
+                model = [*model[:index], (model[index][0], number), *model[index + 1 :]]
     assert repr(entries.pairs()) == repr(model)
-    found = [value for key, value in model if key == asked]
-    assert maps.find(entries, asked) == (Some(found[0]) if found else NONE)
-    assert maps.has_key(entries, asked) == bool(found)
+    found = [value for key, value in model if key == query]
+    assert maps.find(entries, query) == (Some(found[0]) if found else NONE)
+    assert maps.has_key(entries, query) == bool(found)
     elements = Set.from_iterable(key for _, key in changes)
     assert repr(list(elements)) == repr(Map.from_pairs((key, 0) for _, key in changes).keys())
 
@@ -192,7 +195,7 @@ KEYS = st.recursive(
 
 
 @given(st.lists(st.tuples(KEYS, items), max_size=12))
-def test_maps_of_composite_keys(pairs: list[tuple[Any, int]]) -> None:
+def test_maps_with_composite_keys(pairs: list[tuple[Any, int]]) -> None:
     entries = maps.from_list(List.from_iterable((to_mesh(key), value) for key, value in pairs))
     model = {repr(key): value for key, value in pairs}
     assert entries.values() == list(model.values())

@@ -1,4 +1,4 @@
-"""RE2, the machine and Python's `re` on random patterns of what they have in common."""
+"""Differential tests of RE2, the Pike VM and Python's `re` on the syntax that they share."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ TEXTS = st.text("aabbcé👍1 \n", max_size=12)
 
 @given(PATTERNS, TEXTS)
 @settings(max_examples=examples(300))
-def test_the_machine_agrees_with_re2(source: str, text: str) -> None:
+def test_pike_vm_agrees_with_re2(source: str, text: str) -> None:
     pattern = parse(source)
     data = text.encode()
     machine = PikeVM(pattern)
@@ -62,7 +62,9 @@ def test_the_machine_agrees_with_re2(source: str, text: str) -> None:
 
 @given(PATTERNS, st.text("aabbcA1 \n", max_size=12), st.sampled_from(["", "i", "s", "m"]))
 @settings(max_examples=examples(500))
-def test_a_pattern_that_is_used_often_finds_the_same(source: str, text: str, flags: str) -> None:
+def test_fast_path_for_hot_patterns_returns_the_same_matches(
+    source: str, text: str, flags: str
+) -> None:
     def found(regex: Regex) -> list[object]:
         ways = (regex.is_match, regex.captures, regex.find_all, regex.split, regex.parts)
         return [*(way(text) for way in ways), regex.replace(text, "-")]
@@ -74,7 +76,7 @@ def test_a_pattern_that_is_used_often_finds_the_same(source: str, text: str, fla
     assert found(often) == before
 
 
-def test_nothing_backtracks_for_long() -> None:
+def test_fast_path_limits_input_length_to_bound_backtracking() -> None:
     def longest(source: str) -> int:
         return simple.longest if (simple := for_lines(parse(source))) else 0
 
@@ -101,7 +103,7 @@ def test_nothing_backtracks_for_long() -> None:
     )
 
 
-def test_brackets_that_are_closed_take_no_time() -> None:
+def test_fast_path_accepts_long_input_with_closed_brackets() -> None:
     tags = for_lines(parse(r'<[^>]*>|"([^"]*)"|\w+'))
     assert tags is not None
     assert tags.longest < 1024
@@ -113,8 +115,8 @@ def test_brackets_that_are_closed_take_no_time() -> None:
         assert not other.is_quick_for("<a> " * 5000)
 
 
-def repeats_the_empty(source: str) -> bool:
-    """Whether the pattern repeats a part that can match the empty text."""
+def repeats_nullable(source: str) -> bool:
+    """Return True if the pattern repeats a subpattern that can match the empty string."""
     stack: list[Any] = [_parser.parse(source)]
     while stack:
         at = stack.pop()
@@ -130,11 +132,13 @@ def repeats_the_empty(source: str) -> bool:
 
 @given(PATTERNS, TEXTS)
 @settings(max_examples=examples(300))
-def test_matches_are_those_of_backtracking(source: str, text: str) -> None:
-    """The whole match is the one that Perl would find. Engines differ in when they end the
-    repetition of what can be empty, and Python finds no place in an empty text, not even one
-    that is no boundary."""
-    assume(not repeats_the_empty(source) and (text or r"\B" not in source))
+def test_matches_agree_with_a_backtracking_engine(source: str, text: str) -> None:
+    """The overall match is the same as Perl's.
+
+    Two cases are excluded. Engines differ in when they stop repeating a subpattern that can be
+    empty, and Python's non-boundary assertion never matches in an empty string.
+    """
+    assume(not repeats_nullable(source) and (text or r"\B" not in source))
     found = re.search(source.replace("$", r"\Z"), text)
     captures = Regex(source).captures(text)
     assert (found is None) == (captures is None)
@@ -144,7 +148,7 @@ def test_matches_are_those_of_backtracking(source: str, text: str) -> None:
 
 @given(PATTERNS, TEXTS)
 @settings(max_examples=examples(200))
-def test_splitting_loses_nothing(source: str, text: str) -> None:
+def test_split_and_replace_are_consistent(source: str, text: str) -> None:
     regex = Regex(source)
     pieces = regex.split(text)
     assert regex.replace(text, "$0") == text
@@ -157,7 +161,7 @@ def test_splitting_loses_nothing(source: str, text: str) -> None:
     st.text("ab(){}[]|*+?^$.\\-,:<>P=!ipL12wdb&~é \n", max_size=25), st.text("im sx", max_size=0)
 )
 @settings(max_examples=examples(500))
-def test_soup_is_a_pattern_or_an_error_with_a_place(source: str, flags: str) -> None:
+def test_random_pattern_compiles_or_reports_an_error_position(source: str, flags: str) -> None:
     try:
         regex = Regex(source, flags).check()
     except RegexSyntaxError as error:
@@ -172,7 +176,7 @@ def test_soup_is_a_pattern_or_an_error_with_a_place(source: str, flags: str) -> 
 
 @pytest.mark.parametrize("flags", ["", "(?i)", "(?-u)", "(?i-u)"])
 @pytest.mark.parametrize("one", ["k", "[^s]", r"\W", r"\p{Lu}", r"\P{Ll}", r"\pC", "[[:^upper:]]"])
-def test_all_engines_agree_on_classes(flags: str, one: str) -> None:
+def test_all_engines_agree_on_character_classes(flags: str, one: str) -> None:
     pattern = parse(flags + one)
     machine, simple = PikeVM(pattern), for_lines(pattern)
     for_ascii, for_unicode = (compile_pattern(emit(pattern, unicode=u)) for u in (False, True))

@@ -1,4 +1,4 @@
-"""Sorting by keys that C code compares, against a sort that asks `order` of every pair."""
+"""Property tests that compare sorting by native keys with a sort that always calls `order`."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ class Person(Struct):
 
 
 class Reversed(Struct):
-    """With an `impl Ord` of the program."""
+    """A struct with a user-defined `impl Ord` that reverses the order."""
 
     __slots__ = ("value",)
     mesh_type = "Sorting.Reversed"
@@ -69,18 +69,18 @@ values_of_one_type = st.one_of([st.lists(kind, max_size=15) for kind in kinds])
 
 
 @given(values_of_one_type)
-def test_sorting_goes_by_order(values: list[Any]) -> None:
+def test_sorting_agrees_with_order(values: list[Any]) -> None:
     in_order = cmp_to_key(order)
-    expected = sorted(range(len(values)), key=lambda place: in_order(values[place]))
+    expected = sorted(range(len(values)), key=lambda index: in_order(values[index]))
     numbered = List.from_iterable(enumerate(values))
     by_key = lists.sort_by(numbered, lambda pair: pair[1])
-    assert [place for place, _ in by_key] == expected
+    assert [index for index, _ in by_key] == expected
     ascending = lists.sort_ascending(List.from_iterable(values))
-    assert all(a is values[place] for a, place in zip(ascending, expected, strict=True))
+    assert all(a is values[index] for a, index in zip(ascending, expected, strict=True))
 
 
 @given(values_of_one_type)
-def test_the_extremes_are_the_first_of_their_kind(values: list[Any]) -> None:
+def test_min_and_max_return_the_first_of_equal_elements(values: list[Any]) -> None:
     numbers = [value for value in values if value.__class__ is not float or value == value]
     for sign, chosen in (
         (-1, search.least(List.from_iterable(values))),

@@ -1,7 +1,8 @@
-"""Whatever the text, parsing ends soon with a tree, or with errors that lie in the text.
+"""Fuzz tests of the parser.
 
-Texts come from token soup, from the test programs cut short or mutated, and from deep and
-long structures.
+Parsing any input must finish quickly and return an AST, or errors whose spans are inside the input.
+The inputs are random tokens, truncated or mutated test programs, and very deep or very long
+constructs.
 """
 
 from __future__ import annotations
@@ -45,7 +46,7 @@ def text_of(path: Path) -> str:
 
 
 def check(text: str) -> bool:
-    """Parse and assert what always holds; whether the text is valid."""
+    """Parse `text`, assert the invariants, and return True if it is valid."""
     source = Source("t.mpl", text)
     limit = sys.getrecursionlimit()
     start = time.process_time()
@@ -56,8 +57,8 @@ def check(text: str) -> bool:
     last = -1
     for diagnostic in diagnostics:
         assert diagnostic.code == "P0001"
-        for place in (diagnostic.span, *(label.span for label in diagnostic.labels)):
-            assert 0 <= place.start <= place.end <= len(text)
+        for span in (diagnostic.span, *(label.span for label in diagnostic.labels)):
+            assert 0 <= span.start <= span.end <= len(text)
         assert diagnostic.span.start > last
         last = diagnostic.span.start
         assert "\x1b" not in render(diagnostic)
@@ -79,7 +80,7 @@ def check_tree(module: tree.Module, size: int, *, valid: bool) -> None:
             todo.append(child)
 
 
-# ---------------------------------------------------------------- soup
+# ---------------------------------------------------------------- random input
 
 WORDS = (
     *KEYWORDS,
@@ -93,13 +94,13 @@ WORDS = (
 
 @few
 @given(st.lists(st.sampled_from(WORDS), max_size=60), st.sampled_from([" ", ""]))
-def test_token_soup(words: list[str], between: str) -> None:
+def test_random_tokens(words: list[str], between: str) -> None:
     check(between.join(words))
 
 
 @few
 @given(st.text(max_size=80))
-def test_any_text(text: str) -> None:
+def test_arbitrary_unicode_input(text: str) -> None:
     check(text)
 
 
@@ -108,7 +109,7 @@ STATEMENT_STARTS = ("fn f(x) do", "let a =", "case x do", "if x do", "actor a() 
 
 @few
 @given(st.lists(st.sampled_from(STATEMENT_STARTS + WORDS), max_size=30))
-def test_lines_of_soup(words: list[str]) -> None:
+def test_random_lines(words: list[str]) -> None:
     check("\n".join(words))
 
 
@@ -171,11 +172,11 @@ def test_mutated_programs(path: Path, choose: random.Random) -> None:
         "elif x do",
     ],
 )
-def test_texts_that_once_failed(text: str) -> None:
+def test_inputs_that_once_crashed_the_parser(text: str) -> None:
     check(text)
 
 
-def test_one_error_leaves_the_rest_of_a_program() -> None:
+def test_parser_recovers_after_an_error() -> None:
     text = "".join(f"fn f{n}(x) do\n  let a = g(x, {n})\n  a + 1\nend\n\n" for n in range(50))
     broken = text.replace("g(x, 25)", "g(x 25)")
     module, diagnostics = parse(Source("t.mpl", broken))
@@ -183,7 +184,7 @@ def test_one_error_leaves_the_rest_of_a_program() -> None:
     assert len(module.items) == 50
 
 
-def test_not_more_errors_than_anyone_reads() -> None:
+def test_at_most_20_errors_are_reported() -> None:
     _, diagnostics = parse(Source("t.mpl", "fn f(x y) = 1\n" * 500))
     assert 0 < len(diagnostics) <= 20
 
@@ -217,14 +218,14 @@ def nested(name: str, depth: int) -> str:
 
 
 @pytest.mark.parametrize("name", NESTED)
-def test_nesting(name: str) -> None:
+def test_moderate_nesting_is_accepted_and_extreme_nesting_rejected(name: str) -> None:
     assert check(nested(name, 60))
     assert not check(nested(name, 5000))
     opening = NESTED[name][0] or "case x do Some("
     assert not check(opening * 3000)
 
 
-def test_nesting_up_to_the_limit() -> None:
+def test_nesting_limit_is_200() -> None:
     assert check(nested("parentheses", 200))
     source = Source("t.mpl", nested("parentheses", 201))
     (diagnostic,) = parse(source)[1]
@@ -265,12 +266,12 @@ LONG_AND_BROKEN = long_texts(1000)
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", LONG)
-def test_long(name: str) -> None:
+def test_long_constructs_are_accepted(name: str) -> None:
     assert check(LONG[name])
 
 
 @pytest.mark.parametrize("name", LONG)
-def test_long_and_broken(name: str) -> None:
+def test_long_constructs_with_an_error_are_rejected(name: str) -> None:
     assert not check(LONG_AND_BROKEN[name] + " )")
     assert not check("let a = = \n" + LONG_AND_BROKEN[name])
 
@@ -283,14 +284,14 @@ LONG_CHAINS = {
 
 
 @pytest.mark.parametrize("name", LONG_CHAINS)
-def test_long_chains_that_nest(name: str) -> None:
+def test_long_right_nested_chains(name: str) -> None:
     check(LONG_CHAINS[name])
 
 
 @pytest.mark.parametrize(
     "unit", ['"', '"""', "#=", "${", '"${', "(", "fn ", "do ", "end ", "|", "~r/"]
 )
-def test_many_unclosed(unit: str) -> None:
+def test_many_unclosed_delimiters(unit: str) -> None:
     check(unit * 1000)
     check((unit + "\n") * 1000)
 
@@ -299,7 +300,7 @@ def test_many_unclosed(unit: str) -> None:
 
 
 def token_kinds(text: str) -> list[str]:
-    """The kinds of every item, or nothing when scanner or layout find errors."""
+    """Return the token kinds of each top-level item, or [] if lexing or layout fails."""
     problems = SyntaxErrors(Source("t.mpl", text))
     try:
         tokens, _ = layout(text, scan(text, problems), problems)
@@ -311,7 +312,7 @@ def token_kinds(text: str) -> list[str]:
 
 
 def shape(node: object) -> object:
-    """Which rule matched which tokens; choices and unnamed groups have no part in it."""
+    """Return the named rules and their token ranges, omitting choices and unnamed groups."""
     inner = [shape(child) for child in node.children]  # type: ignore[attr-defined]
     named = [part for parts in inner for part in (parts if isinstance(parts, list) else [parts])]
     name = node.expr_name  # type: ignore[attr-defined]
@@ -322,7 +323,7 @@ def shape(node: object) -> object:
 
 @cache
 def engines() -> tuple[object, object]:
-    """The lean grammar, and the same rules with parsimonious' own engine."""
+    """Return the start rule for the lean engine and for the stock parsimonious engine."""
     return grammar.lean_rules()["chunk"], grammar.build(detailed=False)["chunk"]
 
 
@@ -369,10 +370,10 @@ def test_lean_engine_agrees_on_mutants(path: Path, choose: random.Random) -> Non
 
 @few
 @given(st.lists(st.sampled_from(WORDS), max_size=25))
-def test_lean_engine_agrees_on_soup(words: list[str]) -> None:
+def test_lean_engine_agrees_on_random_tokens(words: list[str]) -> None:
     check_engines(" ".join(words))
 
 
-def test_engines_are_compared() -> None:
+def test_engine_comparison_is_not_vacuous() -> None:
     assert check_engines("fn f(x) do\n  x + 1\nend\n\nlet a = f(2)\n") == 2
     assert check_engines("let = 1\n") == 0

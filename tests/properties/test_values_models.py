@@ -1,4 +1,7 @@
-"""List, Map and Set against Python's list and dict, with every old version checked again."""
+"""Model-based tests of `List`, `Map` and `Set` against Python's list and dict.
+
+Old versions are rechecked after later updates.
+"""
 
 import pickle
 from collections.abc import Iterator
@@ -16,7 +19,7 @@ from tests.support.tiers import examples
 
 @pytest.fixture(scope="module", autouse=True)
 def small_collections() -> Iterator[None]:
-    """What happens to large lists and maps happens to those of these tests too."""
+    """Lower the size thresholds so that small collections take the code paths of large ones."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("meshrt.values.collections.list._SHORT", 2)
         patch.setattr("meshrt.values.collections.list_overlay._BITS", 1)
@@ -34,15 +37,17 @@ at = st.integers(0, 1 << 20)
 
 
 class ListVersions(RuleBasedStateMachine):
-    """All versions ever made, each beside a Python list that is its model. To read one may change
-    how it is kept, so all are read at the end only."""
+    """Every list version created so far, each paired with a Python list as its model.
+
+    Reading a version may change its representation, so the full check runs only at the end.
+    """
 
     def __init__(self) -> None:
         super().__init__()
         self.versions: list[tuple[List, list[int]]] = [(EMPTY_LIST, [])]
 
     def pick(self, position: int) -> tuple[List, list[int]]:
-        # Mostly a recent one, as in programs.
+        # Prefer recent versions, as real programs do.
         recent = self.versions[-3:] if position % 3 else self.versions
         return recent[position % len(recent)]
 
@@ -78,7 +83,7 @@ class ListVersions(RuleBasedStateMachine):
 
     @rule(position=at, popped=st.integers(1, 4), pushed=st.lists(keys, min_size=1, max_size=4))
     def stack(self, position: int, popped: int, pushed: list[int]) -> None:
-        """Elements are taken off and others put there, with every version between."""
+        """Pop some elements and push others, recording every intermediate version."""
         items, model = self.pick(position)
         for _ in range(min(popped, len(model))):
             items, model = items.tail(), model[1:]
@@ -97,7 +102,7 @@ class ListVersions(RuleBasedStateMachine):
 
     @rule(position=at, count=st.integers(1, 30))
     def read_as_emitted(self, position: int, count: int) -> None:
-        """By slots, and not to the end."""
+        """Read a prefix of the list by buffer index, as generated code does."""
         items, model = self.pick(position)
         found = [items.items[at] for at in range(items.start, items.stop)[:count]]
         assert found == model[:count]
@@ -138,8 +143,11 @@ class ListVersions(RuleBasedStateMachine):
 
 
 class MapVersions(RuleBasedStateMachine):
-    """Reading a version moves the store, so the invariant is checked at the end and in an
-    order that differs from that of making."""
+    """Every map version created so far, each paired with a dict as its model.
+
+    Reading a version reroots the shared store, so the full check runs only at the end, and not in
+    creation order.
+    """
 
     def __init__(self) -> None:
         super().__init__()
@@ -163,7 +171,7 @@ class MapVersions(RuleBasedStateMachine):
 
     @rule(position=at, own=st.booleans(), changes=st.lists(st.tuples(keys, st.booleans())))
     def changed_in_a_loop(self, position: int, own: bool, changes: list[tuple[int, bool]]) -> None:
-        """As emitted code does it, with a version that it gets, or one that nobody else has."""
+        """Update a shared or uniquely owned version in a loop, as generated code does."""
         entries, model = self.pick(position)
         if own:
             entries = entries.put(20, -1)
@@ -197,13 +205,13 @@ class MapVersions(RuleBasedStateMachine):
         assert entries.keys() == list(model)
 
     @rule(position=at)
-    def begin_to_go_through(self, position: int) -> None:
+    def start_iteration(self, position: int) -> None:
         entries, model = self.pick(position)
         self.cursors.append((entries.items(), list(model.items())))
 
     @rule(position=at, count=st.integers(1, 5))
-    def go_on(self, position: int, count: int) -> None:
-        """Whatever has happened to the store since."""
+    def advance_iteration(self, position: int, count: int) -> None:
+        """Advance an iterator, which must be unaffected by updates since it was created."""
         if self.cursors:
             cursor, left = self.cursors[position % len(self.cursors)]
             for _ in range(count):
@@ -234,19 +242,21 @@ stack_steps = st.lists(
 
 
 @given(stack_steps)
-def test_stacks_share_what_is_below(steps: list[tuple[int, int, list[int], int]]) -> None:
+def test_stacks_with_shared_tails_stay_unchanged(
+    steps: list[tuple[int, int, list[int], int]],
+) -> None:
     versions = [(List.from_iterable(range(20)), list(range(20)))]
-    for ago, popped, pushed, looked_at in steps:
+    for ago, popped, pushed, read_count in steps:
         items, model = versions[-1 - ago % len(versions)]
         items, model = items.drop(popped), model[popped:]
         for item in pushed:
             items, model = items.prepend(item), [item, *model]
-        if looked_at == 9:
+        if read_count == 9:
             items, model = items.append(ago), [*model, ago]
-        # As emitted code reads them.
-        found = [items.items[at] for at in range(items.start, items.stop)[:looked_at]]
-        assert found == model[:looked_at]
-        assert items.take(looked_at).to_python() == model[:looked_at]
+        # Read by buffer index, as generated code does.
+        found = [items.items[at] for at in range(items.start, items.stop)[:read_count]]
+        assert found == model[:read_count]
+        assert items.take(read_count).to_python() == model[:read_count]
         versions.append((items, model))
     for items, model in versions:
         assert list(items) == model
@@ -339,7 +349,7 @@ def test_map_versions_over_many_epochs(changes: list[tuple[bool, int]], random: 
 
 
 @given(st.lists(keys), st.lists(keys), keys)
-def test_sets(one: list[int], two: list[int], item: int) -> None:
+def test_set_operations_match_python(one: list[int], two: list[int], item: int) -> None:
     a, b = Set.from_iterable(one), Set.from_iterable(two)
     model_a, model_b = dict.fromkeys(one), dict.fromkeys(two)
     assert a.to_python() == list(model_a)

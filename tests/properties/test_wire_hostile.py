@@ -1,4 +1,8 @@
-"""Whatever bytes arrive, decoders answer with values or with one exception, and stay small."""
+"""Fuzz tests of the wire protocol decoders.
+
+On any input, a decoder must return values or raise its documented exception, and its memory use
+must be bounded.
+"""
 
 from __future__ import annotations
 
@@ -63,7 +67,7 @@ STREAM = stream_of(SEEDS)
 
 
 def feed(data: bytes, step: int) -> None:
-    """Read `data` as a stream; nothing but `ProtocolError` may come out."""
+    """Decode `data` in chunks of `step` bytes. Only `ProtocolError` may be raised."""
     reader = FrameReader(make_codec(), lambda name, message: None)
     with contextlib.suppress(ProtocolError):
         for at in range(0, len(data), step):
@@ -122,7 +126,7 @@ json_like = st.recursive(
 
 
 def only_mesh(value: Any) -> bool:
-    """Nothing that Mesh does not have has come through."""
+    """Return True if `value` contains only valid Mesh values."""
     if isinstance(value, tuple | List):
         return all(map(only_mesh, value))
     if isinstance(value, Map):
@@ -134,7 +138,7 @@ def only_mesh(value: Any) -> bool:
 
 @settings(max_examples=examples(400))
 @given(json_like)
-def test_well_formed_msgpack_of_any_meaning(value: Any) -> None:
+def test_arbitrary_msgpack_is_rejected_or_decodes_to_mesh_values(value: Any) -> None:
     codec = make_codec().terms
     try:
         decoded = codec.decode(msgpack.packb(value))
@@ -145,13 +149,13 @@ def test_well_formed_msgpack_of_any_meaning(value: Any) -> None:
 
 @settings(max_examples=examples(400))
 @given(st.lists(json_like, max_size=9), st.sampled_from(sorted(MESSAGES)))
-def test_messages_with_any_fields(fields: list[Any], tag: int) -> None:
+def test_messages_with_arbitrary_fields(fields: list[Any], tag: int) -> None:
     payload = msgpack.packb([tag, *fields])
     feed(struct.pack(">BI", ONE, len(payload)) + payload, 65_536)
 
 
 @given(st.binary(max_size=64))
-def test_memory_is_bounded_by_what_was_sent(prefix: bytes) -> None:
+def test_memory_use_is_bounded_by_input_size(prefix: bytes) -> None:
     tracemalloc.start()
     try:
         feed(struct.pack(">BI", MANY, 60_000 + len(prefix)) + prefix + b"\xdc\x08\x00" * 20_000,
@@ -167,7 +171,7 @@ BOB = Identity("bob@h:2", 2, "secret")
 
 
 @given(st.binary(max_size=200), st.booleans(), st.integers(0, 3))
-def test_handshakes_with_nonsense(data: bytes, well_framed: bool, tag: int) -> None:
+def test_handshake_with_random_bytes(data: bytes, well_framed: bool, tag: int) -> None:
     if well_framed:
         data = struct.pack(">I", 1 + len(data)) + bytes([tag]) + data
     initiator = Initiator(ALICE, bytes(32), None)
@@ -178,7 +182,7 @@ def test_handshakes_with_nonsense(data: bytes, well_framed: bool, tag: int) -> N
 
 
 @given(st.integers(0, 3), st.integers(0, 200), st.integers(1, 255))
-def test_a_handshake_with_one_bit_of_malice_never_succeeds(turn: int, at: int, flip: int) -> None:
+def test_handshake_with_a_tampered_byte_never_succeeds(turn: int, at: int, flip: int) -> None:
     initiator = Initiator(ALICE, bytes(32), BOB.name)
     acceptor = Acceptor(BOB, bytes(32))
     initiator.start()
@@ -193,6 +197,6 @@ def test_a_handshake_with_one_bit_of_malice_never_succeeds(turn: int, at: int, f
                     acceptor.accept()
     except HandshakeFailed:
         return
-    # Without an exception somebody still waits: for bytes that a longer length announced, or
-    # after a refusal.
+    # If nothing was raised, one side is still waiting: either for more bytes because a length field
+    # grew, or because the handshake was rejected.
     assert initiator.state.name != "ESTABLISHED"

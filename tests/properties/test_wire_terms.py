@@ -1,4 +1,4 @@
-"""Any sendable value survives the journey, bit for bit, alone and in company."""
+"""Round-trip tests of the wire format, for single values and for message streams."""
 
 from __future__ import annotations
 
@@ -103,7 +103,7 @@ values = st.recursive(scalars, containers, max_leaves=30)
 
 
 def same(a: Any, b: Any) -> bool:
-    """Equal, of the same classes, and floats by their bits."""
+    """Return True if the values are equal and of the same classes. Floats are compared bitwise."""
     if a.__class__ is not b.__class__:
         return False
     if isinstance(a, float):
@@ -149,7 +149,7 @@ messages = st.one_of(
 
 
 def each(received: list[Message]) -> list[Send]:
-    """What was sent to processes, one by one."""
+    """Return the `Send` messages in `received`, expanding each `SendMany` batch."""
     sends: list[Send] = []
     for message in received:
         if isinstance(message, SendMany):
@@ -161,7 +161,7 @@ def each(received: list[Message]) -> list[Send]:
 
 @settings(max_examples=examples(60))
 @given(st.lists(messages, max_size=40), st.lists(st.integers(1, 100_000), min_size=1, max_size=5))
-def test_streams_keep_order_however_they_are_cut(sent: list[Message], cuts: list[int]) -> None:
+def test_message_order_is_preserved_for_any_chunking(sent: list[Message], cuts: list[int]) -> None:
     codec = MessageCodec(make_codec())
     writer = FrameWriter(codec)
     for message in sent:

@@ -1,4 +1,4 @@
-"""A workspace that has seen many changes says what a fresh one says of the same texts."""
+"""Incremental analysis: an edited workspace must agree with a fresh one for the same sources."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ PROJECTS = [
     *("tests/programs/traits/generic_types.mpl", "tests/programs/actors/selective_receive.mpl"),
     *("tests/web/programs/lookout", "tests/programs/rejected/structs.mpl"),
 ]
-PIECES = [
+SNIPPETS = [
     *("x", "f(", ")", "x.", '"', "end", "end\n", "do", " do\n", "fn g(a) = a\n", "1", " + ", "\n"),
     *(
         " ",
@@ -44,7 +44,7 @@ PIECES = [
 
 
 def facts(workspace: Workspace) -> dict[str, tuple[list[str], list[str]]]:
-    """All that a workspace says: what is wrong, and what names mean and have for types."""
+    """Return each file's diagnostics, and the symbol, role and type of every name in it."""
     found = {}
     for relative, analysis in sorted(workspace.analyses().items()):
         names = []
@@ -56,11 +56,11 @@ def facts(workspace: Workspace) -> dict[str, tuple[list[str], list[str]]]:
 
 
 def edited(random: Random, text: str) -> str:
-    """A text after one thing that somebody may do to it."""
+    """Return `text` after one random edit."""
     start = random.randrange(len(text) + 1)
     choice = random.random()
     if choice < 0.45:
-        return text[:start] + random.choice(PIECES) + text[start:]
+        return text[:start] + random.choice(SNIPPETS) + text[start:]
     if choice < 0.75:
         return text[:start] + text[start + random.choice((1, 1, 2, 5, 40)) :]
     lines = text.splitlines(keepends=True)
@@ -71,9 +71,9 @@ def edited(random: Random, text: str) -> str:
     return "".join([*lines[:at], *lines[other : other + 3], *lines[at:]])
 
 
-def difference(kept: dict[str, Any], expected: dict[str, Any]) -> str:
-    """The first facts that only one of two workspaces says."""
-    for relative, found in kept.items():
+def difference(incremental: dict[str, Any], expected: dict[str, Any]) -> str:
+    """Describe the first difference between the results of two workspaces."""
+    for relative, found in incremental.items():
         for mine, theirs in zip(found, expected.get(relative, ([], [])), strict=True):
             if mine != theirs:
                 more = [fact for fact in mine if fact not in theirs]
@@ -83,8 +83,7 @@ def difference(kept: dict[str, Any], expected: dict[str, Any]) -> str:
 
 
 def compare(path: str, seed: int, count: int) -> list[str]:
-    """The edits of a project after which a workspace that has seen all says something else than a
-    fresh one."""
+    """Apply `count` random edits, and report those after which the incremental result is wrong."""
     random = Random(seed)
     inputs = discover(str(ROOT / path))
     workspace = Workspace(inputs)
@@ -94,25 +93,25 @@ def compare(path: str, seed: int, count: int) -> list[str]:
     wrong = []
     for number in range(count):
         name = random.choice(sorted(texts))
-        # Now and then somebody undoes it all.
+        # Occasionally revert the file to its original contents.
         undone = random.random() < 0.25
         texts[name] = originals[name] if undone else edited(random, texts[name])
         workspace.change(name, shown[name], texts[name])
         files = [InputFile(n, shown[n], texts[n].encode()) for n in shown]
         fresh = Workspace(Inputs(inputs.root, inputs.single, inputs.manifest, files, inputs.entry))
-        kept, expected = facts(workspace), facts(fresh)
-        if kept != expected or workspace.problem != fresh.problem:
-            wrong.append(f"{path} {seed} {number} {name}: {difference(kept, expected)}")
+        incremental, expected = facts(workspace), facts(fresh)
+        if incremental != expected or workspace.problem != fresh.problem:
+            wrong.append(f"{path} {seed} {number} {name}: {difference(incremental, expected)}")
     return wrong
 
 
 @pytest.mark.parametrize("path", sampled(PROJECTS, 4))
-def test_changed_workspaces_are_like_fresh_ones(path: str) -> None:
+def test_incremental_analysis_matches_fresh_analysis(path: str) -> None:
     assert compare(path, 1, 12) == []
 
 
 if __name__ == "__main__":
-    # python tests/properties/test_workspace_edits.py SEED COUNT: many more.
+    # For a longer run: python tests/properties/test_workspace_edits.py SEED COUNT
     for project in PROJECTS:
         for line in compare(project, int(sys.argv[1]), int(sys.argv[2])):
             print(line, flush=True)

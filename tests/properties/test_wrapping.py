@@ -1,8 +1,8 @@
-"""Emitted arithmetic against 64-bit two's complement, on random expressions and loops.
+"""Property tests that compare generated integer arithmetic with 64-bit two's complement.
 
-Checks are left out where the compiler believes that a result cannot leave 64 bits. The
-programs here try to prove it wrong: with numbers at the edges, comparisons on the path,
-counters, accumulators and recursion, called from places that pass small numbers and large.
+The compiler omits overflow checks where it infers that a result fits in 64 bits. These random
+programs test that inference with boundary values, branch conditions, counters, accumulators and
+recursion, and with call sites that pass both small and large arguments.
 """
 
 from __future__ import annotations
@@ -122,7 +122,7 @@ def outcome(run: Callable[[], int]) -> object:
 
 @settings(max_examples=examples(80))
 @given(expressions(("a", "b")), st.lists(st.tuples(NUMBERS, NUMBERS), min_size=1, max_size=4))
-def test_expressions(expression: Expr, arguments: list[tuple[int, int]]) -> None:
+def test_expressions_wrap_at_64_bits(expression: Expr, arguments: list[tuple[int, int]]) -> None:
     text, value = expression
     lines = [f"fn e(a :: Int, b :: Int) -> Int = {text}", f"pub fn anything(a, b) -> Int = {text}"]
     for i, (a, b) in enumerate(arguments):
@@ -141,7 +141,9 @@ def test_expressions(expression: Expr, arguments: list[tuple[int, int]]) -> None
     st.sampled_from([">=", "==", ">", "<=", "!="]),
     st.tuples(NUMBERS, NUMBERS, NUMBERS),
 )
-def test_loops(data: st.DataObject, step: int, test: str, start: tuple[int, int, int]) -> None:
+def test_loops_wrap_at_64_bits(
+    data: st.DataObject, step: int, test: str, start: tuple[int, int, int]
+) -> None:
     names = ("i", "n", "acc")
     update, update_value = data.draw(expressions(names, 2))
     if data.draw(st.booleans()):
@@ -200,7 +202,7 @@ end
 
 @settings(max_examples=examples(60))
 @given(st.data(), st.integers(0, 6), NUMBERS)
-def test_recursion(data: st.DataObject, depth: int, x: int) -> None:
+def test_recursive_functions_wrap_at_64_bits(data: st.DataObject, depth: int, x: int) -> None:
     first = data.draw(expressions(("x", "n"), 1))
     pieces: list[Expr] = []
     for _ in range(data.draw(st.integers(1, 3))):
@@ -214,7 +216,7 @@ def test_recursion(data: st.DataObject, depth: int, x: int) -> None:
             pieces.append(data.draw(expressions(("x", "n"), 1)))
             pieces[-1] = (f" {op} {pieces[-1][0]}", pieces[-1][1])
     operators = [text[1] for text, _ in pieces]
-    # Products bind tighter: put sums into parentheses from the left.
+    # Parenthesize from the left, because multiplication has higher precedence.
     body, value = f"-f(n - 1, {first[0]})", None
     body = "(" * len(pieces) + "f(n - 1, x)" + "".join(f"{text})" for text, _ in pieces)
     del value
