@@ -111,17 +111,19 @@ def main(me):
 def test_process_with_a_large_mailbox_yields_to_others(program: Program) -> None:
     ran = program("""
 def eater(me, name):
-    yield from me.sleep(1)
+    yield from me.sleep(3_600_000)
     for number in range(300):
         yield from receive(me)
         log.append(name)
 
 def main(me):
-    for name in "ab":
-        pid = spawn(eater, name)
+    pids = [spawn(eater, name) for name in "ab"]
+    for pid in pids:
         for number in range(300):
             pid.send(number)
-    yield from me.sleep(20)
+    yield from settle(me)
+    for pid in pids:
+        end_sleep(pid)
 """)
     # A process receives about 128 queued messages per turn, then yields to the other.
     turns = [(name, len(list(group))) for name, group in groupby(ran.log)]
@@ -305,16 +307,19 @@ def main(me):
     def test_sleep_does_not_block_other_processes(self, program: Program) -> None:
         ran = program("""
 def slow(me):
-    yield from Timer_.sleep(me, 30)
+    yield from Timer_.sleep(me, 3_600_000)
     log.append("slow")
 
 def fast(me):
     log.append("fast")
 
 def main(me):
-    spawn(slow)
+    sleeper = spawn(slow)
+    yield from settle(me)
     spawn(fast)
-    yield from Timer_.sleep(me, 60)
+    yield from settle(me)
+    end_sleep(sleeper)
+    yield from settle(me)
     log.append("main")
 """)
         assert ran.log == ["fast", "slow", "main"]
@@ -322,8 +327,8 @@ def main(me):
     def test_send_after_delivers_in_deadline_order(self, program: Program) -> None:
         ran = program("""
 def main(me):
-    Timer_.send_after(me, 12, "c")
-    Timer_.send_after(me, 6, "b")
+    Timer_.send_after(me, 400, "c")
+    Timer_.send_after(me, 200, "b")
     Timer_.send_after(me, -5, "a")
     for _ in range(3):
         log.append((yield from receive(me)))
