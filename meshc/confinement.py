@@ -1,7 +1,7 @@
 """Confinement of file access to a root directory.
 
 A cloned project or a fetched package can contain symbolic links to anywhere. Every path that a
-command derives by itself therefore comes from this module. The root is trusted, because the user
+command derives therefore comes from this module. The root is trusted, because the user
 has named it or it has been checked in the same way.
 
 Reads may follow a link that stays inside the root. Writes and deletions follow no link, because a
@@ -128,7 +128,7 @@ def _links(root: str, parts: tuple[str, ...]) -> list[str]:
         if planted:
             raise ProjectError(
                 f"'{path}' belongs to another user and is in a directory that every user can "
-                "write to; move your project to a directory of its own"
+                "write to; move your project to a separate directory"
             )
         if S_ISLNK(status.st_mode):
             links.append(path)

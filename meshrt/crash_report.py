@@ -127,7 +127,7 @@ def message_of(failure: BaseException) -> str:
         return KeyNotFound.of(failure.args[0]).message
     let = _let_without_value(failure)
     if let is not None:
-        return f"`{let}` has no value yet: top-level `let`s are evaluated in order"
+        return f"`{let}` is not initialized yet: top-level `let`s are evaluated in order"
     return _unexpected(failure)
 
 

@@ -5,7 +5,7 @@ this format:
 
     # CODE: title
 
-    An explanation for a reader who has not seen the error before.
+    An explanation for a reader who is new to the error.
 
     ## Wrong
 

@@ -1,4 +1,4 @@
-"""The HTML documentation generator behind `meshc doc --html`.
+"""The HTML documentation generator for `meshc doc --html`.
 
 guide_sources   finds the installed Markdown documents
 library         pages for the standard library's modules

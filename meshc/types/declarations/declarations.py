@@ -328,7 +328,7 @@ def check_catch_all(cx: Context, clauses: list[tuple[tree.Clause, Span]], of: st
                 f"catch-all clause must be the last clause of {of}",
                 span,
                 label="this clause matches every call",
-                helps=["later clauses are unreachable; move this one to the end"],
+                helps=["later clauses are unreachable; move this clause to the end"],
             )
             return
 

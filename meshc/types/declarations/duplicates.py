@@ -76,7 +76,7 @@ def _check_imports(cx: Context, values: dict[str, Span]) -> None:
                     label="defined here",
                     labels=[Label(span, "imported here")],
                     helps=[
-                        f"rename this one, or `import {owner}` and write "
+                        f"rename this definition, or `import {owner}` and write "
                         f"`{item.path[-1]}.{name}` for the other"
                     ],
                 )

@@ -78,7 +78,7 @@ class _Order:
         """Report that `node`, in the initializer of binding number `at`, uses `name` too early."""
         needed = self._index[name]
         let = self._lets[needed]
-        advice = "top-level `let`s are evaluated in order: move this one down"
+        advice = "top-level `let`s are evaluated in order: move this `let` down"
         if needed == at:
             advice = "a `let` binding cannot depend on itself"
         self._cx.error(

@@ -149,7 +149,7 @@ def _missing_arms(cx: Context, node: tree.Case, subject: Type, missing: Sequence
     line = text.rfind("\n", 0, end) + 1
     first = text.rfind("\n", 0, node.span.start) + 1
     indent = text[first : len(text) - len(text[first:].lstrip(" \t"))]
-    arms = "".join(f'{indent}  {pattern} -> panic("not written yet")\n' for pattern in missing)
+    arms = "".join(f'{indent}  {pattern} -> panic("not implemented yet")\n' for pattern in missing)
     if text[line:end].strip():
         return Fix("Add the missing arms", [(Span(end, end), f"\n{arms}{indent}")])
     return Fix("Add the missing arms", [(Span(line, line), arms)])
@@ -205,7 +205,7 @@ def _report_redundant(cx: Context, span: Span, at: int) -> None:
         "W0001",
         f"redundant match arm (arm {at + 1})",
         span,
-        label="earlier arms match everything this one does",
+        label="earlier arms already cover this pattern",
         helps=[advice],
         fix=advice,
         warning=True,

@@ -1,4 +1,4 @@
-# Nothing tells the compiler that `held` is called while `late` has no value yet.
+# The compiler cannot see that `held` is called while `late` is not initialized yet.
 let held = [fn -> late end]
 
 let early = List.head(held)()
