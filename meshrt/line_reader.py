@@ -128,7 +128,7 @@ class LineReader:
 
 
 @parks
-def texts_of(reader: LineReader, name: str) -> Iterator[str]:
+def read_lines(reader: LineReader, name: str) -> Iterator[str]:
     """Yield the remaining lines. A read error or invalid UTF-8 is a panic of function `name`."""
     try:
         while (line := reader.next()) is not None:

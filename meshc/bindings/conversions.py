@@ -13,18 +13,18 @@ from meshc.types.foreign.marshalling import Marshalling, Unmarshallable
 from meshc.types.terms.term import TCon, TFun, TVar, Type, children, free_variables, prune
 
 
-def refusal(type_: Type, *, to_python: bool) -> Unmarshallable | None:
+def find_unmarshallable(type_: Type, *, to_python: bool) -> Unmarshallable | None:
     """Return the part of a type that cannot be converted, or None if all of it can."""
     variables = set(free_variables([type_]))
     crossing = Marshalling(variables, is_async=False, given=variables, takes_functions=True)
-    return crossing.refusal(type_, to_python=to_python)
+    return crossing.find_unmarshallable(type_, to_python=to_python)
 
 
 class InboundConversions(Conversions):
     """The conversions for a Mesh function that Python code calls.
 
-    If `is_apart` is true, the function runs in a Mesh process, and thus on a different thread from
-    its caller.
+    If `crosses_threads` is true, the function runs in a Mesh process, and thus on a different
+    thread from its caller.
     """
 
     def to_python(self, type_: Type, value: str) -> str:
@@ -51,9 +51,11 @@ class InboundConversions(Conversions):
         result, function = self.f.names.claim("result"), self.f.names.claim("function")
         convert = f"lambda {result}: {self.result(type_.result, result)}"
         module = (
-            "meshrt.python.inbound_calls" if self.is_apart else "meshrt.python.exception_mapping"
+            "meshrt.python.inbound_calls"
+            if self.crosses_threads
+            else "meshrt.python.exception_mapping"
         )
-        caller = self.runtime("in_process" if self.is_apart else "in_place", module)
+        caller = self.runtime("in_process" if self.crosses_threads else "in_place", module)
         called = f"{caller}({', '.join([convert, function, *given])})"
         wrapper = bound(function, value, f"lambda {', '.join(names)}: {called}")
         assert isinstance(self.f.module, BindingContext)
@@ -67,7 +69,7 @@ class InboundConversions(Conversions):
         result, function = self.f.names.claim("result"), self.f.names.claim("function")
         convert = f"lambda {result}: {self.from_python(type_.result, result)}"
         checked = f"{self.runtime('to_function')}({value})"
-        if self.is_apart:
+        if self.crosses_threads:
             aside = self.runtime("aside", "meshrt.python.thread")
             listed = "".join(f"{part}, " for part in given)
             return f"{aside}({checked}, lambda {', '.join(names)}: ({listed}), {convert})"
@@ -99,7 +101,7 @@ class InboundConversions(Conversions):
 
         Their fields may hold collections, whose mutable internals must not be shared by threads.
         """
-        if not (self.is_apart and _contains_user_type(type_)):
+        if not (self.crosses_threads and _contains_user_type(type_)):
             return value
         return f"{self.runtime('copy_for_thread', 'meshrt.python.thread_copy')}({value})"
 

@@ -23,7 +23,7 @@ from dataclasses import dataclass, field
 from textwrap import indent
 
 from meshc.bindings.context import BindingContext
-from meshc.bindings.conversions import refusal
+from meshc.bindings.conversions import find_unmarshallable
 from meshc.bindings.function_builder import FunctionBuilder, Parameters, named
 from meshc.bindings.names import Renaming, public_name
 from meshc.bindings.type_hints import hint
@@ -68,7 +68,7 @@ class Definitions:
         module = self.module
         unit = (module.typed.name, name, function.arity)
         parameters = named([clause.clause.params for clause in function.clauses], type_.params)
-        routine = self._routine(name, parameters, is_apart=unit in self.bound)
+        routine = self._routine(name, parameters, crosses_threads=unit in self.bound)
         called = self._value(
             module.definition(module.typed.name, ("fn", name, function.arity)), unit
         )
@@ -78,16 +78,21 @@ class Definitions:
         return routine.definition(public, result, body, self.hidden, function.clauses[0].doc)
 
     def _routine(
-        self, name: str, parameters: Parameters, *, first: str = "", is_apart: bool = False
+        self, name: str, parameters: Parameters, *, first: str = "", crosses_threads: bool = False
     ) -> FunctionBuilder:
         return FunctionBuilder(
-            self.module, name, parameters, first=first, is_apart=is_apart, awaits=self.awaits
+            self.module,
+            name,
+            parameters,
+            first=first,
+            crosses_threads=crosses_threads,
+            awaits=self.awaits,
         )
 
     def _is_convertible(self, name: str, type_: TFun) -> bool:
         """Return whether a signature can be converted. If not, record the reason in `left_out`."""
-        found = [refusal(t, to_python=False) for t in type_.params]
-        found.append(refusal(type_.result, to_python=True))
+        found = [find_unmarshallable(t, to_python=False) for t in type_.params]
+        found.append(find_unmarshallable(type_.result, to_python=True))
         refused = next(filter(None, found), None)
         if refused is not None:
             self.left_out[name] = f"{show(refused.type)}: {refused.reason}"
@@ -138,7 +143,9 @@ class Definitions:
     ) -> ast.stmt:
         module = self.module
         name = module.public(module.typed.name, key)
-        refused = next(filter(None, (refusal(t, to_python=False) for _, t in fields)), None)
+        refused = next(
+            filter(None, (find_unmarshallable(t, to_python=False) for _, t in fields)), None
+        )
         routine = self._routine(name, fields, first="cls")
         if refused is not None:
             reason = (
@@ -156,7 +163,9 @@ class Definitions:
             *(f"{field}: {self._field_hint(type_)}" for field, type_ in fields),
             ast.unparse(routine.definition("__new__", name, body, self.hidden)),
         ]
-        if refused is None and all(refusal(t, to_python=True) is None for _, t in fields):
+        if refused is None and all(
+            find_unmarshallable(t, to_python=True) is None for _, t in fields
+        ):
             value = routine.f.names.claim("value")
             parts = [routine.exchange.to_python(t, f"{value}.{part}") for part, t in fields]
             listed = "".join(f"{part}, " for part in parts)
@@ -185,7 +194,7 @@ class Definitions:
         needs_dispatch = any(each.method for each in actor.dictionaries)
         if needs_dispatch or not self._is_convertible(node.name, type_):
             return None
-        routine = self._routine(node.name, named([node.params], type_.params), is_apart=True)
+        routine = self._routine(node.name, named([node.params], type_.params), crosses_threads=True)
         entry = module.definition(module.typed.name, ("actor", node.name))
         spawn = module.runtime("meshrt.process", "spawn")
         body = routine.call(type_.result, spawn, [entry, *routine.arguments()])
@@ -212,14 +221,14 @@ class Definitions:
             if client.handler is None:
                 clauses = [clause.clause.params for clause in service.init]
                 parameters = named(clauses, type_.params)
-                routine = self._routine(own, parameters, first="cls", is_apart=True)
+                routine = self._routine(own, parameters, first="cls", crosses_threads=True)
                 address = module.runtime("meshrt.python.pid_handle", "PidHandle")
                 started = routine.in_process(address, called, routine.arguments())
                 body, result = f"return {routine.first}({started})", public
                 lines.append("@classmethod")
             else:
                 parameters = named([client.handler.params], type_.params[1:])
-                routine = self._routine(own, parameters, first="self", is_apart=True)
+                routine = self._routine(own, parameters, first="self", crosses_threads=True)
                 pid = f"{routine.first}.pid.pid"
                 body = routine.call(type_.result, called, [pid, *routine.arguments()])
                 result = hint(module, type_.result, "got")

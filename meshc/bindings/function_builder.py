@@ -38,8 +38,8 @@ class FunctionBuilder:
         function: The function's name in error messages.
         parameters: The parameters of the Mesh function.
         first: An extra first parameter, such as `self` or `cls`.
-        is_apart: Whether the Mesh function runs in a process.
-        awaits: Whether the wrapper is async. Applies only if `is_apart` is true.
+        crosses_threads: Whether the Mesh function runs in a process.
+        awaits: Whether the wrapper is async. Applies only if `crosses_threads` is true.
     """
 
     def __init__(
@@ -49,17 +49,17 @@ class FunctionBuilder:
         parameters: Parameters,
         *,
         first: str = "",
-        is_apart: bool = False,
+        crosses_threads: bool = False,
         awaits: bool = False,
     ) -> None:
         self.module = module
         self.parameters = parameters
-        self.is_apart = is_apart
-        self.awaits = awaits and is_apart
+        self.crosses_threads = crosses_threads
+        self.awaits = awaits and crosses_threads
         self.f = Lowerer(module, Locals(module.names, None), None, False)
         self.first = first and self.f.names.claim(first)
         self.given = [self.f.names.claim("given") for _ in parameters]
-        self.exchange = InboundConversions(self.f, function, is_apart=is_apart)
+        self.exchange = InboundConversions(self.f, function, crosses_threads=crosses_threads)
 
     def arguments(self) -> list[str]:
         """Return code for the converted arguments of the Mesh function."""
@@ -72,7 +72,7 @@ class FunctionBuilder:
         """Return statements that call a Mesh function and return its converted result."""
         value = self.f.names.claim("result")
         converted = self.exchange.result(result, value)
-        if self.is_apart:
+        if self.crosses_threads:
             return f"return {self.in_process(f'lambda {value}: {converted}', function, arguments)}"
         called = f"{function}({', '.join(arguments)})"
         lines = f"return {called}"

@@ -19,7 +19,7 @@ def compile_or_report(
         reporter.failure(str(failed), failed.diagnostics)
         return None
     except ProjectError as error:
-        reporter.refusal(error)
+        reporter.project_error(error)
         return None
     of_manifest = manifest_warnings(inputs)
     program.warnings = (

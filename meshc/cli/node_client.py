@@ -26,7 +26,7 @@ def cookie_of(options: argparse.Namespace) -> str:
     return str(cookie)
 
 
-def show_answers(
+def show_replies(
     command: str,
     options: argparse.Namespace,
     ask: Callable[[str, float], str],

@@ -84,7 +84,7 @@ class Reporter:
             _write(f"error: {safe_line(message)}\n")
         return 1
 
-    def refusal(self, error: ProjectError) -> int:
+    def project_error(self, error: ProjectError) -> int:
         """Report a project error, with its manifest diagnostics if any. Return the exit status
         1.
         """

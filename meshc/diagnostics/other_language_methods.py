@@ -201,7 +201,7 @@ def _table(text: str) -> dict[str, list[str]]:
     return meant
 
 
-def advice_on_module(module: str, member: str, exists: Callable[[str], bool]) -> list[str]:
+def help_for_module(module: str, member: str, exists: Callable[[str], bool]) -> list[str]:
     """Return help for `module.member` if `module` is a module name from another language.
 
     `exists` tests whether the standard library defines a function.
@@ -232,12 +232,12 @@ def listing(owner: str, names: Sequence[str]) -> str:
     return f"`{owner}` has {shown}{', …' if len(names) > 8 else ''}"
 
 
-def advice_on_contents(owner: str) -> list[str]:
+def help_for_contents(owner: str) -> list[str]:
     """Return help on destructuring a value of type `owner`, if that requires a pattern."""
     return [_DESTRUCTURING_HELP[owner]] if owner in _DESTRUCTURING_HELP else []
 
 
-def advice_on_member(
+def help_for_member(
     owner: str,
     name: str,
     known: Collection[str],

@@ -81,13 +81,13 @@ _KEYWORDS: dict[str, str] = {
 }
 
 
-def advice_on_name(name: str) -> list[str]:
+def help_for_name(name: str) -> list[str]:
     """Return help for a value or function name from another language, if it is recognized."""
     advice = _NAMES.get(name)
     return [advice] if advice else []
 
 
-def advice_on_type(name: str) -> list[str]:
+def help_for_type(name: str) -> list[str]:
     """Return help for a type name from another language, if it is recognized."""
     here = _TYPES.get(name)
     return [f"the type is called `{here}`"] if here else []

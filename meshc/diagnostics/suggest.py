@@ -42,9 +42,9 @@ class Replacement(str):
     template: str
 
 
-def change(advice: str, template: str) -> str:
-    """Return the help line `advice` with the replacement `template` attached."""
-    made = Replacement(advice)
+def change(help_text: str, template: str) -> str:
+    """Return the help line `help_text` with the replacement `template` attached."""
+    made = Replacement(help_text)
     made.template = template
     return made
 

@@ -272,7 +272,7 @@ def _claim_imports(module: ModuleContext) -> None:
     claim_tables(f, module.typed)
     for remote in module.typed.remote_starts.values():
         target(f, remote.target)
-        module.names.import_name("meshrt.std.node", remote.manner, "node_" + remote.manner)
+        module.names.import_name("meshrt.std.node", remote.operation, "node_" + remote.operation)
 
 
 def _claim_passed(f: Lowerer, ref: PartialRef) -> None:

@@ -22,9 +22,9 @@ class Requirement(NamedTuple):
     manifest: Manifest
     fetched: tuple[Dependency, str] | None = None
 
-    def refusal(self, message: str, label: str, *helps: str) -> ProjectError:
+    def dependency_error(self, message: str, label: str, *helps: str) -> ProjectError:
         """Return an error that points at this dependency in its manifest."""
-        return self.manifest.refusal(self.dependency.name, message, label, *helps)
+        return self.manifest.dependency_error(self.dependency.name, message, label, *helps)
 
     def local_directory(self) -> str:
         """Return the directory of a path dependency.
@@ -47,11 +47,13 @@ class Requirement(NamedTuple):
                     f"the path of `{self.dependency.name}` leaves the package `{package.name}`"
                 )
                 label = "a fetched package may only name directories inside itself"
-                raise self.refusal(message, label) from None
+                raise self.dependency_error(message, label) from None
         if not os.path.isdir(path):
             name = self.dependency.name
             message = f"the package `{name}` is not in '{path}'"
-            raise self.refusal(message, "directory not found", "the path is relative to this file")
+            raise self.dependency_error(
+                message, "directory not found", "the path is relative to this file"
+            )
         return path
 
 
@@ -82,13 +84,13 @@ def _visit(
         if name in chain:
             cycle = " -> ".join((*chain[chain.index(name) :], name))
             message = f"Dependency cycle detected: {cycle}"
-            raise requirement.refusal(message, "this dependency closes the cycle")
+            raise requirement.dependency_error(message, "this dependency closes the cycle")
         if name in found:
             other = found[name][0]
             if _identity(other) != _identity(requirement):
                 message = f"Dependency conflict: two packages are called `{name}`"
                 label = f"{_shown(requirement)}; in {other.manifest.text.path}: {_shown(other)}"
-                raise requirement.refusal(
+                raise requirement.dependency_error(
                     message, label, "use the same source and revision in every manifest"
                 )
             continue
@@ -109,13 +111,15 @@ def _check_repository(requirement: Requirement, others: list[Dependency]) -> Non
         and not requirement.fetched[0].is_local
     ):
         message = f"the package `{requirement.fetched[0].name}` names a repository on this machine"
-        raise requirement.refusal(message, "a downloaded package may only name remote repositories")
+        raise requirement.dependency_error(
+            message, "a downloaded package may only name remote repositories"
+        )
     for other in others:
         # Some file systems ignore case.
         outer, inner = sorted((f"{name.lower()}/", f"{other.name.lower()}/"), key=len)
         if other.kind == "git" and inner.startswith(outer):
             message = f"Dependency conflict: `{other.name}` and `{name}` would share a directory"
-            raise requirement.refusal(message, "rename one of the dependencies")
+            raise requirement.dependency_error(message, "rename one of the dependencies")
 
 
 def _reject_duplicate_names(found: dict[str, tuple[Requirement, str]]) -> None:
@@ -128,7 +132,9 @@ def _reject_duplicate_names(found: dict[str, tuple[Requirement, str]]) -> None:
         if other != name:
             message = f"Dependency conflict: `{other}` and `{name}` are both the package `{own}`"
             label = f"{manifest.text.path if manifest else directory} declares that name"
-            raise requirement.refusal(message, label, "list the package once, under its own name")
+            raise requirement.dependency_error(
+                message, label, "list the package once, under its own name"
+            )
 
 
 def manifest_in(directory: str) -> Manifest | None:

@@ -29,18 +29,20 @@ def package_roots(root: str) -> list[str]:
             directory = release_directory(root, dependency.name, dependency.source)
             if not os.path.isdir(directory):
                 message = f"the package `{dependency.name}` {dependency.source} is not installed"
-                raise requirement.refusal(message, "required here", FETCH_HINT)
+                raise requirement.dependency_error(message, "required here", FETCH_HINT)
             return directory
         directory = checkout_directory(root, dependency.name)
         commit = checked_out(directory)
         if commit is None:
-            raise requirement.refusal(
+            raise requirement.dependency_error(
                 f"the package `{dependency.name}` is not installed", "required here", FETCH_HINT
             )
         known = locked.get(dependency.name)
         if known is None or not known.answers(dependency) or known.revision != commit:
             message = f"the package `{dependency.name}` is not installed at the required revision"
-            raise requirement.refusal(message, "changed since the last `meshc deps`", FETCH_HINT)
+            raise requirement.dependency_error(
+                message, "changed since the last `meshc deps`", FETCH_HINT
+            )
         return directory
 
     return list(resolve(root, locate).values())

@@ -74,7 +74,7 @@ class Manifest(NamedTuple):
     requires: tuple[str, ...]
     warnings: tuple[Diagnostic, ...]
 
-    def refusal(self, name: str, message: str, label: str, *helps: str) -> ManifestError:
+    def dependency_error(self, name: str, message: str, label: str, *helps: str) -> ManifestError:
         """Return the error for the dependency `name`, which is valid but cannot be used."""
         return self.error_at(("dependencies", name), message, label, *helps)
 

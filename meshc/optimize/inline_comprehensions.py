@@ -88,7 +88,7 @@ class _Rewriter:
     def block(self, body: Statements, depth: int, *, is_repeated: bool) -> Statements:
         out: Statements = []
         for node in body:
-            before = self._py.beside(node)
+            before = self._py.move_to(node)
             if isinstance(node, ast.If | ast.For | ast.While):
                 is_loop = not isinstance(node, ast.If)
                 blocks = {

@@ -43,7 +43,7 @@ def _block(f: Lowerer, body: Statements, *, in_busy_loop: bool) -> Statements:
                 }
                 out.append(replace(node, **blocks))
             case ast.Expr(ast.Call(Sending(ast.Name() as pid), [message])) if in_busy_loop:
-                before = f.py.beside(node)
+                before = f.py.move_to(node)
                 _send(f, pid, f.saved(message, out, "message"), out)
                 f.py.back(before)
             case _:

@@ -3,7 +3,7 @@
 If a loop is the only consumer of a string's lines, words or other parts, they are produced lazily,
 so that the parts of a large file are never all in memory:
 
-    for line in text.split('\\n'):               for line in each_piece(text, '\\n'):
+    for line in text.split('\\n'):               for line in each_split(text, '\\n'):
 
 A short string is still split eagerly (`meshrt.std.string_lazy_split`). A separator without a
 newline is assumed to split a single line, where the extra call would cost too much.
@@ -95,7 +95,7 @@ def _lazy(module: ModuleContext, items: ast.expr) -> ast.expr | None:
     py = module.python
 
     def call(name: str, args: list[ast.expr]) -> ast.expr:
-        before = py.beside(items)
+        before = py.move_to(items)
         made = py.call(module.runtime("meshrt.std.string_lazy_split", name), args)
         py.back(before)
         return made
@@ -112,7 +112,7 @@ def _lazy(module: ModuleContext, items: ast.expr) -> ast.expr | None:
         case ast.Call(Method(text), [separator]) | ast.Call(_, [text, separator]) if (
             _is_eager_split(items)
         ):
-            return call("each_piece", [text, separator])
+            return call("each_split", [text, separator])
         case ast.Call(ast.Name(name), [text]) if _is_eager_split(items):
             return call(_LAZY[name], [text])
     return None

@@ -74,7 +74,7 @@ def localize_loop_variables(module: ModuleContext, body: Statements) -> None:
                 for at, loop in enumerate(function.body):
                     if isinstance(loop, TailLoop):
                         f = module.reopened(top)
-                        before = f.py.beside(loop)
+                        before = f.py.move_to(loop)
                         function.body[at : at + 1] = _rewrite(f, function, loop, classes)
                         f.py.back(before)
                         break
@@ -162,13 +162,13 @@ class _Representation:
         staying, leaving = split_exit(body)
         out: Statements = []
         for node in staying:
-            before = self.py.beside(node)
+            before = self.py.move_to(node)
             try:
                 out += self._statement(node)
             finally:
                 self.py.back(before)
         if self.name in live_before(leaving):
-            before = self.py.beside(leaving[0])
+            before = self.py.move_to(leaving[0])
             out.append(self.py.assign(self.name, self.close()))
             self.py.back(before)
         return [*out, *leaving] or [self.py.pass_()] * bool(body)
@@ -359,7 +359,7 @@ class _Traversal:
             elif isinstance(node, ast.If):
                 then, one = self._block(node.body, tails)
                 orelse, other = self._block(node.orelse, tails)
-                before = self._f.py.beside(node)
+                before = self._f.py.move_to(node)
                 out.append(self._f.py.if_(self._with_item(node.test, tails), then, orelse))
                 self._f.py.back(before)
                 if one is None and other is None:

@@ -187,7 +187,7 @@ class _Rewriter:
         py = self._f.py
         out: Statements = []
         for node in body:
-            before = py.beside(node)
+            before = py.move_to(node)
             match node:
                 case ast.Return(ast.expr() as value) if not out and is_name(value, failed):
                     out.append(node)
@@ -244,7 +244,7 @@ class _Rewriter:
             return node
         found = None
         if isinstance(node, ast.expr):
-            before = self._f.py.beside(node)
+            before = self._f.py.move_to(node)
             found = self._use(node)
             self._f.py.back(before)
         return found or with_parts(node, self._wrapped)  # type: ignore[return-value]

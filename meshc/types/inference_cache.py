@@ -161,7 +161,7 @@ class InferenceCache:
         roots = tuple(root for subject in subjects for root in _roots(subject))
         needs = (
             *(self._shown.get(number) for number in outer),
-            *(getattr(subject, "apart", False) for subject in subjects),
+            *(getattr(subject, "has_scattered_clauses", False) for subject in subjects),
         )
         group = self._groups.get(roots[0]) if roots else None
         if group is not None and group.roots == roots and group.needs == needs:

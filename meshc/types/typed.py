@@ -186,7 +186,7 @@ class TypedModule:
     foreign: dict[syntax.PythonCode, TFun] = field(default_factory=dict)
 
 
-Manner = Literal["spawn", "spawn_link", "call", "call_within"]
+RemoteOperation = Literal["spawn", "spawn_link", "call", "call_within"]
 """The names of the `Node` functions that run code on another node."""
 
 
@@ -194,12 +194,12 @@ Manner = Literal["spawn", "spawn_link", "call", "call_within"]
 class RemoteStart:
     """A remote spawn or call, such as `Node.spawn(node, target, args…)`.
 
-    `manner` is the name of the library function. `signature` is the printed parameter list, such as
-    `(String, Int)`, and `result` is the printed result type of a call. Both nodes must agree on
-    them.
+    `operation` is the name of the library function. `signature` is the printed parameter list,
+    such as `(String, Int)`, and `result` is the printed result type of a call. Both nodes must
+    agree on them.
     """
 
     target: ActorRef | FunctionRef
     signature: str
     result: str
-    manner: Manner
+    operation: RemoteOperation

@@ -22,10 +22,10 @@ MONTHS = (
 
 # The size limit of the pattern cache. Most programs use only a few literal patterns.
 _LIMIT = 256
-_known: dict[str, tuple[Piece, ...]] = {}
+_known: dict[str, tuple[FormatToken, ...]] = {}
 
 
-class Piece:
+class FormatToken:
     """A token of a pattern: literal `text` or a directive `code`. `short` omits leading zeros."""
 
     __slots__ = ("code", "short", "text")
@@ -40,7 +40,7 @@ class UnknownCode(ValueError):
     """An unknown directive in a pattern. The message is the directive itself."""
 
 
-def pieces(pattern: str) -> tuple[Piece, ...]:
+def pieces(pattern: str) -> tuple[FormatToken, ...]:
     """Return the tokens of a pattern, using a cache. Raises UnknownCode."""
     found = _known.get(pattern)
     if found is None:
@@ -50,21 +50,21 @@ def pieces(pattern: str) -> tuple[Piece, ...]:
     return found
 
 
-def _split(pattern: str) -> list[Piece]:
+def _split(pattern: str) -> list[FormatToken]:
     text, *rest = pattern.split("%")
-    found = [Piece(text)]
+    found = [FormatToken(text)]
     at = 0
     while at < len(rest):
         part = rest[at]
         at += 1
         if not part and at < len(rest):
             # `%%` is a literal percent sign, and literal text follows it.
-            found.append(Piece("%" + rest[at]))
+            found.append(FormatToken("%" + rest[at]))
             at += 1
             continue
         short = part[:1] == "-"
         code = part[short : short + 1]
         if code not in CODES or not code or (short and code not in NUMBERS):
             raise UnknownCode(f"%{part[: short + 1]}")
-        found += [Piece("", code, short), Piece(part[short + 1 :])]
+        found += [FormatToken("", code, short), FormatToken(part[short + 1 :])]
     return [piece for piece in found if piece.code or piece.text]

@@ -17,7 +17,7 @@ from typing import Any, Final
 from meshrt.continuity.state_machine import Deliver, Effects, Run, SendToNode, WorkState
 from meshrt.continuity.status import events_as_json, records_as_json
 from meshrt.continuity.workers import start_work
-from meshrt.node.admin_server import INQUIRIES
+from meshrt.node.admin_server import QUERY_HANDLERS
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import SHUTDOWN
@@ -66,8 +66,8 @@ class ContinuityDriver:
         self._review: Timer | None = None
         self.listening = False
         self.process = spawn(_serve, self)
-        INQUIRIES["continuity"] = partial(records_as_json, self.work_state)
-        INQUIRIES["diagnostics"] = partial(events_as_json, self.work_state)
+        QUERY_HANDLERS["continuity"] = partial(records_as_json, self.work_state)
+        QUERY_HANDLERS["diagnostics"] = partial(events_as_json, self.work_state)
 
     @property
     def alone(self) -> bool:
@@ -77,9 +77,9 @@ class ContinuityDriver:
     @property
     def is_synced(self) -> bool:
         """Whether all connected participants have finished sending their records."""
-        return self.listening and len(self.work_state.told) == len(self.work_state.nodes)
+        return self.listening and len(self.work_state.synced_nodes) == len(self.work_state.nodes)
 
-    def carry_out(self, effects: Effects) -> None:
+    def apply_effects(self, effects: Effects) -> None:
         """Execute the state machine's effects. Backpressure may park the running process."""
         for effect in effects:
             match effect:
@@ -104,7 +104,7 @@ class ContinuityDriver:
         end = monotonic() + self._limit
         scheduler.operations += 1
         try:
-            self.carry_out(effects)
+            self.apply_effects(effects)
             while waiter.answer is None:
                 now = monotonic()
                 if now >= end:
@@ -117,7 +117,7 @@ class ContinuityDriver:
                 finally:
                     scheduler.timers.cancel(timer)
                 if waiter.answer is None:
-                    self.carry_out(self.work_state.again(ticket))
+                    self.apply_effects(self.work_state.again(ticket))
             return waiter.answer
         finally:
             scheduler.operations -= 1
@@ -130,9 +130,9 @@ class ContinuityDriver:
     def meet(self, node: str) -> None:
         """Add a newly connected node, if it takes part in clustered work."""
         if self.api.whereis(_name_at(node)).maybe_alive:
-            self.carry_out(self.work_state.joined(node))
+            self.apply_effects(self.work_state.joined(node))
 
-    def hear(self, message: Any) -> None:
+    def handle_message(self, message: Any) -> None:
         """Handle a message that the driver's process has received."""
         before = len(self.work_state.nodes)
         match message:
@@ -140,11 +140,11 @@ class ContinuityDriver:
                 if kind is _UP:
                     self.meet(node)
                 elif kind is _DOWN:
-                    self.carry_out(self.work_state.left(node))
+                    self.apply_effects(self.work_state.left(node))
             case Atom():
-                self.carry_out(self.work_state.review())
+                self.apply_effects(self.work_state.review())
             case _:
-                self.carry_out(self.work_state.received(message))
+                self.apply_effects(self.work_state.received(message))
         if len(self.work_state.nodes) != before:
             if self._review is not None:
                 scheduler.timers.cancel(self._review)
@@ -173,7 +173,7 @@ def _serve(me: Process, driver: ContinuityDriver) -> Generator[Any, Any, None]:
         driver.meet(node)
     driver.listening = True
     while True:
-        driver.hear((yield from me.receive()))
+        driver.handle_message((yield from me.receive()))
 
 
 _driver: RunLocal[ContinuityDriver] = RunLocal()

@@ -104,7 +104,7 @@ class WorkState:
         # functions. Both are empty until the node's `hello` arrives.
         self.nodes: dict[str, tuple[str, frozenset[str]]] = {self.node: (member, self.works)}
         # The nodes that have finished sending their records.
-        self.told = {self.node}
+        self.synced_nodes = {self.node}
         self._gone: dict[str, None] = {}
         # The pending queries of local processes, by ticket. A request has an empty query.
         self._waiting: dict[str, tuple[Any, ...]] = {}
@@ -233,17 +233,17 @@ class WorkState:
             return []
         before = list(self.nodes)
         member, _ = self.nodes.pop(node)
-        self.told.discard(node)
+        self.synced_nodes.discard(node)
         if member:
             self._gone[member] = None
             if len(self._gone) > _MAX_GONE:
                 del self._gone[next(iter(self._gone))]
         effects = self._regroup(before)
         for ticket, query in list(self._waiting.items()):
-            effects += self._ask_another(ticket, query, node, before)
+            effects += self._query_another(ticket, query, node, before)
         return effects
 
-    def _ask_another(
+    def _query_another(
         self, ticket: str, query: tuple[Any, ...], lost: str, before: list[str]
     ) -> Effects:
         """Reissue a pending query after the node `lost` has left.
@@ -269,7 +269,7 @@ class WorkState:
             case ("hello", str(member), tuple(works)):
                 return self._met(member, works)
             case ("told", str(node)) if node in self.nodes:
-                self.told.add(node)
+                self.synced_nodes.add(node)
                 return []
             case ("copy", values, result):
                 record = from_wire(values)
@@ -372,8 +372,8 @@ class WorkState:
             return self._answered(ticket, outcome, record)
         if record is not None and len(way) == 1:
             record = replace(record, payload=())
-        told = () if record is None else to_wire(record)
-        return [SendToNode(way[0], ("answer", way[1:], ticket, outcome, told))]
+        wire_record = () if record is None else to_wire(record)
+        return [SendToNode(way[0], ("answer", way[1:], ticket, outcome, wire_record))]
 
     def _answer(self, query: tuple[Any, ...], effects: Effects) -> tuple[str, Record | None]:
         known = self.records.get(("", query[1]))

@@ -26,7 +26,7 @@ class Host(Protocol):
 
     work_state: WorkState
 
-    def carry_out(self, effects: Effects, /) -> None:
+    def apply_effects(self, effects: Effects, /) -> None:
         """Execute the state machine's effects."""
 
 
@@ -84,7 +84,7 @@ class _Task:
             from meshrt.continuity.http_codec import response_to_wire
 
             result = response_to_wire(value)
-        self.host.carry_out(self.host.work_state.finished(self.record, "", result))
+        self.host.apply_effects(self.host.work_state.finished(self.record, "", result))
         self._over = True
 
     def ended(self, process: Process) -> None:
@@ -96,7 +96,7 @@ class _Task:
         reason = process.exit_reason
         if not self._over and reason is not None and not scheduler.ending:
             error = f"{'panic' if reason.kind == 'error' else 'exit'}: {reason.text}"
-            self.host.carry_out(self.host.work_state.finished(self.record, error))
+            self.host.apply_effects(self.host.work_state.finished(self.record, error))
 
 
 @preemptible_in_callback

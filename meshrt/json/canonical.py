@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.json.encode import json_float, json_string
 from meshrt.json.numerals import Numeral, canonical_numeral
-from meshrt.values.collections.chunked import PIECE, joined, sorted_in_pieces
+from meshrt.values.collections.chunked import CHUNK_SIZE, joined, sorted_in_pieces
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -23,11 +23,11 @@ def canonical(tree: Any) -> str:
     if cls is Numeral:
         return canonical_numeral(tree)
     if cls is list:
-        if len(tree) > PIECE:
+        if len(tree) > CHUNK_SIZE:
             return f"[{joined(canonical, tree, ',')}]"
         return f"[{','.join([canonical(item) for item in tree])}]"
     if cls is dict:
-        if len(tree) > PIECE:
+        if len(tree) > CHUNK_SIZE:
             return _large_object(tree)
         members = [f"{json_string(key)}:{canonical(tree[key])}" for key in sorted(tree)]
         return "{" + ",".join(members) + "}"

@@ -12,7 +12,7 @@ from __future__ import annotations
 from types import NoneType
 
 from meshrt.values import List, Map, NoneVariant, Panic, Some, float_text
-from meshrt.values.collections.chunked import PIECE, join, joined, sorted_in_pieces
+from meshrt.values.collections.chunked import CHUNK_SIZE, join, joined, sorted_in_pieces
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -50,12 +50,12 @@ def json_float(number: float) -> str:
 
 def json_array(texts: list[str]) -> str:
     """Return the array of elements that are already encoded."""
-    return f"[{','.join(texts) if len(texts) <= PIECE else join(texts, ',')}]"
+    return f"[{','.join(texts) if len(texts) <= CHUNK_SIZE else join(texts, ',')}]"
 
 
 def json_object(members: list[tuple[str, str]]) -> str:
     """Return the object of keys and encoded values, sorted by key."""
-    if len(members) > PIECE:
+    if len(members) > CHUNK_SIZE:
         return "{" + joined(_member, sorted_in_pieces(members), ",") + "}"
     return "{" + ",".join([f"{json_string(key)}:{text}" for key, text in sorted(members)]) + "}"
 

@@ -88,7 +88,7 @@ class CostEstimate:
         self.here = there + _JOB
         self.sending = sending
 
-    def is_worth(self, cores: Cores, calls: int) -> bool:
+    def should_offload(self, cores: Cores, calls: int) -> bool:
         """Return whether it pays to offload this number of calls."""
         seconds = self.seconds
         together = seconds * calls

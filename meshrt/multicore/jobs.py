@@ -45,7 +45,7 @@ def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[A
         return (yield from call(me, function))
     asked = (
         known.seconds > MIN_SECONDS
-        and known.is_worth(cores, cores.jobs)
+        and known.should_offload(cores, cores.jobs)
         and not cores.wants_probe()
     )
     if asked:

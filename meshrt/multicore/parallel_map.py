@@ -82,7 +82,7 @@ class _Mapping:
     def run(self) -> Generator[Any, Any, List]:
         """Process all items and return the results."""
         while self.next < len(self.items):
-            if self.is_worth_sharing():
+            if self.should_parallelize():
                 yield from self.share()
             else:
                 yield from self.do_some()
@@ -90,9 +90,9 @@ class _Mapping:
             self.outcomes[at] = yield from job.wait(self.me, pid)
         return List.adopt(self.outcomes)
 
-    def is_worth_sharing(self) -> bool:
+    def should_parallelize(self) -> bool:
         """Return whether the remaining items should be offloaded."""
-        return self.known.is_worth(self.cores, len(self.items) - self.next)
+        return self.known.should_offload(self.cores, len(self.items) - self.next)
 
     def do_some(self) -> Generator[Any, Any, None]:
         """Run about one batch's worth of items locally, and update the cost estimate."""
@@ -129,7 +129,7 @@ class _Mapping:
                 while (
                     len(self.batches) <= 3 * self.cores.count
                     and self.next < len(self.items)
-                    and self.is_worth_sharing()
+                    and self.should_parallelize()
                 ):
                     self.submit(function)
                     # Serializing a batch can be slow, so let other processes run.

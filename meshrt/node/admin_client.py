@@ -32,13 +32,13 @@ class AdminRequestError(Exception):
     """A failed admin query. The message is suitable for display to the user."""
 
 
-def ask_status(target: str, cookie: str, timeout: float) -> dict[str, Any]:
+def query_status(target: str, cookie: str, timeout: float) -> dict[str, Any]:
     """Return the status of the node `target`, with a timeout in seconds.
 
     The result has the fields of a `StatusReply`, with records as dicts and pids as strings. Raises
     `AdminRequestError`.
     """
-    reply = _ask_node(target, cookie, timeout, StatusRequest(1))
+    reply = _query_node(target, cookie, timeout, StatusRequest(1))
     assert isinstance(reply, StatusReply)
     found = asdict(reply)
     for entry in found["names"]:
@@ -47,15 +47,15 @@ def ask_status(target: str, cookie: str, timeout: float) -> dict[str, Any]:
     return found
 
 
-def ask_about(
+def query_subject(
     subject: str, key: str, limit: int, target: str, cookie: str, timeout: float
 ) -> dict[str, Any]:
-    """Query the node `target` about `subject` (see `admin_server.INQUIRIES`).
+    """Query the node `target` about `subject` (see `admin_server.QUERY_HANDLERS`).
 
     Returns the decoded JSON. Raises `AdminRequestError`.
     """
     call = Call(1, 0, subject, 2, "(String, Int)", "String", (key, limit))
-    reply = _ask_node(target, cookie, timeout, call)
+    reply = _query_node(target, cookie, timeout, call)
     assert isinstance(reply, CallReply)
     if not reply.ok:
         raise AdminRequestError(f"{target}: {reply.text}")
@@ -66,7 +66,7 @@ def ask_about(
 async def request(
     subject: str, arguments: tuple[Any, ...], target: str, cookie: str, timeout: float
 ) -> tuple[Any, ...]:
-    """Send a query from `admin_server.CONVERSATIONS` to the node `target`, and return the reply.
+    """Send a query from `admin_server.SESSION_HANDLERS` to the node `target`, and return the reply.
 
     Raises `AdminRequestError`.
     """
@@ -79,7 +79,7 @@ async def request(
     return found
 
 
-def _ask_node(
+def _query_node(
     target: str, cookie: str, timeout: float, query: StatusRequest | Call
 ) -> StatusReply | CallReply:
     return trio.run(_ask, *_identify(target, cookie), timeout, query)

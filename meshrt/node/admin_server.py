@@ -37,7 +37,7 @@ MAX_NAMES: Final = 1000
 _MAX_SESSIONS: Final = 1024
 
 
-INQUIRIES: Final[dict[str, Callable[[str, int], str]]] = per_run({})
+QUERY_HANDLERS: Final[dict[str, Callable[[str, int], str]]] = per_run({})
 """Synchronous query handlers, keyed by the names in `SUBJECTS`.
 
 A handler takes a key (empty for all) and a maximum number of entries, and returns JSON.
@@ -50,7 +50,7 @@ async def _overview(_tool: str, arguments: tuple[Any, ...]) -> str:
     return await overview(*arguments)
 
 
-CONVERSATIONS: Final[dict[str, Callable[[str, tuple[Any, ...]], Awaitable[Any]]]] = {
+SESSION_HANDLERS: Final[dict[str, Callable[[str, tuple[Any, ...]], Awaitable[Any]]]] = {
     "processes": _overview
 }
 """Asynchronous query handlers, which may return any serializable value.
@@ -62,7 +62,7 @@ _NOT_ALLOWED = "permission denied: the node must be started with MESH_REPL=allow
 
 SUBJECTS: Final = frozenset({"continuity", "diagnostics"})
 
-_CONVERSATIONS: Final = frozenset({"repl", "messages", *CONVERSATIONS})
+_SESSION_SUBJECTS: Final = frozenset({"repl", "messages", *SESSION_HANDLERS})
 
 
 class Host(Protocol):
@@ -72,7 +72,7 @@ class Host(Protocol):
     started_at: float
 
     @property
-    def strangers(self) -> int:
+    def unauthenticated_count(self) -> int:
         """The number of connections that have not authenticated yet."""
 
     def flush(self) -> None:
@@ -99,7 +99,7 @@ class AdminServer:
         for connection in self._connections:
             connection.abort("the node is stopping")
 
-    def tell(self, connection: Connection, request: int) -> None:
+    def send_status(self, connection: Connection, request: int) -> None:
         """Reply to a status request and close the connection."""
         if connection in self._connections:
             connection.send(self._status(request))
@@ -122,7 +122,7 @@ class AdminServer:
             names_total,
             len(PROCESSES),
             len(QUEUE) + len(scheduler.background),
-            self._host.strangers,
+            self._host.unauthenticated_count,
         )
 
     def _session(self, session: Session, now: float) -> SessionStatus:
@@ -153,11 +153,11 @@ class AdminServer:
             self._host.flush()
         elif asks and isinstance(message, Call) and message.name in SUBJECTS:
             self._asked.add(connection)
-            connection.send(_inquire(message))
+            connection.send(_handle_query(message))
             connection.close("answered")
-        elif asks and isinstance(message, Call) and message.name in _CONVERSATIONS:
+        elif asks and isinstance(message, Call) and message.name in _SESSION_SUBJECTS:
             self._asked.add(connection)
-            scheduler.nursery.start_soon(_converse, connection, message)
+            scheduler.nursery.start_soon(_handle_session_request, connection, message)
         else:
             connection.abort("invalid admin query")
 
@@ -170,8 +170,8 @@ class AdminServer:
         self._asked.discard(connection)
 
 
-async def _converse(connection: Connection, call: Call) -> None:
-    conversation = CONVERSATIONS.get(call.name)
+async def _handle_session_request(connection: Connection, call: Call) -> None:
+    conversation = SESSION_HANDLERS.get(call.name)
     try:
         if conversation is None:
             raise ValueError(_NOT_ALLOWED)
@@ -182,9 +182,9 @@ async def _converse(connection: Connection, call: Call) -> None:
     connection.close("answered")
 
 
-def _inquire(call: Call) -> CallReply:
+def _handle_query(call: Call) -> CallReply:
     """Handle a query from `SUBJECTS`. This never calls a function of the user's program."""
-    answer = INQUIRIES.get(call.name)
+    answer = QUERY_HANDLERS.get(call.name)
     match call.args:
         case (str(key), int(limit)) if answer is not None:
             return CallReply(call.request, True, answer(key, limit), "")

@@ -123,7 +123,7 @@ def monitor(name: str) -> int:
     if not node.cluster.started or not name:
         return 1
     number = current().number
-    node.attend(number)
+    node.watch_exit(number)
     node.cluster.monitor_node(number, name)
     node.flush()
     return 0

@@ -73,7 +73,7 @@ class Discovery:
         if sessions:
             self._content[address] = (sessions, self._round + SKIP_LOOKUPS)
 
-    def news(self, seed: str, count: int, failures: Iterable[str]) -> str | None:
+    def status_change(self, seed: str, count: int, failures: Iterable[str]) -> str | None:
         """Return a log line with the address count and dial errors, or None if it is unchanged."""
         reasons = sorted(set(failures))
         line = f"discovery: {seed} has {count} address{'' if count == 1 else 'es'}"

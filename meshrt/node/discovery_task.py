@@ -77,11 +77,11 @@ class DiscoveryTask:
             for address in due:
                 await places.acquire()
                 nursery.start_soon(self._try_and_leave, places, address, failures)
-        line = self._discovery.news(self._seed, len(addresses), failures)
+        line = self._discovery.status_change(self._seed, len(addresses), failures)
         if line is not None:
             # The seed's DNS server controls how often this line changes, so use the rate limit for
             # unauthenticated peers.
-            report = self._wire.report_stranger or self._host.report
+            report = self._wire.report_unauthenticated or self._host.report
             report(line)
 
     def _connected(self) -> list[str]:
@@ -97,7 +97,7 @@ class DiscoveryTask:
 
     async def _try(self, address: str, failures: list[str]) -> None:
         from meshrt.node.wire.dialling import DialFailed, dial
-        from meshrt.node.wire.handshake import Refusal
+        from meshrt.node.wire.handshake import Rejection
 
         host = f"[{address}]" if ":" in address else address
         where = NodeName(f"discovery@{host}:{self._port}", "discovery", address, self._port)
@@ -122,16 +122,16 @@ class DiscoveryTask:
         except DialFailed as failure:
             if met:
                 self._host.dial_failed(*met[0], failure)
-                if failure.refusal is not None:
+                if failure.rejection is not None:
                     # The cluster logs the rejection if necessary.
                     return
-            elif failure.own_name or failure.refusal == Refusal.OWN_NAME:
+            elif failure.own_name or failure.rejection == Rejection.OWN_NAME:
                 self._discovery.is_own(address)
                 return
-            elif failure.refusal == Refusal.ALREADY_CONNECTED:
+            elif failure.rejection == Rejection.ALREADY_CONNECTED:
                 self._discovery.is_connected(address, self._connected())
                 return
-            elif failure.refusal == Refusal.ALREADY_CONNECTING or failure.unwelcome:
+            elif failure.rejection == Rejection.ALREADY_CONNECTING or failure.rejected_locally:
                 return
             failures.append(str(failure))
             return
@@ -164,6 +164,6 @@ async def _resolve(seed: str) -> list[str]:
 
 def outcome_of(failure: DialFailed) -> Outcome:
     """Convert a dial failure to the state machine's `Outcome`."""
-    from meshrt.node.handshake_errors import outcome_of_refusal
+    from meshrt.node.handshake_errors import outcome_of_rejection
 
-    return Outcome.NO_ANSWER if failure.tcp else outcome_of_refusal(failure.refusal)
+    return Outcome.NO_ANSWER if failure.tcp else outcome_of_rejection(failure.rejection)

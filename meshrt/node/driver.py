@@ -31,8 +31,8 @@ from meshrt.node.remote_pid import (
     reason_to_wire,
     triple_to_pid,
 )
-from meshrt.node.rpc_server import refuse_call, serve, start_call, start_process
-from meshrt.node.sending import Sender, why_unsendable
+from meshrt.node.rpc_server import reject_call, serve, start_call, start_process
+from meshrt.node.sending import Sender, unsendable_message
 from meshrt.node.state import effects as do
 from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.settings import Settings
@@ -48,7 +48,7 @@ if TYPE_CHECKING:
 
     from meshrt.node.wire.connection import Connection, PeerInfo
     from meshrt.node.wire.dialling import DialFailed, Listener, TransportConfig
-    from meshrt.node.wire.handshake import Refusal
+    from meshrt.node.wire.handshake import Rejection
     from meshrt.node.wire.self_signed import Credentials
     from meshrt.node.wire.transport import TlsConnection
     from meshrt.process.core.pid import Pid
@@ -68,7 +68,7 @@ class Node:
         # The OS may preempt this thread between the two clock reads, so take the best of five
         # samples.
         epoch = max(time.time_ns() - int(trio.current_time() * 1e9) for _ in range(5))
-        self.cluster = Cluster(Settings.from_environment(os.environ), self.attend, epoch)
+        self.cluster = Cluster(Settings.from_environment(os.environ), self.watch_exit, epoch)
         self.find = PROCESSES.get
         self._attended: set[int] = set()
         # The processes that monitor all nodes.
@@ -109,7 +109,7 @@ class Node:
             do.StartProcess: lambda e: start_process(self, e),
             do.StartCall: lambda e: start_call(self, e),
             do.Resolve: self._requests.resolve,
-            do.SendStatus: lambda e: self._admin_server.tell(e.connection, e.request),
+            do.SendStatus: lambda e: self._admin_server.send_status(e.connection, e.request),
             do.Report: lambda e: self.report(e.text),
         }
 
@@ -172,7 +172,7 @@ class Node:
             self.report,
             HANDSHAKE_DEADLINE,
             write_timeout=ticktime,
-            report_stranger=Reporter(),
+            report_unauthenticated=Reporter(),
             client_context=context,
         )
         self._listener = listener
@@ -203,9 +203,9 @@ class Node:
         return True
 
     @property
-    def strangers(self) -> int:
+    def unauthenticated_count(self) -> int:
         """The number of incoming connections that have not authenticated yet."""
-        return 0 if self._listener is None else self._listener.strangers
+        return 0 if self._listener is None else self._listener.unauthenticated_count
 
     async def _serve(
         self, wire: TransportConfig, listener: Listener, scope: trio.CancelScope
@@ -237,7 +237,7 @@ class Node:
 
     # -------------------------------------------------------- local processes
 
-    def answer_call(
+    def handle_call(
         self, connection: Connection | None, reply: CallReply, number: int
     ) -> str | None:
         """Send the reply of the local process `number`, or of the node itself if that is 0.
@@ -251,10 +251,10 @@ class Node:
         try:
             connection.send(reply, number)
         except Exception as error:
-            return why_unsendable(error)
+            return unsendable_message(error)
         return None
 
-    def attend(self, number: int) -> bool:
+    def watch_exit(self, number: int) -> bool:
         """Arrange to notify the cluster when a local process exits. Return False if it already
         has.
         """
@@ -263,42 +263,42 @@ class Node:
             return False
         if number not in self._attended:
             self._attended.add(number)
-            process.at_exit(self._process_gone)
+            process.at_exit(self._process_exited)
         return True
 
     def monitor_all(self, number: int) -> None:
         """Make a local process monitor all current and future nodes."""
-        if self.attend(number):
+        if self.watch_exit(number):
             self._all_node_monitors.add(number)
             for name in self.cluster.nodes():
                 self.cluster.monitor_node(number, name)
 
-    def _process_gone(self, process: Process) -> None:
+    def _process_exited(self, process: Process) -> None:
         self._attended.discard(process.number)
         self._all_node_monitors.discard(process.number)
         reason = do.NOPROC
         if process.exit_reason is not None:
             reason = reason_to_wire(process.exit_reason, self.cluster)
-        self.cluster.process_gone(process.number, reason, self.now)
+        self.cluster.process_exited(process.number, reason, self.now)
         self.flush()
 
     # ---------------------------------------------------------------------- connections
 
-    def _decide(self, peer: PeerInfo) -> tuple[Refusal, str] | None:
+    def _decide(self, peer: PeerInfo) -> tuple[Rejection, str] | None:
         if peer.is_tool:
             return None
-        from meshrt.node.handshake_errors import refusal_of
+        from meshrt.node.handshake_errors import rejection_for
 
-        return refusal_of(self.cluster.admit(peer.name, peer.creation), self.cluster.name)
+        return rejection_for(self.cluster.admit(peer.name, peer.creation), self.cluster.name)
 
-    def _confirm(self, peer: PeerInfo) -> tuple[Refusal, str] | None:
+    def _confirm(self, peer: PeerInfo) -> tuple[Rejection, str] | None:
         if peer.is_tool:
             return None
-        from meshrt.node.handshake_errors import refusal_of
+        from meshrt.node.handshake_errors import rejection_for
 
         decision = self.cluster.confirm(peer.name, peer.creation, self.now)
         self.flush()
-        return refusal_of(decision, self.cluster.name)
+        return rejection_for(decision, self.cluster.name)
 
     async def _welcome(self, connection: TlsConnection) -> None:
         if connection.peer.is_tool:
@@ -339,11 +339,11 @@ class Node:
             self.cluster.process_started(connection, message, None, text)
             self.flush()
         elif isinstance(message, Call):
-            refuse_call(self, connection, message, f"unknown type {name} in an argument")
+            reject_call(self, connection, message, f"unknown type {name} in an argument")
         elif isinstance(message, Request):
             if message.request:
                 text = f"refused: unknown type {name} in an argument"
-                self.answer_call(connection, CallReply(message.request, False, None, text), 0)
+                self.handle_call(connection, CallReply(message.request, False, None, text), 0)
         elif isinstance(message, CallReply):
             text = f"refused: unknown type {name} in the result"
             failed = CallReply(message.request, False, None, text)
@@ -404,7 +404,7 @@ class Node:
         try:
             effect.connection.send(message)
         except Exception as error:
-            text = why_unsendable(error)
+            text = unsendable_message(error)
             if message.__class__ in (Spawn, Call, Request):
                 self._sender.fail(text)
             else:

@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 from meshrt.node.state.session import Outcome
-from meshrt.node.state.session import Refusal as Decision
-from meshrt.node.wire.handshake import Refusal
+from meshrt.node.state.session import Rejection as Decision
+from meshrt.node.wire.handshake import Rejection
 
 _WORDS = {
-    Decision.OWN_NAME: Refusal.OWN_NAME,
-    Decision.CONNECTED: Refusal.ALREADY_CONNECTED,
-    Decision.CONNECTING: Refusal.ALREADY_CONNECTING,
-    Decision.NAME_IN_USE: Refusal.NAME_IN_USE,
+    Decision.OWN_NAME: Rejection.OWN_NAME,
+    Decision.CONNECTED: Rejection.ALREADY_CONNECTED,
+    Decision.CONNECTING: Rejection.ALREADY_CONNECTING,
+    Decision.NAME_IN_USE: Rejection.NAME_IN_USE,
 }
 
 
-def refusal_of(decision: Decision | None, own_name: str) -> tuple[Refusal, str] | None:
+def rejection_for(decision: Decision | None, own_name: str) -> tuple[Rejection, str] | None:
     """Return the handshake rejection that the node `own_name` sends, or None to admit the peer."""
     if decision is None:
         return None
@@ -25,10 +25,10 @@ def refusal_of(decision: Decision | None, own_name: str) -> tuple[Refusal, str] 
     return _WORDS[decision], decision.value
 
 
-def outcome_of_refusal(reason: int | None) -> Outcome:
+def outcome_of_rejection(reason: int | None) -> Outcome:
     """Return the outcome of a dial that was rejected with `reason`."""
-    if reason in (Refusal.ALREADY_CONNECTED, Refusal.ALREADY_CONNECTING):
-        return Outcome.GAVE_WAY
-    if reason == Refusal.NAME_IN_USE:
+    if reason in (Rejection.ALREADY_CONNECTED, Rejection.ALREADY_CONNECTING):
+        return Outcome.SUPERSEDED
+    if reason == Rejection.NAME_IN_USE:
         return Outcome.NAME_IN_USE
     return Outcome.REFUSED

@@ -35,7 +35,7 @@ class Host(Protocol):
 
     cluster: Cluster
 
-    def attend(self, number: int) -> bool:
+    def watch_exit(self, number: int) -> bool:
         """Arrange to notify the cluster when a local process exits. Return False if it already
         has.
         """
@@ -85,7 +85,7 @@ class Requests:
             if me.awaiting is token:
                 me.awaiting = None
 
-    def _carry_out(self, request: int | None, withdraw: Callable[[int], None]) -> None:
+    def _send_request(self, request: int | None, withdraw: Callable[[int], None]) -> None:
         """Send a request, and withdraw it if its values cannot be serialized."""
         try:
             self._host.flush()
@@ -104,7 +104,7 @@ class Requests:
     ) -> Generator[Any, Any, PidTriple | None]:
         """Spawn a process on another node. Return its triple, or None on failure."""
         cluster = self._host.cluster
-        self._host.attend(me.number)
+        self._host.watch_exit(me.number)
         session = cluster.sessions.find(node)
         if session is not None:
             self._host.wait_for_room(session.connection)
@@ -112,7 +112,7 @@ class Requests:
         def begin(key: int) -> None:
             now = trio.current_time()
             request = cluster.spawn(key, node, me.number, linked, function, args, now)
-            self._carry_out(request, cluster.withdraw_spawn)
+            self._send_request(request, cluster.withdraw_spawn)
 
         child: PidTriple | None = yield from self.call(me, begin)
         return child
@@ -135,7 +135,7 @@ class Requests:
         def begin(key: int) -> None:
             now = trio.current_time()
             request = cluster.call(key, node, me.number, function, args, end - now, now)
-            self._carry_out(request, cluster.withdraw_call)
+            self._send_request(request, cluster.withdraw_call)
 
         reply: CallReply = yield from self.call(me, begin)
         return reply
@@ -159,7 +159,7 @@ class Requests:
         def begin(key: int) -> None:
             now = trio.current_time()
             request = cluster.ask(key, pid.triple, me.number, handler, args, end - now, now)
-            self._carry_out(request, cluster.withdraw_call)
+            self._send_request(request, cluster.withdraw_call)
 
         reply: CallReply = yield from self.call(me, begin)
         if reply.ok:

@@ -41,7 +41,7 @@ class Host(Protocol):
     def find(self, number: int, /) -> Process | None:
         """Return the live local process with this number, or None."""
 
-    def answer_call(
+    def handle_call(
         self, connection: Connection | None, reply: CallReply, number: int
     ) -> str | None:
         """Send a reply to a remote or local caller. Return why it cannot be sent, or None."""
@@ -75,7 +75,7 @@ def start_call(host: Host, effect: StartCall) -> None:
     found = find_function(FUNCTIONS, call.name, call.arity, call.signature, call.result)
     if isinstance(found, str) or len(call.args) != call.arity:
         text = found if isinstance(found, str) else "wrong number of arguments"
-        refuse_call(host, connection, call, text)
+        reject_call(host, connection, call, text)
         return
     task = _CallTask(host, effect)
     process = spawn(_perform, task, found, call.args)
@@ -90,11 +90,11 @@ def _caller(host: Host, connection: Connection | None, call: Call) -> Pid:
     return host.pid(PidTriple(peer.name, peer.creation, call.requester))
 
 
-def refuse_call(host: Host, connection: Connection | None, call: Call, text: str) -> None:
+def reject_call(host: Host, connection: Connection | None, call: Call, text: str) -> None:
     """Reject a call with the reason `text`."""
     if connection is not None:
         host.report(f"call from {connection.peer.name} refused: {text}")
-    host.answer_call(connection, CallReply(call.request, False, None, f"refused: {text}"), 0)
+    host.handle_call(connection, CallReply(call.request, False, None, f"refused: {text}"), 0)
     host.flush()
 
 
@@ -146,7 +146,7 @@ class _Caller:
         self._answer(CallReply(self._request, False, None, text_to_wire(text)))
 
     def _answer(self, reply: CallReply) -> str | None:
-        why = self._host.answer_call(self._connection, reply, self._number)
+        why = self._host.handle_call(self._connection, reply, self._number)
         self._host.flush()
         return why
 

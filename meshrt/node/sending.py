@@ -58,7 +58,7 @@ class Sender:
         try:
             session.connection.outbox.pack(message)
         except Exception as error:
-            self.fail(why_unsendable(error))
+            self.fail(unsendable_message(error))
 
     def cast(self, pid: RemotePid, handler: tuple[str, str, str], args: tuple[Any, ...]) -> None:
         """Like `send`, but send a cast to the service handler `handler`."""
@@ -86,7 +86,7 @@ class Sender:
             connection.send(message, number)
             pid.outbox = connection.outbox
         except Exception as error:
-            self.fail(why_unsendable(error))
+            self.fail(unsendable_message(error))
 
     def wait_for_room(self, connection: Connection, timeout: float = inf) -> bool:
         """Park the running process while the connection is full.
@@ -132,7 +132,7 @@ class Sender:
             sender.answer(token, None)
 
 
-def why_unsendable(error: Exception) -> str:
+def unsendable_message(error: Exception) -> str:
     """Return the panic message for a serialization error. Re-raise any other exception."""
     # This import is slow, and programs that start no node do not need it.
     from meshrt.node.wire.terms import Unsendable

@@ -94,8 +94,8 @@ _sessions: dict[str, _Session] = per_run({})
 
 def allow() -> None:
     """Enable remote sessions on this node."""
-    admin_server.CONVERSATIONS["repl"] = _converse
-    admin_server.CONVERSATIONS["messages"] = messages
+    admin_server.SESSION_HANDLERS["repl"] = _handle_session_request
+    admin_server.SESSION_HANDLERS["messages"] = messages
     for standard in (OUTPUT, ERROR):
         standard.write = _returning(standard.write)
 
@@ -114,7 +114,7 @@ def _returning(write: Writer) -> Writer:
     return write_or_keep
 
 
-async def _converse(peer: str, arguments: tuple[Any, ...]) -> tuple[Any, ...]:
+async def _handle_session_request(peer: str, arguments: tuple[Any, ...]) -> tuple[Any, ...]:
     """Handle a `(session, action, text, data)` request. Raises ValueError if it is invalid."""
     match arguments:
         case (str(name), str(action), str(text), bytes(data)):

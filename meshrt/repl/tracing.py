@@ -13,10 +13,10 @@ from meshrt.values.panic import Panic
 
 
 class Tracer:
-    """The traced processes of one session. `tell` prints a line of output and must not block."""
+    """The traced processes of one session. `print_line` prints a line and must not block."""
 
-    def __init__(self, tell: Callable[[str], object]) -> None:
-        self.tell = tell
+    def __init__(self, print_line: Callable[[str], object]) -> None:
+        self.print_line = print_line
         self.processes: dict[Process, Callable[[object], object]] = {}
 
     def toggle(self, process: Process) -> bool:
@@ -26,7 +26,7 @@ class Tracer:
             return False
 
         def hear(message: object) -> None:
-            self.tell(f"{process} received {safe_line(_text(message))}\n")
+            self.print_line(f"{process} received {safe_line(_text(message))}\n")
 
         self.processes[process] = hear
         listen(process, hear)
@@ -45,7 +45,7 @@ class Tracer:
         if process in self.processes:
             reason = process.exit_reason
             text = "normal" if reason is None else safe_line(reason.text)
-            self.tell(f"{process} exited: {text}\n")
+            self.print_line(f"{process} exited: {text}\n")
             self._drop(process)
 
 

@@ -155,10 +155,10 @@ class _Epoll:
                     events = poll(0)
                     now = monotonic()
                 if events:
-                    polling.worthwhile()
+                    polling.record_hit()
                 else:
                     if end > began:
-                        polling.in_vain(now)
+                        polling.record_miss(now)
                     await trio.lowlevel.wait_readable(descriptor)
                     now = monotonic()
                     polling.slept(now - began)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from meshrt.sql.constraint_errors import OTHER, refusal
+from meshrt.sql.constraint_errors import OTHER, constraint_violation
 from meshrt.sql.fragment import ByDialect, Text, parameter
 from meshrt.sql.handle import message
 from meshrt.sql.row_decoding import BOOLS, RowMismatch, row_bytes, row_datetime, row_float
@@ -96,7 +96,7 @@ class Changeset:
         An error that the input did not cause becomes "database error", and its details are logged
         to stderr.
         """
-        field, text = refusal(error, table)
+        field, text = constraint_violation(error, table)
         if text == OTHER:
             for name, value in self.changes.pairs():
                 # PostgreSQL does not allow NUL characters in text values.

@@ -23,7 +23,7 @@ _SQLITE = (
 )
 
 
-def refusal(error: str, table: str) -> tuple[str, str]:
+def constraint_violation(error: str, table: str) -> tuple[str, str]:
     """Return the field and the changeset message for an error from a statement on `table`."""
     if error.count("\t") >= 4:
         state, constraint, _, column, _ = error.split("\t", 4)

@@ -33,7 +33,7 @@ class Columns:
     def table(self, rows: Sequence[Sequence[str | None]]) -> List:
         """Return a `List` of rows. None becomes `NULL`, and an empty string becomes `EMPTY`."""
         texts = [row if all(row) else [*map(_marked, row)] for row in rows]
-        return List.adopt(Map.alike(self._names, texts))
+        return List.adopt(Map.with_same_keys(self._names, texts))
 
 
 def _numbered(names: Sequence[str]) -> list[str]:

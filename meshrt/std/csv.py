@@ -12,7 +12,7 @@ from io import StringIO
 from meshrt.library import mesh
 from meshrt.std.string_lazy_split import LONG, PART
 from meshrt.values import Err, List, Map, Ok, Panic, Variant
-from meshrt.values.collections.chunked import PIECE, join, keyed, mapped
+from meshrt.values.collections.chunked import CHUNK_SIZE, join, keyed, mapped
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -89,7 +89,7 @@ def rows_separated(text: str, separator: str) -> Variant:
                 if len(row) > count:
                     return Err(f"line {lines.line_num}: {len(row)} fields, but {count} columns")
             pairs = zip(names, row)  # noqa: B905 - there may be fewer fields
-            entries = dict(pairs) if count <= PIECE else mapped(pairs, len(row))
+            entries = dict(pairs) if count <= CHUNK_SIZE else mapped(pairs, len(row))
             if has_duplicates:
                 for name, field in zip(names, row, strict=False):
                     if entries[name] != field:

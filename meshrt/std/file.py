@@ -94,10 +94,10 @@ def lines(path: str) -> Variant:
 
 
 def _open(path: str) -> Iter:
-    from meshrt.line_reader import LineReader, texts_of
+    from meshrt.line_reader import LineReader, read_lines
 
     file = open(to_os(path), "rb", buffering=0)  # noqa: SIM115 - the reader closes it
-    return Iter(texts_of(LineReader(file.read, file.close), "File.lines"))
+    return Iter(read_lines(LineReader(file.read, file.close), "File.lines"))
 
 
 @mesh("File.write", "(String, String) -> Result<(), String>", parks=True)

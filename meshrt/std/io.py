@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.crash_report import system_text
 from meshrt.library import mesh
-from meshrt.line_reader import NOT_UTF8, STANDARD_INPUT, text_of, texts_of
+from meshrt.line_reader import NOT_UTF8, STANDARD_INPUT, read_lines, text_of
 from meshrt.std.blocking_calls import attempt
 from meshrt.system.stdio import write_error, write_out
 from meshrt.system.terminal import escape_controls
@@ -59,7 +59,7 @@ def lines() -> Iter:
 
     Example: IO.lines().count() == 0
     """
-    return Iter(texts_of(STANDARD_INPUT, "IO.lines"))
+    return Iter(read_lines(STANDARD_INPUT, "IO.lines"))
 
 
 @mesh("IO.read_all", "() -> Result<String, String>", parks=True)

@@ -7,7 +7,7 @@ from itertools import groupby, islice
 
 from meshrt.library import mesh
 from meshrt.values import List, Map, Panic, Set, equal
-from meshrt.values.collections.chunked import PIECE, keyed
+from meshrt.values.collections.chunked import CHUNK_SIZE, keyed
 from meshrt.values.collections.list import view
 from meshrt.values.collections.unboxed import groups_of
 from meshrt.values.native import are_plain
@@ -43,11 +43,11 @@ def frequencies(items: List) -> Map:
 def frequencies_of(values: Iterable[Any]) -> dict[Any, int]:
     """Count the occurrences of each value. The values must be native keys (`is_plain`)."""
     counts: dict[Any, int] = {}
-    if values.__class__ is list and len(values) <= PIECE:
+    if values.__class__ is list and len(values) <= CHUNK_SIZE:
         _count_elements(counts, values)
         return counts
     left = iter(values)
-    while piece := list(islice(left, PIECE)):
+    while piece := list(islice(left, CHUNK_SIZE)):
         _count_elements(counts, piece)
     return counts
 

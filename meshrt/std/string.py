@@ -17,7 +17,7 @@ from meshrt.std.string_lazy_split import (
 )
 from meshrt.values import NONE, List, Panic, Some, Variant, display
 from meshrt.values.collections.chunked import (
-    PIECE,
+    CHUNK_SIZE,
     converted,
     joined,
     listed,
@@ -146,7 +146,7 @@ def _lower_long(text: str) -> str:
     # A sigma becomes ς at the end of a word, however many case-ignorable characters surround it. To
     # preserve that context, each chunk is padded with a letter on each side where the word
     # continues.
-    pieces = [text[at : at + PIECE] for at in range(0, len(text), PIECE)]
+    pieces = [text[at : at + CHUNK_SIZE] for at in range(0, len(text), CHUNK_SIZE)]
     suffixes = [" "]
     for piece in reversed(pieces[1:]):
         suffixes.append("a" if f"aΣ{piece}{suffixes[-1]}".lower()[1] == "σ" else " ")
@@ -435,7 +435,7 @@ def text_of_codes(codes: list[int]) -> str:
         except ValueError:
             pass
     try:
-        text = "".join(map(chr, codes)) if len(codes) <= PIECE else joined(chr, codes, "")
+        text = "".join(map(chr, codes)) if len(codes) <= CHUNK_SIZE else joined(chr, codes, "")
         if not text.isascii():
             text.encode()  # Fails for a surrogate.
     except (ValueError, OverflowError):

@@ -52,7 +52,7 @@ def replace_long(text: str, old: str, new: str) -> str:
     return new.join([new.join(pieces) for pieces in _pieces(text, old) if pieces])
 
 
-def each_piece(text: str, separator: str) -> Iterable[str]:
+def each_split(text: str, separator: str) -> Iterable[str]:
     """Return `String.split` lazily. The separator must not be empty."""
     if len(text) <= LONG:
         return text.split(separator)

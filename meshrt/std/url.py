@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 from meshrt.library import mesh
 from meshrt.std.bytes import bytes_of, to_string
 from meshrt.std.string import replace
-from meshrt.std.string_lazy_split import each_piece
+from meshrt.std.string_lazy_split import each_split
 from meshrt.values import Err, Map, Ok, Variant
 from meshrt.values.collections.chunked import join, translated
 
@@ -49,7 +49,7 @@ def decode(text: str) -> Variant:
 
 def _unescaped(text: str) -> tuple[bytes, bool]:
     """Return the bytes that `text` encodes, and whether every `%` starts an escape."""
-    pieces = iter(each_piece(text, "%"))
+    pieces = iter(each_split(text, "%"))
     data = bytearray(bytes_of(next(pieces)))
     is_valid = True
     for piece in pieces:
@@ -80,7 +80,7 @@ def decode_query(text: str) -> Map:
     Example: Url.decode_query("q=a+b%26c&n=1") == %{"q" => "a b&c", "n" => "1"}
     """
     entries = {}
-    for field in each_piece(replace(text, "+", " "), "&"):
+    for field in each_split(replace(text, "+", " "), "&"):
         if field:
             name, _, value = field.partition("=")
             entries[_form_text(name)] = _form_text(value)

@@ -186,7 +186,7 @@ def send(conn: int, text: str) -> int:
     peer = PEERS.get(conn)
     if peer is None or peer.unsent:
         return say(conn, text)
-    return 0 if peer.say(text) else -1
+    return 0 if peer.send_message(text) else -1
 
 
 @mesh("Ws.send_bytes", "(Int, Bytes) -> Int", process=True, parks=True)

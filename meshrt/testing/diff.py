@@ -50,7 +50,7 @@ def difference(left: Any, right: Any) -> list[str]:
     structure.
     """
     if isinstance(left, str) and isinstance(right, str):
-        return _of_texts(left, right)
+        return _of_strings(left, right)
     if not _comparable(left, right):
         return []
     if not _has_names(left) and max(len(inspect(left)), len(inspect(right))) <= _SHORT:
@@ -63,9 +63,9 @@ def difference(left: Any, right: Any) -> list[str]:
     return lines
 
 
-def _of_texts(left: str, right: str) -> list[str]:
+def _of_strings(left: str, right: str) -> list[str]:
     if "\n" in left or "\n" in right:
-        return list(_lines_of_texts(left, right, ""))
+        return list(_lines_of_strings(left, right, ""))
     if max(len(left), len(right)) <= _SHORT:
         return []
     return [*_pair("", left, right), *_pointer(left, right, "")]
@@ -206,7 +206,7 @@ def _differing(before: str, left: Any, right: Any) -> Iterator[str]:
         yield from _pair(before, *texts)
     elif "\n" in left or "\n" in right:
         yield f"  {before}"
-        yield from _lines_of_texts(left, right, " " * (len(before) - len(before.lstrip()) + 2))
+        yield from _lines_of_strings(left, right, " " * (len(before) - len(before.lstrip()) + 2))
     else:
         yield from _pair(before, inspect(left), inspect(right))
         if max(len(left), len(right)) > _SHORT:
@@ -228,7 +228,7 @@ def _pointer(left: str, right: str, before: str) -> Iterator[str]:
     yield " " * (2 + width + bool(start)) + "^"
 
 
-def _lines_of_texts(left: str, right: str, indent: str) -> Iterator[str]:
+def _lines_of_strings(left: str, right: str, indent: str) -> Iterator[str]:
     for lefts, rights in _aligned(left.split("\n"), right.split("\n")):
         if lefts == rights:
             yield from (f"  {indent}{_cut(line)}" for line in lefts)

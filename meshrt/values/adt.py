@@ -29,7 +29,7 @@ from __future__ import annotations
 
 from _operator import attrgetter  # `operator` itself takes longer to load.
 
-from meshrt.values.native_structs import compare_plainly
+from meshrt.values.native_structs import install_native_equality
 from meshrt.values.slots import add_aliases
 from meshrt.values.structural import LEAVES, OWN_EQUALITY, PLAIN, equal, structural_hash
 
@@ -181,7 +181,7 @@ class Struct(_Composite):
         if "mesh_fields" not in cls.__dict__:
             cls.mesh_fields = slots
         if cls.mesh_plain:
-            compare_plainly(cls, slots)
+            install_native_equality(cls, slots)
             if {"Eq", "Hash"} <= cls.mesh_derives:
                 PLAIN.add(cls)
         cls.mesh_display_layout = _display_layout(cls.mesh_name, len(slots))

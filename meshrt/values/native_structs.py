@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from typing import Any
 
 
-def compare_plainly(cls: Any, slots: tuple[str, ...]) -> None:
+def install_native_equality(cls: Any, slots: tuple[str, ...]) -> None:
     """Install `__eq__` and `__hash__` methods on `cls` that use the fields in `slots`."""
     if len(slots) not in (2, 3):
         fields = attrgetter(*slots)

@@ -12,7 +12,7 @@ import trio.testing
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.dialling import Listener, TransportConfig, bind, dial
-from meshrt.node.wire.handshake import Identity, Refusal
+from meshrt.node.wire.handshake import Identity, Rejection
 from meshrt.node.wire.messages import Message, SendMany
 from meshrt.node.wire.names import NodeName, parse
 from meshrt.node.wire.peer_log import Reporter
@@ -78,12 +78,12 @@ class Node:
         )
         self.owner = Recorder()
         self.connections: list[TlsConnection] = []
-        self.refusal: tuple[Refusal, str] | None = None
+        self.rejection: tuple[Rejection, str] | None = None
         self.asked: list[PeerInfo] = []
 
-    def decide(self, peer: PeerInfo) -> tuple[Refusal, str] | None:
+    def decide(self, peer: PeerInfo) -> tuple[Rejection, str] | None:
         self.asked.append(peer)
-        return self.refusal
+        return self.rejection
 
     async def welcome(self, connection: TlsConnection) -> None:
         self.connections.append(connection)

@@ -53,11 +53,11 @@ def recorded(kind: type[Polling], log: list[str]) -> Polling:
         def slept(self, seconds: float) -> None:
             super().slept(0.0)
 
-        def worthwhile(self) -> None:
-            log.append("worthwhile")
+        def record_hit(self) -> None:
+            log.append("hit")
 
-        def in_vain(self, now: float) -> None:
-            log.append("in vain")
+        def record_miss(self, now: float) -> None:
+            log.append("miss")
 
     polling: Polling = Recorded()
     polling.slept(0.0)
@@ -107,7 +107,7 @@ def test_what_polling_comes_to_decides_on_the_next() -> None:
             connection = await connect(a, b, nursery)
             await trio.testing.wait_all_tasks_blocked()
             log: list[str] = []
-            for kind, expected in ((Polling, "in vain"), (Always, "worthwhile")):
+            for kind, expected in ((Polling, "miss"), (Always, "hit")):
                 b.connections[0]._polling = recorded(kind, log)
                 b.owner.messages.clear()
                 for number in range(3):

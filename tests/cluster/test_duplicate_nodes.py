@@ -9,7 +9,7 @@ import trio
 from meshrt.node.wire import names
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.dialling import DialFailed, TransportConfig, dial
-from meshrt.node.wire.handshake import Identity, Refusal
+from meshrt.node.wire.handshake import Identity, Rejection
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.terms import TermCodec
 from tests.cluster.mesh_programs import COOKIE, Member
@@ -27,7 +27,7 @@ def knock(name: str, at: str) -> DialFailed | None:
                 try:
                     connection = await dial(wire, names.parse(at))
                 except DialFailed as failure:
-                    if failure.refusal != Refusal.ALREADY_CONNECTING:
+                    if failure.rejection != Rejection.ALREADY_CONNECTING:
                         return failure
                 else:
                     connection.abort("it was let in")
@@ -43,7 +43,7 @@ def test_the_first_stays_while_it_lives(member: type[Member]) -> None:
     for _ in range(3):
         failure = knock(b.name, a.name)
         assert failure is not None
-        assert failure.refusal == Refusal.NAME_IN_USE
+        assert failure.rejection == Rejection.NAME_IN_USE
         assert failure.reason == "refused: the name is in use by another live node"
     assert a.nodes() == [b.name]
     assert a.unseen() == []

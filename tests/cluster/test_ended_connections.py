@@ -18,7 +18,7 @@ import trio
 import trio.testing
 
 from meshrt.node.wire.dialling import DialFailed, dial
-from meshrt.node.wire.handshake import Refusal
+from meshrt.node.wire.handshake import Rejection
 from meshrt.node.wire.messages import Ping
 from meshrt.node.wire.names import parse
 from meshrt.node.wire.transport import TlsConnection
@@ -114,11 +114,11 @@ def test_strangers() -> None:
             for _ in range(3):
                 await no_tls(b)
                 await turned_away(replace_cookie(a, "another"), b)
-                b.refusal = (Refusal.ALREADY_CONNECTED, "no")
+                b.rejection = (Rejection.ALREADY_CONNECTED, "no")
                 await turned_away(replace_cookie(a, "secret"), b)
-                b.refusal = None
+                b.rejection = None
             with trio.fail_after(60):
-                while b.listener.strangers:
+                while b.listener.unauthenticated_count:
                     await trio.lowlevel.checkpoint()
             await trio.testing.wait_all_tasks_blocked()
             assert _count(ssl.SSLSocket) == before

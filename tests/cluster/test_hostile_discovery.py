@@ -158,7 +158,7 @@ def test_news_without_end_keeps_no_other_line_from_being_read(
     async def test() -> None:
         host = Host()
         of_strangers: list[str] = []
-        wire = replace(host.wire, report_stranger=Reporter(of_strangers.append))
+        wire = replace(host.wire, report_unauthenticated=Reporter(of_strangers.append))
         finder = DiscoveryTask(host, wire, "seed", 4370, 1000.0)
         for i in range(3 * BURST):
             answers.append(f"10.0.1.{i}")

@@ -54,11 +54,11 @@ def test_members_get_in_while_strangers_keep_coming() -> None:
             thread = threading.Thread(target=flood, args=(b.name.port,))
             thread.start()
             try:
-                while b.listener.strangers < MAX_PENDING_HANDSHAKES // 2:
+                while b.listener.unauthenticated_count < MAX_PENDING_HANDSHAKES // 2:
                     await trio.sleep(0.001)
                 for _ in range(CONNECTIONS):
                     await still_serves(b, a, nursery)
-                    assert b.listener.strangers <= MAX_PENDING_HANDSHAKES
+                    assert b.listener.unauthenticated_count <= MAX_PENDING_HANDSHAKES
             finally:
                 stop.set()
                 await trio.to_thread.run_sync(thread.join)
@@ -138,7 +138,7 @@ def test_a_half_open_connection_is_given_up() -> None:
             await stream.send_eof()
             # Nothing, or what TLS calls an alert.
             assert await read_to_end(stream) in (b"", b"\x15\x03\x03\x00\x02\x022")
-            while b.listener.strangers:
+            while b.listener.unauthenticated_count:
                 await trio.sleep(0.001)
             await still_serves(b, a, nursery)
             assert b.lines == []
@@ -161,9 +161,9 @@ def test_a_wrong_proof_keeps_its_place_for_a_while(monkeypatch: pytest.MonkeyPat
             while not b.lines:
                 await trio.sleep(0.001)
             assert "cookie mismatch" in b.lines[0]
-            assert b.listener.strangers == 1
+            assert b.listener.unauthenticated_count == 1
             await still_serves(b, a, nursery)
-            assert b.listener.strangers == 1
+            assert b.listener.unauthenticated_count == 1
 
     run(test)
 

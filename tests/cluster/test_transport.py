@@ -16,7 +16,7 @@ from meshrt.node.state.name_table import MAX_NAME_LENGTH
 from meshrt.node.wire.admission import MAX_PENDING_HANDSHAKES
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.dialling import DialFailed, bind, dial
-from meshrt.node.wire.handshake import Refusal
+from meshrt.node.wire.handshake import Rejection
 from meshrt.node.wire.messages import (
     MAX_MESSAGE,
     PROTOCOL_VERSION,
@@ -48,7 +48,7 @@ def test_both_ends_know_each_other() -> None:
                 a.name.text, 7, 5, PROTOCOL_VERSION, dialled=False
             )
             assert b.asked == [b.connections[0].peer]
-            assert b.listener.strangers == 0
+            assert b.listener.unauthenticated_count == 0
 
     run(test)
 
@@ -419,7 +419,7 @@ def test_a_wrong_cookie_is_refused_on_both_sides() -> None:
             a.wire = replace(a.wire, identity=replace(a.wire.identity, cookie="wrong"))
             error = await failure(a, b.name)()
             assert not error.tcp
-            assert error.refusal is None
+            assert error.rejection is None
             assert not b.connections
             assert b.lines == [f"mesh node: handshake with {a.name} failed: cookie mismatch\n"]
 
@@ -455,9 +455,9 @@ def test_another_node_than_the_one_dialled() -> None:
 def test_the_listener_refuses() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), _nursery):
-            b.refusal = (Refusal.ALREADY_CONNECTING, b.name.text)
+            b.rejection = (Rejection.ALREADY_CONNECTING, b.name.text)
             error = await failure(a, b.name)()
-            assert error.refusal == Refusal.ALREADY_CONNECTING
+            assert error.rejection == Rejection.ALREADY_CONNECTING
             assert str(error) == f"{b.name} refused: {b.name}"
             assert not b.connections
 
@@ -584,12 +584,12 @@ def test_silent_clients_are_dropped_at_the_deadline() -> None:
             silent = await raw_tcp(b)
             halfway = trio.SSLStream(await raw_tcp(b), client_context(), server_hostname="x")
             await halfway.do_handshake()
-            assert b.listener.strangers == 2
+            assert b.listener.unauthenticated_count == 2
             clock.jump(0.2)
             assert await read_to_end(silent) == b""
             assert await read_to_end(halfway) == b""
             assert clock.current_time() == 0.2
-            assert b.listener.strangers == 0
+            assert b.listener.unauthenticated_count == 0
             await still_serves(b, a, nursery)
 
     run_with_mock_clock(test)
@@ -601,11 +601,11 @@ def test_the_longest_stranger_makes_room() -> None:
             strangers = []
             for count in range(1, MAX_PENDING_HANDSHAKES + 1):
                 strangers.append(await raw_tcp(b))
-                while b.listener.strangers < count:
+                while b.listener.unauthenticated_count < count:
                     await trio.lowlevel.checkpoint()
             await still_serves(b, a, nursery)
             assert await read_to_end(strangers[0]) == b""
-            assert b.listener.strangers == MAX_PENDING_HANDSHAKES - 1
+            assert b.listener.unauthenticated_count == MAX_PENDING_HANDSHAKES - 1
             with trio.move_on_after(0.05) as scope:
                 await read_to_end(strangers[1])
             assert scope.cancelled_caught
@@ -665,7 +665,7 @@ def test_a_relay_between_two_tls_sessions_is_rejected() -> None:
             # The victim believes the relay's address to be b's.
             name = replace(b.name, port=port)
             error = await failure(a, name)()
-            assert error.refusal is None
+            assert error.rejection is None
             assert len(seen) >= 3  # HELLO, CHALLENGE and the first proof did pass
             assert not b.connections
             assert [line for line in b.lines if "cookie mismatch" in line]

@@ -21,8 +21,8 @@ from meshrt.node.wire.handshake import (
     Hello,
     Identity,
     Initiator,
-    Refusal,
     Refused,
+    Rejection,
 )
 from meshrt.node.wire.messages import MESSAGES, Message, ProtocolError
 from meshrt.node.wire.terms import UnknownType
@@ -270,7 +270,7 @@ def check_any(data: bytes) -> None:
 def _accept_or_reject(rng: random.Random, variant: int, machine: Initiator | Acceptor) -> None:
     assert isinstance(machine, Acceptor)
     if variant != 9 and rng.random() < 0.1:
-        event = machine.refuse(rng.choice(list(Refusal)), "no")
+        event = machine.refuse(rng.choice(list(Rejection)), "no")
         assert isinstance(event, Refused)
     else:
         machine.accept()

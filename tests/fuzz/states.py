@@ -265,7 +265,7 @@ class World:
     def _exit(self, number: int) -> None:
         if len(self.alive) > 1:
             self.alive.discard(number)
-            self.cluster.process_gone(number, CRASH, self.now)
+            self.cluster.process_exited(number, CRASH, self.now)
             self.cluster.links.exit(number, wellformed.pid(self.rng), CRASH, True)
 
     # Final checks

@@ -113,7 +113,7 @@ class SimulatedCalls:
             self._answer(performed, False, None, "panic: it fails")
         self._node.exit(number, _NORMAL)
 
-    def process_gone(self, number: int, reason: WireReason) -> None:
+    def process_exited(self, number: int, reason: WireReason) -> None:
         """A process of this node has ended; it may have performed a call."""
         performed = self._running.pop(number, None)
         if performed is not None:

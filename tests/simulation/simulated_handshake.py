@@ -7,7 +7,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from meshrt.node.discovery_task import PROOF_TIME
-from meshrt.node.handshake_errors import outcome_of_refusal, refusal_of
+from meshrt.node.handshake_errors import outcome_of_rejection, rejection_for
 from meshrt.node.state.session import Outcome
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.handshake import (
@@ -18,7 +18,7 @@ from meshrt.node.wire.handshake import (
     Initiator,
     Refused,
 )
-from meshrt.node.wire.handshake import Refusal as WireRefusal
+from meshrt.node.wire.handshake import Rejection as WireRefusal
 from tests.simulation.simulated_network import Stream
 
 if TYPE_CHECKING:
@@ -79,20 +79,20 @@ class Accepting(Handshake):
             self._established(event)
         elif isinstance(event, Hello):
             peer = event.peer
-            refusal = refusal_of(
+            rejection = rejection_for(
                 self._node.cluster.admit(peer.name, peer.creation), self._node.name
             )
-            if refusal is None:
+            if rejection is None:
                 self._acceptor.accept()
             else:
-                self._refused(self._acceptor.refuse(*refusal))
+                self._refused(self._acceptor.refuse(*rejection))
         else:
             self._refused(event)
 
     def _confirm(self, peer: PeerInfo) -> tuple[WireRefusal, str] | None:
-        refusal = self._node.cluster.confirm(peer.name, peer.creation, self._node.now)
+        rejection = self._node.cluster.confirm(peer.name, peer.creation, self._node.now)
         self._node.flush()
-        return refusal_of(refusal, self._node.name)
+        return rejection_for(rejection, self._node.name)
 
     def _refused(self, event: Refused) -> None:
         self._stream.send(self._machine.data_to_send())
@@ -122,7 +122,7 @@ class Dialling(Handshake):
             self._established(event)
         elif isinstance(event, Refused):
             super()._give_up(event.text)
-            self._fail(outcome_of_refusal(event.reason), event.text)
+            self._fail(outcome_of_rejection(event.reason), event.text)
 
     def _give_up(self, reason: str) -> None:
         if not self._over:
@@ -152,7 +152,7 @@ class Finding(Handshake):
         if isinstance(event, Established):
             self._established(event)
         elif isinstance(event, Refused):
-            self._end(outcome_of_refusal(event.reason), event.text)
+            self._end(outcome_of_rejection(event.reason), event.text)
 
     def _give_up(self, reason: str) -> None:
         self._end(Outcome.REFUSED, reason)

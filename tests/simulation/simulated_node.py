@@ -305,8 +305,8 @@ class SimulatedNode:
         process.alive, process.reason = False, reason
         for key in [key for key, (caller, _) in self._calls.items() if caller == number]:
             del self._calls[key], self.open_calls[key]
-        self.calls.process_gone(number, reason)
-        self.cluster.process_gone(number, reason, self.now)
+        self.calls.process_exited(number, reason)
+        self.cluster.process_exited(number, reason, self.now)
         self.flush()
         for pid in sorted(process.links, key=str):
             self.cluster.links.exit(number, pid, reason, True)

@@ -207,8 +207,8 @@ def test_two_live_nodes_with_one_name() -> None:
     assert codes == [-3] * 3
     assert before == {str(node): str(node.node_events) for node in cluster.living()}
     assert cluster.network.messages - messages < 20
-    refusal = "rejected a duplicate node named c@h: the original is still alive"
-    assert [node.reports for node in (a, b, c)] == [[refusal], [refusal], []]
+    rejection = "rejected a duplicate node named c@h: the original is still alive"
+    assert [node.reports for node in (a, b, c)] == [[rejection], [rejection], []]
     assert second.reports[0] == "cannot connect to a@h: the name is in use by another live node"
     cluster.nodes["c@h"] = second
     c.stop()

@@ -37,7 +37,7 @@ def build(options: argparse.Namespace, disabled: frozenset[str]) -> int:
             artifact.write_runnable(program, second)
         artifact.write_unpacked(program, artifact.unpacked_directory(options.path, output))
     except ProjectError as error:
-        return reporter.refusal(error)
+        return reporter.project_error(error)
     reporter.status(f"  Compiled: {output}")
     return 0
 

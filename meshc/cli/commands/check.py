@@ -38,7 +38,7 @@ def check(
     try:
         missing = missing_packages(inputs)
     except ProjectError as error:
-        return reporter.refusal(error)
+        return reporter.project_error(error)
     key = f"{cache.key_of(inputs)}-{needs_main:d}{hints:d}"
     if not python and cache.fetch(key) is not None:
         reporter.diagnostics(missing)
@@ -46,7 +46,7 @@ def check(
     try:
         found, problem = _findings(inputs, needs_main, hints, python)
     except ProjectError as error:
-        return reporter.refusal(error)
+        return reporter.project_error(error)
     if any(each.severity == "error" for each in found):
         return reporter.failure("Compilation failed due to errors above.", found)
     if problem is not None:
@@ -91,7 +91,7 @@ def watch(path: str, *, no_color: bool = False, hints: bool = False, python: boo
         try:
             status = check(discover(path), reporter, hints=hints, python=python)
         except ProjectError as error:
-            status = reporter.refusal(error)
+            status = reporter.project_error(error)
         # A check creates reference cycles and disables the garbage collector.
         gc.collect()
         reporter.status("")
@@ -121,12 +121,16 @@ def _findings(
         return [], workspace.problem
     found += [each for analysis in analyses.values() for each in analysis.diagnostics]
     if hints:
-        from meshc.tools.ide.call_deadlocks import circular_calls
+        from meshc.tools.ide.call_deadlocks import call_cycle_hints
         from meshc.tools.ide.message_flow import lost_messages
         from meshc.tools.ide.unused_names import unused_names
 
         for analysis in analyses.values():
-            found += [*unused_names(analysis), *lost_messages(analysis), *circular_calls(analysis)]
+            found += [
+                *unused_names(analysis),
+                *lost_messages(analysis),
+                *call_cycle_hints(analysis),
+            ]
     if python and not any(each.severity == "error" for each in found):
         from meshc.tools.python_signatures.checking import InspectionTimeout, check_signatures
 

@@ -7,20 +7,20 @@ from functools import partial
 from typing import Any
 
 from meshc.cli.commands import cluster_continuity
-from meshc.cli.node_client import json_text, show_answers, table
-from meshrt.node.admin_client import ask_status
+from meshc.cli.node_client import json_text, show_replies, table
+from meshrt.node.admin_client import query_status
 from meshrt.node.wire.peer_log import printable
 
 
 def cluster(options: argparse.Namespace) -> int:
     """Run the command and return the exit status. With `--watch`, repeat until interrupted."""
-    return show_answers("cluster", options, partial(_answer, options), options.watch)
+    return show_replies("cluster", options, partial(_answer, options), options.watch)
 
 
 def _answer(options: argparse.Namespace, cookie: str, timeout: float) -> str:
     target = options.target
     if options.action == "status":
-        status = ask_status(target, cookie, timeout)
+        status = query_status(target, cookie, timeout)
         return _json(as_json(target, status), options) if options.json else as_text(target, status)
     limit = cluster_continuity.LIMIT if options.limit is None else options.limit
     found = cluster_continuity.ask(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from meshrt.node.admin_client import AdminRequestError, ask_about
+from meshrt.node.admin_client import AdminRequestError, query_subject
 from meshrt.node.wire.peer_log import printable
 
 LIMIT = 100
@@ -17,7 +17,7 @@ def ask(subject: str, key: str, limit: int, target: str, cookie: str, timeout: f
     Raises:
         AdminRequestError: The request failed, or the node has no record of `key`.
     """
-    found = ask_about(subject, key, limit, target, cookie, timeout)
+    found = query_subject(subject, key, limit, target, cookie, timeout)
     if key and found["record"] is None:
         raise AdminRequestError(f"{target} has no record of {key}")
     return {"target": target, **found}

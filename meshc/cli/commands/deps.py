@@ -50,7 +50,7 @@ def install(directory: str, *, update: bool = False, registry: str | None = None
         packages.remove_others(found)
         packages.lock()
     except ProjectError as error:
-        return reporter.refusal(error)
+        return reporter.project_error(error)
     except OSError as error:
         path = error.filename or directory
         return reporter.failure(f"Failed to write '{path}': {error.strerror or error}")
@@ -88,7 +88,7 @@ class _Packages:
             directory, locked = locate[wish.dependency.kind](wish)
         except InvalidPackage as error:
             message = f"the package `{wish.dependency.name}` cannot be unpacked: {error}"
-            raise wish.refusal(message, "this package") from None
+            raise wish.dependency_error(message, "this package") from None
         self.found.append(locked)
         return directory
 

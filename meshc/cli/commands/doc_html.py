@@ -27,13 +27,13 @@ def site(directory: str, project: str | None, *, no_color: bool = False) -> int:
         except CompilationFailed as failed:
             return reporter.failure(str(failed), failed.diagnostics)
         except ProjectError as error:
-            return reporter.refusal(error)
+            return reporter.project_error(error)
         title = Path(project).resolve().stem
     modules = [] if analysis is None else analysis.modules
     try:
         count = write_site(Path(directory), title, modules)
     except ProjectError as error:
-        return reporter.refusal(error)
+        return reporter.project_error(error)
     except OSError as error:
         return reporter.failure(f"cannot write the site: {error.strerror}: '{error.filename}'")
     reporter.status(f"wrote {count} pages; open {os.path.join(directory, 'index.html')}")

@@ -10,7 +10,7 @@ from itertools import takewhile
 from time import monotonic
 from typing import NamedTuple
 
-from meshc.cli.commands.fmt_cache import FormattedTexts
+from meshc.cli.commands.fmt_cache import FormattedSources
 from meshc.cli.report import Reporter
 from meshc.confinement import find_files
 from meshc.discovery import TEST_SUFFIX, ProjectError, project_root
@@ -43,7 +43,7 @@ def format_paths(paths: Sequence[str], options: Options, reporter: Reporter | No
         finally:
             run.texts.save()
     except ProjectError as error:
-        return run.reporter.refusal(error)
+        return run.reporter.project_error(error)
     return run.finish(len(files))
 
 
@@ -71,7 +71,7 @@ class _Run:
     def __init__(self, options: Options, reporter: Reporter) -> None:
         self.options = options
         self.reporter = reporter
-        self.texts = FormattedTexts(f"{options.width} {options.indent}")
+        self.texts = FormattedSources(f"{options.width} {options.indent}")
         self.dry_run = options.check or options.diff
         self.changed = 0
         self.broken = 0

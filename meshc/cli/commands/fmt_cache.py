@@ -20,7 +20,7 @@ LIMIT = 100_000
 _NAME = "formatted"
 
 
-class FormattedTexts:
+class FormattedSources:
     """The set of sources that are known to be formatted in one style. `save` persists additions."""
 
     def __init__(self, style: str) -> None:

@@ -9,8 +9,8 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from meshc.cli.node_client import json_text, show_answers, table
-from meshrt.node.admin_client import ask_about
+from meshc.cli.node_client import json_text, show_replies, table
+from meshrt.node.admin_client import query_subject
 from meshrt.node.wire.peer_log import printable
 
 _REFRESH_SECONDS = 1.0
@@ -35,7 +35,7 @@ def observe(options: argparse.Namespace) -> int:
             lines = fitted(lines, *shutil.get_terminal_size())
         return "".join(f"{line}\n" for line in lines)
 
-    return show_answers("observe", options, ask, _REFRESH_SECONDS if live else None)
+    return show_replies("observe", options, ask, _REFRESH_SECONDS if live else None)
 
 
 def _query(
@@ -44,7 +44,7 @@ def _query(
     subject, key = ("messages", options.process) if options.process else ("processes", options.by)
 
     def ask() -> dict[str, Any]:
-        return ask_about(subject, key, options.limit, options.target, cookie, timeout)
+        return query_subject(subject, key, options.limit, options.target, cookie, timeout)
 
     found = ask()
     if wait_for_sample and any(process["time"] is None for process in found.get("processes", ())):

@@ -31,7 +31,7 @@ def run(
     except ProjectError as error:
         from meshc.cli.report import Reporter
 
-        return Reporter(json=json, no_color=no_color).refusal(error)
+        return Reporter(json=json, no_color=no_color).project_error(error)
     key = key_of(inputs, disabled=disabled)
     program = fetch(key)
     if program is None or (json and program.warnings[0]):

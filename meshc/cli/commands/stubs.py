@@ -25,7 +25,7 @@ def stubs(path: str, output: str | None, *, no_color: bool = False) -> int:
     except CompilationFailed as failed:
         return reporter.failure(str(failed), failed.diagnostics)
     except ProjectError as error:
-        return reporter.refusal(error)
+        return reporter.project_error(error)
     reporter.diagnostics(analysis.warnings)
     base = os.path.dirname(os.path.abspath(path)) if output is None else output
     for relative, text in stub_files(bindings(analysis, inputs, package_name(path))).items():
@@ -40,7 +40,7 @@ def stubs(path: str, output: str | None, *, no_color: bool = False) -> int:
             with open(file, "w", encoding="utf-8") as stub:
                 stub.write(text)
         except ProjectError as error:
-            return reporter.refusal(error)
+            return reporter.project_error(error)
         except OSError as error:
             return reporter.failure(f"Failed to write '{file}': {error.strerror or error}")
         reporter.status(file if output is not None else os.path.relpath(file))

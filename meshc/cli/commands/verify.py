@@ -24,7 +24,7 @@ def verify(path: str, *, jobs: int = 1, no_color: bool = False) -> int:
             raise ProjectError(f"'{path}' is not a directory")
         inputs = discover(path)
     except ProjectError as error:
-        return reporter.refusal(error)
+        return reporter.project_error(error)
     checked = check(inputs, reporter)
     formatted = fmt.format_paths([path], fmt.Options(check=True, no_color=no_color), reporter)
     if checked:

@@ -44,7 +44,7 @@ def execute(options: argparse.Namespace) -> int:
     try:
         inputs = discover(options.path)
     except ProjectError as error:
-        return reporter.refusal(error)
+        return reporter.project_error(error)
     from meshc.cli.commands.check import check
 
     return check(inputs, reporter, hints=options.hints, python=options.python)

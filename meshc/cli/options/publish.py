@@ -39,5 +39,5 @@ def execute(options: argparse.Namespace) -> int:
     try:
         reporter.status(f"  Published: {publish(options.path, registry)}")
     except ProjectError as error:
-        return reporter.refusal(error)
+        return reporter.project_error(error)
     return 0

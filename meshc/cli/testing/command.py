@@ -60,7 +60,7 @@ def _run(path: str | None, options: Options, reporter: Reporter, changed: set[st
             return _nothing(options, reporter, NO_FILES)
         project = project_modules(selection.root)
     except ProjectError as error:
-        return reporter.refusal(error)
+        return reporter.project_error(error)
     files = selection.files
     if options.seed is not None:
         Random(options.seed).shuffle(files)

@@ -169,8 +169,8 @@ class Runner:
                     case "begins", str(name), int(place):
                         if events is not None:
                             events.begins(name, place)
-                    case "tested", int(written), *told:
-                        test = TestResult(*told)
+                    case "tested", int(written), *result_fields:
+                        test = TestResult(*result_fields)
                         result.tests.append(test)
                         if events is not None:
                             events.tested(test, written)

@@ -465,10 +465,12 @@ def _remote_start(f: Lowerer, node: tree.Call, remote: RemoteStart, out: Stateme
     local node.
     """
     py = f.py
-    first = 2 if remote.manner == "call_within" else 1
+    first = 2 if remote.operation == "call_within" else 1
     values = f.values([*node.args[:first], *node.args[first + 1 :]], out)
     where, args = values[:first], values[first:]
-    helper = f.module.names.import_name("meshrt.std.node", remote.manner, "node_" + remote.manner)
+    helper = f.module.names.import_name(
+        "meshrt.std.node", remote.operation, "node_" + remote.operation
+    )
     called = [wire_name(remote.target), remote.target.arity, remote.signature]
     if remote.result:
         values = [*where, *map(py.constant, [*called, remote.result]), py.tuple_(args)]

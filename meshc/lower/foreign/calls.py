@@ -47,8 +47,8 @@ class _Call:
         unit = f.unit
         name = unit.name if isinstance(unit, tree.FunctionDef) else unit[1]  # type: ignore[index]
         self.function = str(name).rpartition(".")[2]
-        self.is_apart = f.suspends
-        self.conversions = Conversions(f, self.function, is_apart=self.is_apart)
+        self.crosses_threads = f.suspends
+        self.conversions = Conversions(f, self.function, crosses_threads=self.crosses_threads)
         self.result = self.signature.result
         self.error: Type | None = None
         if (
@@ -64,14 +64,14 @@ class _Call:
         attempt: Statements = []
         if "with" in self.node.options:
             attempt.append(self.managed(expression))
-        elif self.is_apart:
+        elif self.crosses_threads:
             self.offload(expression, out, attempt)
         else:
             self.checked(expression, attempt)
         failure = self.f.names.claim("failure")
         # When the call suspends, the runtime distinguishes Python exceptions from process
         # termination, which must not be caught here.
-        caught = "Exception" if self.is_apart else "BaseException"
+        caught = "Exception" if self.crosses_threads else "BaseException"
         out.append(self.f.py.attempt(attempt, caught, failure, [self.on_failure(failure)]))
 
     def runtime(self, module: str, name: str) -> str:
@@ -94,7 +94,7 @@ class _Call:
                 continue
             local = ast.unparse(self.f.env[name].value)
             text = self.conversions.to_python(type_, local)
-            if text != local and (self.is_apart or uses.count(name) > 1):
+            if text != local and (self.crosses_threads or uses.count(name) > 1):
                 converted = self.f.names.claim(name)
                 out.append(self.f.py.assign(converted, parse_expression(self.f, text)))
                 text = converted
@@ -153,7 +153,7 @@ class _Call:
             f, f"lambda {name}: {self.conversions.from_python(type_.params[0], name)}"
         )
         arguments = [converted, f.env[body].value]
-        if self.is_apart:
+        if self.crosses_threads:
             make = py.lambda_(py.arguments([]), expression)
             entry = self.runtime("threaded_context_managers", "managed")
             result = py.yield_from(py.call(entry, [py.name("me"), make, *arguments]))

@@ -38,14 +38,14 @@ _PLAIN = frozenset({*_CLASSES, "Atom"})
 class Conversions:
     """A generator of conversion code for one foreign function.
 
-    `function` is the name shown in error messages. If `is_apart` is true, the Python code and the
-    iterators that it returns run in a separate thread.
+    `function` is the name shown in error messages. If `crosses_threads` is true, the Python code
+    and the iterators that it returns run in a separate thread.
     """
 
-    def __init__(self, f: Lowerer, function: str, *, is_apart: bool) -> None:
+    def __init__(self, f: Lowerer, function: str, *, crosses_threads: bool) -> None:
         self.f = f
         self.function = function
-        self.is_apart = is_apart
+        self.crosses_threads = crosses_threads
 
     def runtime(self, name: str, module: str = _CONVERT) -> str:
         """Import a name from the runtime and return its global name."""
@@ -124,7 +124,9 @@ class Conversions:
             if converted != result:
                 called = f"(lambda {result}: {converted})({called})"
             function = bound(own, value, f"lambda {', '.join(names)}: {called}")
-        module = "meshrt.python.thread" if self.is_apart else "meshrt.python.exception_mapping"
+        module = (
+            "meshrt.python.thread" if self.crosses_threads else "meshrt.python.exception_mapping"
+        )
         guarded = self.f.names.claim("function")
         listed = ", ".join(names)
         wrapper = bound(
@@ -232,7 +234,9 @@ class Conversions:
 
     def _iterator(self, type_: TCon, value: str) -> str:
         made = self.runtime("Iter", "meshrt.values.collections.iter")
-        module = "meshrt.python.thread" if self.is_apart else "meshrt.python.exception_mapping"
+        module = (
+            "meshrt.python.thread" if self.crosses_threads else "meshrt.python.exception_mapping"
+        )
         iterator = f"{self.runtime('to_iterator')}({value})"
         items = f"{self.runtime('pulled', module)}({iterator}, {self.function!r})"
         name = self.f.names.claim("item")
@@ -258,7 +262,7 @@ class Conversions:
     def _of_module(self) -> Conversions:
         """Return a `Conversions` for generating a module-level helper."""
         f = Lowerer(self.f.module, Locals(self.f.module.names, None), None, False)
-        return self.__class__(f, self.function, is_apart=self.is_apart)
+        return self.__class__(f, self.function, crosses_threads=self.crosses_threads)
 
     # ------------------------------------------------------------------ user-defined types
 

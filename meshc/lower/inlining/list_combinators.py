@@ -266,7 +266,7 @@ def _assigning(f: Lowerer, body: Statements, whole: str, parts: Sequence[str]) -
     """Rewrite the assignments to `whole` in `body` as assignments to the loop variables `parts`."""
     out: Statements = []
     for statement in body:
-        before = f.py.beside(statement)
+        before = f.py.move_to(statement)
         match statement:
             case ast.If() | ast.For() | ast.While():
                 inner = _assigning(f, statement.body, whole, parts) or [f.py.pass_()]

@@ -67,7 +67,7 @@ def merge_cycle(
 ) -> list[ast.FunctionDef]:
     """Merge a cycle into a loop called `name`. Return the entry stubs, followed by the loop."""
     py = f.py
-    before = py.beside(functions[0])
+    before = py.move_to(functions[0])
     functions = _rename_captures(f, functions)
     at = f.names.claim("turn")
     params = list(dict.fromkeys(arg.arg for made in functions for arg in made.args.args))
@@ -149,7 +149,7 @@ class _LoopEntry:
 
     def entry(self, made: ast.FunctionDef) -> ast.FunctionDef:
         """Return the stub that replaces `made` for outside callers."""
-        before = self.py.beside(made)
+        before = self.py.move_to(made)
         call = self.loop_call(made, [self.py.name(arg.arg) for arg in made.args.args])
         entry = self.py.function(made.name, made.args, [self.py.return_(call)])
         entry.decorator_list = made.decorator_list
@@ -169,7 +169,7 @@ class _LoopEntry:
         places = [self.params.index(arg.arg) for arg in made.args.args]
         if places != sorted(places):
             return None
-        before = self.py.beside(node)
+        before = self.py.move_to(node)
         call = self.loop_call(made, [rewritten(value, self.direct) for value in node.args])
         self.py.back(before)
         return call
@@ -202,7 +202,7 @@ class _Loop:
         for statement in statements:
             target = self._target(statement)
             if target is not None and target[0].name != own:
-                before = py.beside(statement)
+                before = py.move_to(statement)
                 out += [*self._moves(*target), py.assign(self.at, py.constant(target[0].name))]
                 out.append(leave)
                 py.back(before)

@@ -25,7 +25,7 @@ from meshc.lower.pyast.rewriting import (
 def as_loop(py: AstBuilder, body: Statements) -> Statements:
     """Wrap `body` in a loop. Every path through `body` must continue or exit the function."""
     body = augmented(py, drop_redundant_continues(py, body))
-    before = py.beside(body[0]) if body else py.place
+    before = py.move_to(body[0]) if body else py.place
     loop = TailLoop(**vars(py.forever(body)))
     py.back(before)
     return [loop]
@@ -55,7 +55,7 @@ def drop_redundant_continues(
             if not rest:
                 then = drop_redundant_continues(py, then)
                 orelse = drop_redundant_continues(py, orelse, is_elif=True)
-                before = py.beside(statement)
+                before = py.move_to(statement)
                 out.extend(_branches(py, statement.test, then, orelse, is_elif and not out))
                 py.back(before)
                 break
@@ -94,7 +94,7 @@ def augmented(py: AstBuilder, body: Statements) -> Statements:
         elif pair is not None:
             name, value = pair
             if isinstance(value, ast.BinOp) and is_name(value.left, name):
-                before = py.beside(statement)
+                before = py.move_to(statement)
                 statement = py.changed(name, value.op, value.right)
                 py.back(before)
         out.append(statement)

@@ -70,7 +70,7 @@ def prepend_collected(f: Lowerer, front: str, body: Statements) -> Statements:
             return None
         if isinstance(node.value, ast.Call) and is_name(node.value.func, "panic"):
             return node
-        before = py.beside(node)
+        before = py.move_to(node)
         rest, items = node.value, py.name(front)
         if is_empty_list(rest):
             whole = f.adopted(items)

@@ -90,7 +90,7 @@ class AstBuilder:
         self.place = place
         return before
 
-    def beside(self, node: ast.stmt | ast.expr) -> dict[str, Any]:
+    def move_to(self, node: ast.stmt | ast.expr) -> dict[str, Any]:
         """Move to the position of `node`. Return the previous position, to be passed to `back`."""
         before = self.place
         self.place = {"lineno": node.lineno, "col_offset": node.col_offset}

@@ -58,7 +58,7 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     "meshrt.std.list_search": ("place_in",),
     "meshrt.std.range": ("stepped",),
     "meshrt.std.string_lazy_split": (
-        "each_behind", "each_but_first", "each_line", "each_piece", "each_word", "split_at",
+        "each_behind", "each_but_first", "each_line", "each_split", "each_word", "split_at",
         "split_at_blanks", "split_at_lines",
     ),
     "meshrt.values.to_string": ("WHITE_SPACE",),

@@ -90,7 +90,7 @@ class _Rewriter:
         out: Statements = []
         outer = self._copies
         for node in body:
-            before = py.beside(node)
+            before = py.move_to(node)
             if isinstance(node, ast.For | ast.While):
                 self._forget(node)
             if isinstance(node, ast.If | ast.For | ast.While):
@@ -144,7 +144,7 @@ class _Rewriter:
         made = with_parts(node, self._expression)
         if not isinstance(made, ast.Call | ast.Compare | ast.Subscript):
             return made
-        before = self._f.py.beside(made)
+        before = self._f.py.move_to(made)
         result = self._direct(made, self._change(node), is_owned=node in self._sites)
         self._f.py.back(before)
         return result  # type: ignore[return-value]
@@ -176,7 +176,7 @@ class _Rewriter:
 
     def _hoisting(self, node: ast.expr, out: Statements) -> ast.expr:
         """Hoist in-place updates into `out`, and return the remaining expression."""
-        before = self._f.py.beside(node)
+        before = self._f.py.move_to(node)
         change = self._change(node)
         result: ast.expr
         match node:

@@ -28,7 +28,7 @@ def as_extension(py: AstBuilder, loop: ast.For) -> ast.stmt | None:
         return None
     if not isinstance(function.value, ast.Name) or mentions(loop.iter, function.value.id):
         return None
-    before = py.beside(loop)
+    before = py.move_to(loop)
     made = py.change(function.value, "extend", [as_python(loop.iter)])
     py.back(before)
     return made

@@ -25,9 +25,9 @@ from meshc.optimize.unboxing.shapes import (
     Sites,
     add_flags,
     escape,
-    made_of,
     part,
     sequence,
+    shape_with_parts,
     table,
     unify,
 )
@@ -116,7 +116,7 @@ class _Inference(Operations):
             outer, self._result = self._result, Shape()
             self._block(node.body)
             parts[RESULT], self._result = self._result, outer
-        shape = made_of(parts)
+        shape = shape_with_parts(parts)
         decorators = getattr(node, "decorator_list", ())
         return escape(shape, *map(self.value, decorators)) if decorators else shape
 
@@ -128,7 +128,7 @@ class _Inference(Operations):
         """
         own = {each.arg for each in node.args.args}
         names = loaded_names(node).intersection(self._variables) - own
-        captured = made_of({(node, name): self._variables[name] for name in sorted(names)})
+        captured = shape_with_parts({(node, name): self._variables[name] for name in sorted(names)})
         return unify(self._function(node), captured)
 
     # ------------------------------------------------------------ statements
@@ -214,7 +214,7 @@ class _Inference(Operations):
                 empty.size = 0
                 return self.site(node, [], empty)
             case ast.Name(name) if name in self._failed:
-                return made_of({(ERR, "_0"): part(self._name(name), (ERR, "_0"))})
+                return shape_with_parts({(ERR, "_0"): part(self._name(name), (ERR, "_0"))})
             case ast.Name(name):
                 return self._name(name)
             case ast.Call():
@@ -244,7 +244,7 @@ class _Inference(Operations):
                 self.value(operand)
                 return None
             case ast.Tuple(items) if not any(isinstance(item, ast.Starred) for item in items):
-                return made_of(dict(enumerate(map(self.value, items))))
+                return shape_with_parts(dict(enumerate(map(self.value, items))))
             case ast.List(items):
                 return sequence(unify(*map(self.value, items)))
             case ast.Dict(keys, values):
@@ -309,7 +309,7 @@ class _Inference(Operations):
             made = self._classes.get(function.id)
             if made is not None:
                 labels = [(made.owner, slot) for slot in made.labels]
-                return made_of(dict(zip(labels, map(self.value, node.args), strict=True)))
+                return shape_with_parts(dict(zip(labels, map(self.value, node.args), strict=True)))
             if function.id not in self.tracked:
                 return self.function(node, function.id)
         called = self.value(function)

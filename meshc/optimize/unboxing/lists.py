@@ -193,7 +193,7 @@ class Lists:
             ):
                 if isinstance(whole, ast.Name) or not contains([item], (ast.Call,)):
                     # A panic must name the line of the call, not that of the statement.
-                    before = self.py.beside(node)
+                    before = self.py.move_to(node)
                     change = self._change(name, whole, index, item)
                     self.py.back(before)
                     if change is not None:

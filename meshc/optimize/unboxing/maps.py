@@ -88,12 +88,16 @@ class Tables(Lists):
                 ),
                 ast.Call(ast.Name("item_appended"), [ast.Name(same), item]),
                 ast.List([first]),
-            ) if same == name and _is_alike(first, item) and not mentions(item, name):
+            ) if same == name and _is_equivalent(first, item) and not mentions(item, name):
                 pass
             case _:
                 return None
-        is_entry = isinstance(target, ast.Subscript) and is_stable(table)
-        if not is_entry or not _is_alike(target.value, table) or not _is_alike(target.slice, key):  # type: ignore[attr-defined]
+        if (
+            not isinstance(target, ast.Subscript)
+            or not is_stable(table)
+            or not _is_equivalent(target.value, table)
+            or not _is_equivalent(target.slice, key)
+        ):
             return None
         # `setdefault` creates the entry before the item is evaluated, which must be unobservable.
         if (
@@ -120,5 +124,5 @@ class Tables(Lists):
         return made if bare_kind(site.result) else self.table_of(made, is_map=is_map)
 
 
-def _is_alike(one: ast.expr, other: ast.expr) -> bool:
+def _is_equivalent(one: ast.expr, other: ast.expr) -> bool:
     return ast.dump(one) == ast.dump(other)

@@ -29,10 +29,10 @@ from meshc.optimize.unboxing.shapes import (
     bare_kind,
     escape,
     has,
-    made_of,
     on_cycles,
     part,
     sequence,
+    shape_with_parts,
     table,
     unify,
     with_all_parts,
@@ -138,9 +138,9 @@ class Operations:
                 escape(*map(self.value, length))
                 return sequence(self.items(items))
             case "enumerate", [items]:
-                return sequence(made_of({1: self.items(items)}))
+                return sequence(shape_with_parts({1: self.items(items)}))
             case "zip", lists:
-                return sequence(made_of(dict(enumerate(map(self.items, lists)))))
+                return sequence(shape_with_parts(dict(enumerate(map(self.items, lists)))))
             case (
                 (
                     (
@@ -328,7 +328,7 @@ class Operations:
             case (("keys" | "values" | "pairs"), []):
                 add_flags(own, ITERATED)
                 value = part(own, AT)
-                pair = made_of({0: UNKNOWN, 1: value})
+                pair = shape_with_parts({0: UNKNOWN, 1: value})
                 return sequence({"keys": UNKNOWN, "values": value, "pairs": pair}[name])
             case "with_values", [values]:
                 add_flags(own, ITERATED)

@@ -54,7 +54,7 @@ class _Rewriter(Tables):
     def block(self, body: Statements) -> Statements:
         out: Statements = []
         for node in body:
-            before = self.py.beside(node)
+            before = self.py.move_to(node)
             self._statement(node, out)
             if node is body[-1] and not out:
                 out.append(self.py.pass_())
@@ -102,7 +102,7 @@ class _Rewriter(Tables):
         site = self.sites.get(node)
         if isinstance(node, ast.Name) and site is None:
             return node
-        before = self.py.beside(node)
+        before = self.py.move_to(node)
         made = (site and self._at_site(node, site)) or self._rewrite_children(node)
         self.py.back(before)
         if made is not node and node in self.f.module.positions:

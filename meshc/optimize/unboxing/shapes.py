@@ -81,7 +81,7 @@ def part(whole: Shape | None, label: Hashable) -> Shape | None:
     return found
 
 
-def made_of(parts: dict[Hashable, Shape | None], facts: int = 0) -> Shape:
+def shape_with_parts(parts: dict[Hashable, Shape | None], facts: int = 0) -> Shape:
     """Return the shape of a new value with the given parts."""
     shape = Shape(facts, ANY_SIZE)
     shape.parts = {label: of for label, of in parts.items() if of is not None}
@@ -91,12 +91,12 @@ def made_of(parts: dict[Hashable, Shape | None], facts: int = 0) -> Shape:
 def sequence(item: Shape | None, facts: int = 0) -> Shape:
     """Return the shape of a new list or other sequence with items of shape `item`."""
     item = item or Shape()
-    return made_of({EACH: item, AT: item}, facts)
+    return shape_with_parts({EACH: item, AT: item}, facts)
 
 
 def table(value: Shape | None, facts: int = 0) -> Shape:
     """Return the shape of a new dict, map or set. Keys are hashed, so they are not tracked."""
-    return made_of({EACH: UNKNOWN, AT: value or Shape()}, facts)
+    return shape_with_parts({EACH: UNKNOWN, AT: value or Shape()}, facts)
 
 
 def unify(*shapes: Shape | None) -> Shape | None:

@@ -18,8 +18,8 @@ from meshc.optimize.unboxing.shapes import (
     UNKNOWN,
     Shape,
     Site,
-    made_of,
     sequence,
+    shape_with_parts,
     table,
     unify,
 )
@@ -131,10 +131,10 @@ class _Instance:
                 moves = self._name in _MOVING or (is_first and self._name in _FIRST_MOVING)
                 return self._variables.setdefault(type_, Shape() if moves else UNKNOWN)
             case TTuple(items):
-                return made_of(dict(enumerate(map(self.of, items))))
+                return shape_with_parts(dict(enumerate(map(self.of, items))))
             case TFun(params, result):
                 parts = {argument(at): self.of(each) for at, each in enumerate(params)}
-                return made_of({**parts, RESULT: self.of(result)})
+                return shape_with_parts({**parts, RESULT: self.of(result)})
             case TCon("List", [item], None):
                 shape = sequence(self.of(item), facts | LIST)
             case TCon("Map", [_, value], None):
@@ -143,7 +143,7 @@ class _Instance:
                 shape = table(None, facts | SET)
             case TCon("Option" | "Result" as name, args, None):
                 payloads = zip(_PAYLOADS[name], args, strict=True)
-                return made_of({(owner, "_0"): self.of(of) for owner, of in payloads})
+                return shape_with_parts({(owner, "_0"): self.of(of) for owner, of in payloads})
             case _:
                 return UNKNOWN
         if is_given:

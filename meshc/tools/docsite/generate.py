@@ -13,7 +13,7 @@ from meshc.confinement import writable
 from meshc.tools.docsite.guide_sources import documents
 from meshc.tools.docsite.library import library_section
 from meshc.tools.docsite.markdown import rendered
-from meshc.tools.docsite.page import Entry, Page, Section, search_index, written_page
+from meshc.tools.docsite.page import Entry, Page, Section, render_page, search_index
 from meshc.tools.docsite.project import project_section
 from meshc.types.typed import TypedModule
 
@@ -69,7 +69,7 @@ def write_site(directory: Path, title: str, modules: list[TypedModule]) -> int:
     for page in pages:
         path = output(page.path)
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(written_page(page, sections, NAME), encoding="utf-8")
+        path.write_text(render_page(page, sections, NAME), encoding="utf-8")
     source = documents()
     for image in source.glob("images/*") if source is not None else ():
         output("images").mkdir(exist_ok=True)

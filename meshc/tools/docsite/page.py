@@ -77,7 +77,7 @@ _PAGE = """<!doctype html>
 """
 
 
-def written_page(page: Page, sections: Sequence[Section], site: str) -> str:
+def render_page(page: Page, sections: Sequence[Section], site: str) -> str:
     """Return the complete HTML of `page`. `site` is the name of the site."""
     navigation = []
     for section in sections:

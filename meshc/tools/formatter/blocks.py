@@ -149,7 +149,7 @@ def _closure_block(
     spread = braces or is_hard(statement) or ends_in_comment(statement)
     line = SPREAD if spread else Line(" ")
     content = row(head, Nest(row(line, statement)), line, cx.token(end.start))
-    return Group(content, pliable=True, wraps=not isinstance(statement, str))
+    return Group(content, huggable=True, wraps=not isinstance(statement, str))
 
 
 @rule("names", "param_list")

@@ -127,7 +127,7 @@ def _operators(
         return Group(row(first, rest))
     flat = [part for sign, operand in pairs for part in (" ", sign, " ", operand)]
     *middle, last = flat
-    hugs = is_hard(last) or (len(pairs) == 1 and isinstance(last, Group) and last.pliable)
+    hugs = is_hard(last) or (len(pairs) == 1 and isinstance(last, Group) and last.huggable)
     hugs = hugs and not any(map(is_hard, middle))
     if kinds & _LOGICAL or splits[0] > 0:
         hugged = (row(first, *middle), last, "") if hugs and not is_hard(first) else None

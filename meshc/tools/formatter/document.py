@@ -87,26 +87,26 @@ class Group(Doc):
     Attributes:
         hugged: An optional layout in three parts, which is tried before breaking the group. If the
             first part and the first line of the second part fit, only the second part breaks.
-        pliable: Whether this group can be such a second part even without a hard break.
+        huggable: Whether this group can be such a second part even without a hard break.
         wraps: If false, this group breaks only as such a second part, and not for its width.
         reserve: The number of columns that must remain free after the group.
     """
 
-    __slots__ = ("content", "hugged", "pliable", "reserve", "wraps")
+    __slots__ = ("content", "huggable", "hugged", "reserve", "wraps")
 
     def __init__(
         self,
         content: Part,
         hugged: tuple[Part, Part, Part] | None = None,
         *,
-        pliable: bool = False,
+        huggable: bool = False,
         wraps: bool = True,
         reserve: int = 0,
     ) -> None:
         assert isinstance(content, Doc)
         self.content: Doc = content
         self.hugged = hugged
-        self.pliable = pliable
+        self.huggable = huggable
         self.wraps = wraps
         self.reserve = reserve
         self.width = content.width

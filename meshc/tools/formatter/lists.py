@@ -41,18 +41,18 @@ class Shape(NamedTuple):
         breaks: Use one line per element if the list is too wide or an element is multi-line.
         spread: Always use one line per element, without a trailing comma.
         pad: The space, if any, inside the brackets.
-        pliable: As the last argument of a call that is too wide, break instead of the call.
+        huggable: As the last argument of a call that is too wide, break instead of the call.
     """
 
     breaks: bool = False
     spread: bool = False
     pad: str = ""
-    pliable: bool = False
+    huggable: bool = False
 
 
 INLINE: Final = Shape()
 ARGUMENTS: Final = Shape(breaks=True)
-LITERAL: Final = Shape(breaks=True, pliable=True)
+LITERAL: Final = Shape(breaks=True, huggable=True)
 LINES: Final = Shape(spread=True)
 
 
@@ -115,9 +115,9 @@ def format_bracketed(
     if last_comma is not None:
         inner.append(IfBreak(","))
     content = row(head, Nest(row(Line(pad), *inner)), Line(shape.pad), close)
-    yields = not shape.pliable and not any(map(is_hard, others))
+    yields = not shape.huggable and not any(map(is_hard, others))
     hugged = flat if yields and _can_hug(cx, last, elements[-1]) else None
-    return Group(content, hugged, pliable=shape.pliable)
+    return Group(content, hugged, huggable=shape.huggable)
 
 
 def _is_commented(cx: Formatter, opening: Node, elements: list[Element], closing: Node) -> bool:
@@ -152,7 +152,7 @@ def _one_per_line(
 def _can_hug(cx: Formatter, last: Part, element: Element) -> bool:
     """Return whether a call's last argument can break while the others stay on the first line."""
     if not is_hard(last):
-        return isinstance(last, Group) and last.pliable
+        return isinstance(last, Group) and last.huggable
     value = element.nodes[-1]
     if value.expr.name == "field":
         value = value.children[-1]

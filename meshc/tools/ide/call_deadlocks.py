@@ -34,7 +34,7 @@ class _CallSite:
     source: Source
 
 
-def circular_calls(analysis: Analysis) -> list[Diagnostic]:
+def call_cycle_hints(analysis: Analysis) -> list[Diagnostic]:
     """Return a hint for each call in the module's services that is part of a call cycle."""
     if not analysis.typed.services:
         return []

@@ -81,7 +81,7 @@ def _imports(
 def _definitions(
     analysis: Analysis, names: Iterable[Occurrence], used: set[Symbol]
 ) -> Iterator[Diagnostic]:
-    told = {d.span for d in analysis.diagnostics}
+    reported = {d.span for d in analysis.diagnostics}
     closures = analysis.names.closures
     functions = {
         item.name_span: item
@@ -91,7 +91,7 @@ def _definitions(
     seen: set[Symbol] = set()
     for name in names:
         symbol = name.symbol
-        if name.role != DEFINITION or symbol in used or symbol in seen or name.span in told:
+        if name.role != DEFINITION or symbol in used or symbol in seen or name.span in reported:
             continue
         seen.add(symbol)
         if symbol.name.startswith("_"):

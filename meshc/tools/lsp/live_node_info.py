@@ -12,7 +12,7 @@ from threading import Condition, Thread
 from time import monotonic
 from typing import Any, Final
 
-from meshrt.node.admin_client import AdminRequestError, ask_about
+from meshrt.node.admin_client import AdminRequestError, query_subject
 from meshrt.node.wire.cookies import NoCookie, cookie_from, read_cookie
 
 _MAX_WAIT: Final = 0.07  # Seconds that an LSP request waits for fresh data.
@@ -81,6 +81,6 @@ class LiveNodeInfo:
             )
             if cookie is None:
                 return None
-            return ask_about("processes", "definitions", 1, self.name, cookie, _TIMEOUT)
+            return query_subject("processes", "definitions", 1, self.name, cookie, _TIMEOUT)
         except (AdminRequestError, NoCookie):
             return None

@@ -80,7 +80,7 @@ def fetch_commit(wish: Requirement, root: str, directory: str, locked: str | Non
             repository.run("update-ref", "--no-deref", "HEAD", commit)
         except GitError as error:
             first, *others = error.args
-            raise wish.refusal(
+            raise wish.dependency_error(
                 f"the package `{dependency.name}` cannot be fetched",
                 first,
                 *(f"git: {line}" for line in others),
@@ -133,14 +133,14 @@ def _select_commit(wish: Requirement, repository: _Repository, locked: str | Non
     wanted = f"{kind} `{name}`" if name else "default branch"
     if newest is None or (kind == "rev" and newest != name):
         message = f"the repository of `{dependency.name}` has no {wanted}"
-        raise wish.refusal(message, dependency.source)
+        raise wish.dependency_error(message, dependency.source)
     if locked is None or locked == newest:
         return newest
     if kind == "branch":
         with suppress(GitError):
             repository.run("merge-base", "--is-ancestor", locked, newest)
             return locked
-    raise wish.refusal(
+    raise wish.dependency_error(
         f"{LOCK} has the commit {locked} for `{dependency.name}`, which does not match "
         f"its {wanted}",
         f"the {wanted} is at {newest}",

@@ -48,10 +48,14 @@ def publish(directory: str, registry: str) -> str:
     for dependency in manifest.dependencies:
         if dependency.kind == "path":
             message = f"a published package cannot have the path dependency `{dependency.name}`"
-            raise manifest.refusal(dependency.name, message, "publish it and depend on its version")
+            raise manifest.dependency_error(
+                dependency.name, message, "publish it and depend on its version"
+            )
         if redact_url(dependency.source) != dependency.source:
             message = f"publishing would reveal the credentials in the URL of `{dependency.name}`"
-            raise manifest.refusal(dependency.name, message, "use a git credential helper instead")
+            raise manifest.dependency_error(
+                dependency.name, message, "use a git credential helper instead"
+            )
     path = writable(registry, manifest.name, f"{manifest.version}{ARCHIVE}")
     sums_path = writable(registry, manifest.name, SUMS)
     if os.path.exists(path):
@@ -95,7 +99,7 @@ def fetch_release(
     if registry:
         checksum = _published_checksum(wish, registry)
         if locked is not None and locked.sha256 != checksum:
-            raise wish.refusal(
+            raise wish.dependency_error(
                 f"{LOCK} and the registry have different checksums for `{name}` {version}",
                 f"the registry is {registry}",
                 f"either {LOCK} was edited, or the package was replaced or is in another registry",
@@ -109,11 +113,11 @@ def fetch_release(
     else:
         message = f"no registry is configured for `{name}`"
         help_ = f"run `meshc deps --registry URL` or set {SETTING} to a URL or a directory"
-        raise wish.refusal(message, "this dependency needs a registry", help_)
+        raise wish.dependency_error(message, "this dependency needs a registry", help_)
     data = _read(wish, registry, path)
     if _checksum(data) != locked.sha256:
         message = f"the archive of `{name}` {version} does not match the published checksum"
-        raise wish.refusal(message, "checksum mismatch", f"it came from {registry}")
+        raise wish.dependency_error(message, "checksum mismatch", f"it came from {registry}")
     files = unpack(data)
     with scratch_directory(root) as scratch:
         saved = os.path.join(scratch, "archive")
@@ -171,7 +175,7 @@ def _published_checksum(wish: Requirement, registry: str) -> str:
     }
     if version not in known:
         message = f"`{name}` has no version {version}"
-        raise wish.refusal(
+        raise wish.dependency_error(
             message, "not published", f"the available versions are {', '.join(known)}"
         )
     return known[version]
@@ -189,9 +193,9 @@ def _read(wish: Requirement, registry: str, path: str) -> bytes:
     except (OSError, ValueError, HTTPException) as error:
         reason = error.reason if isinstance(error, URLError) else getattr(error, "strerror", None)
         message = f"the package `{wish.dependency.name}` cannot be fetched: {reason or error}"
-        raise wish.refusal(message, "this package", f"it should be at {place}") from None
+        raise wish.dependency_error(message, "this package", f"it should be at {place}") from None
     if len(data) > MAX_BYTES:
-        raise wish.refusal(f"'{place}' is too large", f"the limit is {MAX_BYTES} bytes")
+        raise wish.dependency_error(f"'{place}' is too large", f"the limit is {MAX_BYTES} bytes")
     return data
 
 

@@ -35,7 +35,7 @@ LAST = "it"
 """The variable that holds the last value."""
 
 _ENTRY = "repl_session.mpl"
-_NOWHERE = tree.Span(0, 0)
+_NO_SPAN = tree.Span(0, 0)
 
 
 @dataclass(frozen=True, slots=True)
@@ -417,18 +417,18 @@ def _type_of(typed: TypedModule, item: tree.Statement) -> str:
 
 
 def _import(path: tuple[str, ...], name: str | None = None) -> tree.Import:
-    return tree.Import(_NOWHERE, path, _NOWHERE, None if name is None else ((name, _NOWHERE),))
+    return tree.Import(_NO_SPAN, path, _NO_SPAN, None if name is None else ((name, _NO_SPAN),))
 
 
 def _let(name: str, known: Known) -> tree.Let:
     """Build `let name = Repl1.repl_input()`, with a pattern like `(_, name, _)` for a tuple."""
-    pattern: tree.Pattern = tree.PName(_NOWHERE, name)
+    pattern: tree.Pattern = tree.PName(_NO_SPAN, name)
     if known.size > 1:
-        parts: list[tree.Pattern] = [tree.PWildcard(_NOWHERE) for _ in range(known.size)]
+        parts: list[tree.Pattern] = [tree.PWildcard(_NO_SPAN) for _ in range(known.size)]
         parts[known.which] = pattern
-        pattern = tree.PTuple(_NOWHERE, tuple(parts))
-    function = tree.Field(_NOWHERE, tree.Name(_NOWHERE, known.module), INPUT, _NOWHERE)
-    return tree.Let(_NOWHERE, pattern, None, tree.Call(_NOWHERE, function, (), (), False))
+        pattern = tree.PTuple(_NO_SPAN, tuple(parts))
+    function = tree.Field(_NO_SPAN, tree.Name(_NO_SPAN, known.module), INPUT, _NO_SPAN)
+    return tree.Let(_NO_SPAN, pattern, None, tree.Call(_NO_SPAN, function, (), (), False))
 
 
 def _function(span: tree.Span, body: tuple[tree.Statement, ...]) -> tree.FunctionDef:

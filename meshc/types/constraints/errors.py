@@ -17,14 +17,14 @@ from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
 class Origin(NamedTuple):
     """The source of an expected type, shown as a secondary label on a type mismatch.
 
-    `{}` in `text` is replaced by the printed type. `advice` holds help lines specific to this
+    `{}` in `text` is replaced by the printed type. `suggestions` holds help lines specific to this
     origin.
     """
 
     span: Span
     text: str
     type: Type
-    advice: Sequence[str] = ()
+    suggestions: Sequence[str] = ()
 
     def label(self) -> Label:
         return labelled(self.span, self.text, self.type)
@@ -39,7 +39,7 @@ def count(number: int, noun: str) -> str:
     return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
 
 
-def arity_advice(source: Source, expected: TFun, found: tree.Node | None) -> str | None:
+def arity_help(source: Source, expected: TFun, found: tree.Node | None) -> str | None:
     """Return help for a function that takes separate parameters instead of a tuple, or vice
     versa.
     """
@@ -66,7 +66,7 @@ def _listed(source: Source, nodes: Sequence[tree.Node]) -> str:
     return ", ".join(source.text[node.span.start : node.span.end] for node in nodes)
 
 
-def number_advice(expected: Type, text: str) -> list[str]:
+def number_help(expected: Type, text: str) -> list[str]:
     """Return help on rewriting the number literal `text` as a literal of the `expected` type."""
     whole, dot, fraction = text.removeprefix("-").replace("_", "").partition(".")
     type_ = prune(expected)
@@ -86,7 +86,7 @@ TAKE_OUT = change("unwrap the value with `case`, `?` or `unwrap_or(…)`", "{}?"
 """Help for an Option or Result that is used without being unwrapped."""
 
 
-def conversion_advice(expected: Type, found: Type) -> list[str]:
+def conversion_help(expected: Type, found: Type) -> list[str]:
     """Return help on converting a value of type `found` to type `expected`."""
     expected, found = prune(expected), prune(found)
     if isinstance(expected, TTuple) and not expected.items:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.diagnostics.other_language_methods import advice_on_contents, advice_on_member
+from meshc.diagnostics.other_language_methods import help_for_contents, help_for_member
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context, Obligation
@@ -152,8 +152,8 @@ def report_no_field(
         owner = "Tuple" if isinstance(type_, TTuple) else _name_of(type_)
         helps = (
             _library_method(owner, name)
-            or advice_on_member(owner, name, library_module(owner))
-            or advice_on_contents(owner)
+            or help_for_member(owner, name, library_module(owner))
+            or help_for_contents(owner)
         )
     cx.error(
         "E0009",

@@ -32,7 +32,7 @@ def json_parts(cx: Context, type_: TCon | TTuple, trait: str) -> list[tuple[Type
     return [(arg, trait) for arg in type_.args] if has_form else None
 
 
-def json_advice(cx: Context, type_: Type) -> list[str]:
+def json_help(cx: Context, type_: Type) -> list[str]:
     """Return help for a type that is not JSON-serializable."""
     if isinstance(type_, TCon) and cx.world.derives(type_) is not None:
         return [f"add `Json` to the `deriving(…)` clause of `{type_.name}`"]

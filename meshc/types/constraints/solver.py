@@ -20,7 +20,7 @@ from meshc.modules.scope import ModuleScope
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.errors import arity_advice, conversion_advice, count, number_advice
+from meshc.types.constraints.errors import arity_help, conversion_help, count, number_help
 from meshc.types.constraints.origins import Origins
 from meshc.types.constraints.to_string_hints import to_string_help
 from meshc.types.environment.declarations import ActorInfo, GlobalInfo, ServiceInfo, Value
@@ -56,7 +56,7 @@ class Context:
         local_runs: Runs of adjacent functions in a block, each function as a tuple of clauses,
             keyed by the first clause of the run.
         defining: The names that the enclosing `let` statements will bind to closures.
-        garbled_lines: Lines with an already reported misspelled keyword. Unknown names on these
+        typo_lines: Lines with an already reported misspelled keyword. Unknown names on these
             lines are not reported.
     """
 
@@ -65,7 +65,7 @@ class Context:
         self.origins = Origins(scope.tree, typed.types, typed.refs, world)
         self.diagnostics: list[Diagnostic] = []
         self.errors = 0
-        self.garbled_lines: set[int] = set()
+        self.typo_lines: set[int] = set()
         self._reported: set[tuple[str, str, Span | None]] = set()
         self.scope = scope
         self.world = world
@@ -164,7 +164,7 @@ class Context:
         if failure.kind == "arity":
             left, right = prune(failure.left), prune(failure.right)
             assert isinstance(left, TFun) and isinstance(right, TFun)
-            help_ = arity_advice(self.source, left, self.origins.expression(span))
+            help_ = arity_help(self.source, left, self.origins.expression(span))
             help_ = help_ or f"a function of type {wanted} is needed here"
             self.error(
                 "E0003",
@@ -176,9 +176,9 @@ class Context:
                 fix=help_,
             )
             return
-        advice = list(helps) if helps is not None else self.advice(expected, found, span)
+        suggestions = list(helps) if helps is not None else self.suggestions(expected, found, span)
         if _LOADED in (prune(failure.left), prune(failure.right)):
-            advice = [
+            suggestions = [
                 "a row with preloaded associations has values of several types; declare such a "
                 "parameter as `row :: Map<String, Any>`"
             ]
@@ -188,17 +188,17 @@ class Context:
             span,
             label=text,
             labels=labels,
-            helps=advice,
-            fix=advice[0] if advice else None,
+            helps=suggestions,
+            fix=suggestions[0] if suggestions else None,
         )
 
-    def advice(self, expected: Type, found: Type, span: Span) -> list[str]:
+    def suggestions(self, expected: Type, found: Type, span: Span) -> list[str]:
         """Return help on converting the value at `span` to the `expected` type."""
         written = self.source.text[span.start : span.end]
         return (
             to_string_help(self.world, expected, found, written)
-            or number_advice(expected, written)
-            or conversion_advice(expected, found)
+            or number_help(expected, written)
+            or conversion_help(expected, found)
         )
 
     def unavailable(self, what: str, span: Span, instead: str = "") -> None:

@@ -14,7 +14,7 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import fits, impls_for, relate, trait_name
-from meshc.types.constraints.json import JSON_TRAITS, json_advice, json_parts
+from meshc.types.constraints.json import JSON_TRAITS, json_help, json_parts
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
@@ -173,7 +173,7 @@ def require(cx: Context, type_: Type, trait: str, span: Span, origin: Label | No
         if key != "Concat"
         else "only strings and lists can be concatenated",
         labels=[origin] if origin is not None else [],
-        helps=json_advice(cx, lacking) if key in JSON_TRAITS else _advice(cx, lacking, name),
+        helps=json_help(cx, lacking) if key in JSON_TRAITS else _help_lines(cx, lacking, name),
     )
     return False
 
@@ -298,7 +298,7 @@ def has_builtin_impl(con: TCon, trait: str) -> bool:
     return trait in LIBRARY_TYPES[con.name].fixed
 
 
-def _advice(cx: Context, type_: Type, trait: str) -> list[str]:
+def _help_lines(cx: Context, type_: Type, trait: str) -> list[str]:
     type_ = prune(type_)
     known = {info.name: info.undeclared for info in cx.world.traits.by_key.values()}
     if known.get(trait, True) and trait not in BUILT_IN:

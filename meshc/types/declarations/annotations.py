@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from meshc.diagnostics.other_language_names import advice_on_type
+from meshc.diagnostics.other_language_names import help_for_type
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.types.constraints.errors import count
@@ -242,8 +242,8 @@ def _report_unknown(
         ]
     elif exported_elsewhere(cx, name):
         helps = exported_elsewhere(cx, name)
-    elif advice_on_type(name):
-        helps = advice_on_type(name)
+    elif help_for_type(name):
+        helps = help_for_type(name)
     elif name[:1].islower():
         same = [other for other in known if other.lower() == name]
         helps = [

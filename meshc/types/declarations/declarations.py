@@ -252,7 +252,7 @@ def _declare_function(cx: Context, clauses: tuple[tree.FunctionDef, ...]) -> Non
     functions = cx.world.own.functions.setdefault(first.name, Functions(first.name))
     earlier = functions.overloads.get(arity)
     if earlier is not None:
-        earlier.apart = True
+        earlier.has_scattered_clauses = True
         cx.error(
             "E0023",
             f"`{first.name}/{arity}` already defined; its clauses must be consecutive",

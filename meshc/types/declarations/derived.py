@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshc.syntax.tree import Span
-from meshc.types.constraints.json import json_advice
+from meshc.types.constraints.json import json_help
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import find_missing_trait
 from meshc.types.environment.declarations import StructInfo, SumInfo
@@ -50,7 +50,7 @@ def _check_json(cx: Context, owner: str, what: str, type_: Type, span: Span) -> 
         f"{what} of type {show(type_)} is not JSON-serializable",
         span,
         label=f"{show(lacking)} is not serializable, so `{owner}` cannot derive `Json`",
-        helps=json_advice(cx, lacking),
+        helps=json_help(cx, lacking),
     )
 
 

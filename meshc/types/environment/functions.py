@@ -17,7 +17,7 @@ class Overload:
 
     Attributes:
         type: The function's type. It is monomorphic while its binding group is being inferred.
-        apart: Whether the function has non-adjacent clauses, which is already reported.
+        has_scattered_clauses: Whether its clauses are not adjacent, which is already reported.
         dictionaries: The dictionary parameters for trait methods.
         of: For a method, the type of `Self` in `type`.
         because: The spans from which each parameter type and the result type were inferred.
@@ -31,7 +31,7 @@ class Overload:
     clauses: tuple[tree.FunctionDef, ...]
     source: Source
     public: bool
-    apart: bool = False
+    has_scattered_clauses: bool = False
     dictionaries: list[Dictionary] = field(default_factory=list)
     of: Type | None = None
     because: tuple[Span | None, ...] = ()

@@ -69,10 +69,10 @@ def system_message(pattern: tree.Pattern) -> Type | None:
     return None
 
 
-def notification_advice(pattern: tree.Pattern) -> list[str]:
+def notification_help(pattern: tree.Pattern) -> list[str]:
     """Return help with the correct shape for a pattern that resembles a system message."""
     if isinstance(pattern, tree.PAs):
-        return notification_advice(pattern.pattern)
+        return notification_help(pattern.pattern)
     if not isinstance(pattern, tree.PTuple) or not isinstance(pattern.items[0], tree.PAtom):
         return []
     shape = _SHAPES.get(pattern.items[0].name)

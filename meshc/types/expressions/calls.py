@@ -26,7 +26,7 @@ from meshc.types.expressions.clustered_routes import (
     check_clustered_route,
     is_clustered_route,
 )
-from meshc.types.expressions.remote import check_remote_start, remote_manner, unknown_result
+from meshc.types.expressions.remote import check_remote_start, remote_operation, unknown_result
 from meshc.types.expressions.structs import access_field
 from meshc.types.resolution.arguments import Argument, check_arguments, infer_all
 from meshc.types.resolution.method_calls import call_method
@@ -46,10 +46,10 @@ _BINDING_CODES = frozenset({"E0001", "E0003", "E0037"})
 
 @rule(tree.Call)
 def _call(cx: Context, env: Env, node: tree.Call, hint: Type | None) -> Type:
-    manner = remote_manner(cx, env, node.callee)
-    if manner is not None:
-        result = check_remote_start(cx, env, node, manner)
-        _note_callee(cx, node, f"Node.{manner}", result)
+    operation = remote_operation(cx, env, node.callee)
+    if operation is not None:
+        result = check_remote_start(cx, env, node, operation)
+        _note_callee(cx, node, f"Node.{operation}", result)
         return result
     if is_clustered_route(cx, env, node.callee):
         result = check_clustered_route(cx, env, node)
@@ -164,12 +164,12 @@ def _pipe_into(cx: Context, env: Env, node: tree.Pipe, piped: Argument) -> Type:
         if isinstance(right, tree.Binary | tree.Try):
             _explain_binding(cx, right, found)
         return type_
-    manner = remote_manner(cx, env, right.callee)
-    if manner is not None:
-        what = f"pipes into `Node.{manner}`"
+    operation = remote_operation(cx, env, right.callee)
+    if operation is not None:
+        what = f"pipes into `Node.{operation}`"
         cx.unavailable(what, node.op_span, "pass the node as a regular argument")
         infer_all(cx, env, arguments_of(right))
-        return unknown_result(cx, manner)
+        return unknown_result(cx, operation)
     arguments = arguments_of(right)
     positional = len(right.args)
     arguments.insert(min(node.slot - 1, positional), piped)

@@ -12,7 +12,7 @@ from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.declarations import check_catch_all
 from meshc.types.environment.scopes import Env, ExitPoint, Frame
-from meshc.types.expressions.actors import notification_advice, system_message
+from meshc.types.expressions.actors import notification_help, system_message
 from meshc.types.expressions.blocks import (
     expect_result,
     infer_block,
@@ -203,7 +203,7 @@ def scopes_of_arms(
         inner = env.child()
         system = system_message(arm.pattern)
         if origin is not None:
-            origin = origin._replace(advice=notification_advice(arm.pattern))
+            origin = origin._replace(suggestions=notification_help(arm.pattern))
         check_bound_once(cx, [arm.pattern])
         check_pattern(cx, inner, arm.pattern, system or message, origin)
         if system is None and origin is None:

@@ -201,7 +201,9 @@ class FunctionState:
         env = Env(None, self.frame)
         if isinstance(self.subject, Overload):
             subject = self.subject
-            infer_bodies(cx, env, subject.clauses, self.type, complete=not subject.apart)
+            infer_bodies(
+                cx, env, subject.clauses, self.type, complete=not subject.has_scattered_clauses
+            )
             return
         definition = self.subject.definition
         for param, type_ in zip(definition.params, self.type.params, strict=True):

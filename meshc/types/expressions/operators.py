@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshc.diagnostics.suggest import change
 from meshc.syntax import tree
-from meshc.types.constraints.errors import READ_DECIMAL, TAKE_OUT, labelled, number_advice
+from meshc.types.constraints.errors import READ_DECIMAL, TAKE_OUT, labelled, number_help
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import ARITHMETIC, require
@@ -89,7 +89,7 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
             node.right.span,
             "this operand has type {found}",
             [labelled(node.left.span, "this operand has type {}", left)],
-            _advice(cx, node, left, right),
+            _help_lines(cx, node, left, right),
         )
         return ERROR if op in _SAME_TYPE else BOOL
     trait = _TRAITS[op]
@@ -123,7 +123,7 @@ def _prepended(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     return ERROR
 
 
-def _advice(cx: Context, node: tree.Binary, left: Type, right: Type) -> list[str]:
+def _help_lines(cx: Context, node: tree.Binary, left: Type, right: Type) -> list[str]:
     """Return help for operands of different types."""
     op = node.op
     if op == "<>" and isinstance(node.right, tree.Binary) and node.right.op == "::":
@@ -132,7 +132,7 @@ def _advice(cx: Context, node: tree.Binary, left: Type, right: Type) -> list[str
     names = {type_.name for type_ in types if isinstance(type_, TCon)}
     if names == {"Int", "Float"}:
         for operand in (node.left, node.right):
-            advice = number_advice(FLOAT, cx.source.text[operand.span.start : operand.span.end])
+            advice = number_help(FLOAT, cx.source.text[operand.span.start : operand.span.end])
             if advice:
                 return advice
         return ["convert the Int: `Int.to_float(n)`"]

@@ -100,7 +100,7 @@ def _of_head(head: tree.Pattern, origin: Origin | None) -> Origin | None:
     match head:
         case tree.POr(_, [tree.PList(), *_]) if origin is not None:
             return origin._replace(
-                advice=["`|` binds more tightly than `::`: write `[] | (x :: _)`"]
+                suggestions=["`|` binds more tightly than `::`: write `[] | (x :: _)`"]
             )
     return origin
 
@@ -177,12 +177,14 @@ def _expect_type(
         span,
         "this pattern matches {found}, but the value has type {expected}",
         [origin.label()] if origin is not None else [],
-        origin.advice if origin is not None and origin.advice else _advice(expected, type_),
+        origin.suggestions
+        if origin is not None and origin.suggestions
+        else _help_lines(expected, type_),
     )
     return False
 
 
-def _advice(expected: Type, found: Type) -> list[str]:
+def _help_lines(expected: Type, found: Type) -> list[str]:
     """Return help on changing a pattern of type `found` to match a value of type `expected`."""
     value, pattern = prune(expected), prune(found)
     if isinstance(value, TCon) and value.name in ("Option", "Result") and value.args:

@@ -40,9 +40,11 @@ from meshc.types.terms.term import (
     prune,
     result_of,
 )
-from meshc.types.typed import Manner, RemoteStart
+from meshc.types.typed import RemoteOperation, RemoteStart
 
-_MANNERS: dict[str, Manner] = {manner: manner for manner in get_args(Manner)}
+_REMOTE_OPERATIONS: dict[str, RemoteOperation] = {
+    operation: operation for operation in get_args(RemoteOperation)
+}
 _NAMES = tree.Name | tree.Field
 _CALLS = ("call", "call_within")
 
@@ -65,27 +67,27 @@ def names_library_function(cx: Context, env: Env, callee: tree.Expr) -> str | No
     return None
 
 
-def remote_manner(cx: Context, env: Env, callee: tree.Expr) -> Manner | None:
+def remote_operation(cx: Context, env: Env, callee: tree.Expr) -> RemoteOperation | None:
     """Return which remote `Node` function `callee` refers to, or None."""
     module, _, name = (names_library_function(cx, env, callee) or "").partition(".")
-    return _MANNERS.get(name) if module == "Node" else None
+    return _REMOTE_OPERATIONS.get(name) if module == "Node" else None
 
 
-def unknown_result(cx: Context, manner: Manner) -> Type:
+def unknown_result(cx: Context, operation: RemoteOperation) -> Type:
     """Return the result type of a remote spawn or call whose target is unknown."""
-    return result_of(cx.fresh(), STRING) if manner in _CALLS else PID
+    return result_of(cx.fresh(), STRING) if operation in _CALLS else PID
 
 
-def check_remote_start(cx: Context, env: Env, node: tree.Call, manner: Manner) -> Type:
+def check_remote_start(cx: Context, env: Env, node: tree.Call, operation: RemoteOperation) -> Type:
     """Check a remote spawn or call, and return its type.
 
     `Node.spawn(node, target, args…)` returns a Pid with the target actor's message type.
     `Node.call(node, target, args…)` and `Node.call_within(ms, node, target, args…)` return the
     target function's result in a Result.
     """
-    first = 1 if manner == "call_within" else 0
+    first = 1 if operation == "call_within" else 0
     if len(node.args) < first + 2:
-        return _report_too_few(cx, env, node, manner)
+        return _report_too_few(cx, env, node, operation)
     if first:
         check_argument(cx, env, node.callee, 0, Argument(node.args[0].span, node.args[0]), INT)
     where = node.args[first]
@@ -94,31 +96,31 @@ def check_remote_start(cx: Context, env: Env, node: tree.Call, manner: Manner) -
     if node.keywords:
         arguments.append(Argument(node.keywords[0].span, None, keywords=node.keywords))
     target = node.args[first + 1]
-    ref = _target(cx, env, target, manner, arguments)
+    ref = _target(cx, env, target, operation, arguments)
     if ref is None:
-        return unknown_result(cx, manner)
+        return unknown_result(cx, operation)
     known = prune(cx.types[target])
-    cx.deferred.append(lambda: _finish(cx, node, ref, manner))
+    cx.deferred.append(lambda: _finish(cx, node, ref, operation))
     result = check_arguments(cx, env, target, known, arguments)
     note_arguments(cx, env, arguments)
-    if manner in _CALLS:
+    if operation in _CALLS:
         note_sent(cx, target.span, result)
         return result_of(result, STRING)
     return result if isinstance(ref, ActorRef) else PID
 
 
-def _report_too_few(cx: Context, env: Env, node: tree.Call, manner: Manner) -> Type:
+def _report_too_few(cx: Context, env: Env, node: tree.Call, operation: RemoteOperation) -> Type:
     for arg in node.args:
         infer(cx, env, arg)
-    name, needed = f"Node.{manner}", 3 if manner == "call_within" else 2
+    name, needed = f"Node.{operation}", 3 if operation == "call_within" else 2
     what = {
         "spawn": ("a node name and an actor", "actor"),
         "spawn_link": ("a node name and an actor", "actor"),
         "call": ("a node name and a function", "function"),
         "call_within": ("milliseconds, a node name and a function", "function"),
     }
-    label, word = what[manner]
-    milliseconds = "ms, " if manner == "call_within" else ""
+    label, word = what[operation]
+    milliseconds = "ms, " if operation == "call_within" else ""
     cx.error(
         "E0003",
         f"expected at least {needed} arguments, found {len(node.args)}",
@@ -126,11 +128,11 @@ def _report_too_few(cx: Context, env: Env, node: tree.Call, manner: Manner) -> T
         label=f"`{name}` takes {label}",
         helps=[f'write `{name}({milliseconds}"name@host:port", {word}, arguments…)`'],
     )
-    return unknown_result(cx, manner)
+    return unknown_result(cx, operation)
 
 
 def _target(
-    cx: Context, env: Env, target: tree.Expr, manner: Manner, arguments: list[Argument]
+    cx: Context, env: Env, target: tree.Expr, operation: RemoteOperation, arguments: list[Argument]
 ) -> ActorRef | FunctionRef | None:
     """Resolve the remote target and record its type. Return None after an error."""
     value: Value | None = functions_of_module(cx, env, target)
@@ -138,13 +140,13 @@ def _target(
         value = cx.values.get(target.name)
     if not isinstance(value, ActorInfo | Functions) or not isinstance(target, _NAMES):
         infer_all(cx, env, arguments)
-        _report_target(cx, env, target, manner)
+        _report_target(cx, env, target, operation)
         return None
-    if manner in _CALLS and isinstance(value, ActorInfo):
+    if operation in _CALLS and isinstance(value, ActorInfo):
         infer_all(cx, env, arguments)
         cx.error(
             "E0016",
-            f"`Node.{manner}` needs the name of a top-level function",
+            f"`Node.{operation}` needs the name of a top-level function",
             target.span,
             label="an actor does not return a result",
             helps=[f"start it with `Node.spawn(…, {target.name})`"],
@@ -164,37 +166,39 @@ def _target(
     return chosen.ref
 
 
-def _report_target(cx: Context, env: Env, target: tree.Expr, manner: Manner) -> None:
+def _report_target(cx: Context, env: Env, target: tree.Expr, operation: RemoteOperation) -> None:
     errors = cx.errors
     type_ = infer(cx, env, target)
     if cx.errors != errors:
         return
-    what = "function" if manner in _CALLS else "actor or function"
+    what = "function" if operation in _CALLS else "actor or function"
     cx.error(
         "E0016",
-        f"`Node.{manner}` needs the name of a top-level {what}",
+        f"`Node.{operation}` needs the name of a top-level {what}",
         target.span,
         label=f"this is a value of type {show(type_)}",
         helps=["code is not sent to other nodes; they look up the name in their own program"],
     )
 
 
-def _finish(cx: Context, node: tree.Call, ref: ActorRef | FunctionRef, manner: Manner) -> None:
+def _finish(
+    cx: Context, node: tree.Call, ref: ActorRef | FunctionRef, operation: RemoteOperation
+) -> None:
     """Record the signature that both nodes must share, and report unserializable types.
 
     This runs after all types in the module are known.
     """
     target = _type_of(cx, ref)
-    result = show_result(target) if manner in _CALLS else ""
-    cx.typed.remote_starts[node] = RemoteStart(ref, show_signature(target), result, manner)
-    skipped = 3 if manner == "call_within" else 2
+    result = show_result(target) if operation in _CALLS else ""
+    cx.typed.remote_starts[node] = RemoteStart(ref, show_signature(target), result, operation)
+    skipped = 3 if operation == "call_within" else 2
     _check_types(cx, node.args[skipped - 1])
     for arg in node.args[skipped:]:
         found = find_unsendable(cx.world, cx.types.get(arg, ERROR))
         if found is not None:
             _report_unsendable(cx, arg, found, f"this has type {show(cx.types[arg])}")
             return
-    if manner in _CALLS:
+    if operation in _CALLS:
         found = find_unsendable(cx.world, prune(cx.types.get(node, ERROR)))
         if found is not None:
             _report_unsendable(cx, node.args[skipped - 1], found, f"its result is {found}")

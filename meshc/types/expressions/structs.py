@@ -150,12 +150,12 @@ def access_field(cx: Context, node: tree.Field, object_type: Type) -> Type:
         return result
     type_ = readable_field_type(cx, known, node.name)
     if type_ is None:
-        report_no_field(cx, known, node.name, node.name_span, helps=_method_advice(cx, known, node))
+        report_no_field(cx, known, node.name, node.name_span, helps=_method_help(cx, known, node))
         return ERROR
     return type_
 
 
-def _method_advice(cx: Context, known: Type, node: tree.Field) -> list[str]:
+def _method_help(cx: Context, known: Type, node: tree.Field) -> list[str]:
     """Return help for a method that is accessed as a field."""
     name = node.name
     if methods_of(cx, known, name) or library_trait(cx, known, name) is not None:

@@ -111,7 +111,7 @@ def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon
         elif _kind_of(result) is not None:
             helps = [_MIXED[operand.name]]
         elif frame.declared is None:
-            helps = [_advice(frame, operand.name)]
+            helps = [_help_lines(frame, operand.name)]
         cx.error(
             "E0036",
             f"`?` requires function to return {operand.name}",
@@ -165,7 +165,7 @@ _MIXED = {
 """Help for `?` on an Option in a function that returns a Result, and vice versa."""
 
 
-def _advice(frame: Frame, kind: str) -> str:
+def _help_lines(frame: Frame, kind: str) -> str:
     if frame.kind == "closure":
         return (
             f"return `{SUCCESS[kind]}(…)` from this closure, or use a `for` loop, where `?` "
@@ -239,7 +239,7 @@ def _report_exits(
     cx: Context, frame: Frame, node: tree.Try, wrong: list[ExitPoint], kind: _Kind
 ) -> None:
     other = any(_kind_of(end.type) is not None for end in wrong)
-    helps = ["handle the value with `case`" if other else _advice(frame, kind)]
+    helps = ["handle the value with `case`" if other else _help_lines(frame, kind)]
     if any(_is_response(end.type) for end in wrong):
         helps = [_response_help(kind)]
     cx.error(

@@ -177,7 +177,7 @@ def _check_types(
         if isinstance(variable := prune(type_), TVar)
     }
     for type_, to_python in (*((param, True) for param in params), (wanted, False)):
-        found = crossing.refusal(type_, to_python=to_python)
+        found = crossing.find_unmarshallable(type_, to_python=to_python)
         if found is not None:
             _report(cx, node, Unmarshallable(substitute(found.type, names), found.reason))
 
@@ -193,10 +193,10 @@ def _is_caught(cx: Context, error: Type) -> bool:
     return isinstance(info, SumInfo) and info.python is not None
 
 
-def _report(cx: Context, node: tree.PythonCode, refusal: Unmarshallable) -> None:
+def _report(cx: Context, node: tree.PythonCode, find_unmarshallable: Unmarshallable) -> None:
     cx.error(
         "E0053",
-        f"type {show(refusal.type)} cannot be converted between Mesh and Python",
+        f"type {show(find_unmarshallable.type)} cannot be converted between Mesh and Python",
         node.span,
-        label=refusal.reason,
+        label=find_unmarshallable.reason,
     )

@@ -50,7 +50,7 @@ class Marshalling:
     given: set[TVar]
     takes_functions: bool = False
 
-    def refusal(self, type_: Type, *, to_python: bool) -> Unmarshallable | None:
+    def find_unmarshallable(self, type_: Type, *, to_python: bool) -> Unmarshallable | None:
         """Return the part of `type_` that cannot be converted in this direction, or None."""
         type_ = prune(type_)
         if isinstance(type_, TCon) and type_.name in ANYTHING:
@@ -65,7 +65,7 @@ class Marshalling:
             if to_python and self.is_async:
                 return Unmarshallable(type_, ASYNC_FUNCTION)
             found = self.first(type_.params, to_python=not to_python)
-            return found or self.refusal(type_.result, to_python=to_python)
+            return found or self.find_unmarshallable(type_.result, to_python=to_python)
         if isinstance(type_, TTuple):
             return self.first(type_.items, to_python=to_python)
         if type_.module is not None or type_.name == "Result":
@@ -84,7 +84,8 @@ class Marshalling:
     def first(self, types: Iterable[Type], *, to_python: bool) -> Unmarshallable | None:
         """Return the first unconvertible part among `types`, or None."""
         return next(
-            filter(None, (self.refusal(type_, to_python=to_python) for type_ in types)), None
+            filter(None, (self.find_unmarshallable(type_, to_python=to_python) for type_ in types)),
+            None,
         )
 
     def _of_library(self, type_: TCon, to_python: bool) -> str:

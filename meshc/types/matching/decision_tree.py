@@ -138,13 +138,13 @@ class Decision:
     Attributes:
         reached: The rows that can match some value.
         failures: The facts on each path where no row matches.
-        sure: The constructors that need no test, by place.
+        known_heads: The constructors that need no test, by place.
     """
 
     tree: Node
     reached: frozenset[int]
     failures: list[Facts]
-    sure: dict[Place, Head]
+    known_heads: dict[Place, Head]
 
 
 @dataclass(slots=True)
@@ -186,7 +186,7 @@ class _Builder:
         self._left = limit
         self._reached: set[int] = set()
         self._failures: list[Facts] = []
-        self._sure: dict[Place, Head] = {}
+        self._known_heads: dict[Place, Head] = {}
         self._nodes: dict[tuple[object, ...], Node] = {}
         self._fail = Fail()
         self._decided: dict[object, Node] | None = {} if memoize else None
@@ -204,8 +204,10 @@ class _Builder:
         except TreeTooLarge:
             if self._decided is None or not self._failures:
                 raise
-            return Decision(self._fail, frozenset(range(len(rows))), self._failures, self._sure)
-        return Decision(tree, frozenset(self._reached), self._failures, self._sure)
+            return Decision(
+                self._fail, frozenset(range(len(rows))), self._failures, self._known_heads
+            )
+        return Decision(tree, frozenset(self._reached), self._failures, self._known_heads)
 
     # -- rows
 
@@ -220,8 +222,8 @@ class _Builder:
             if shape.either:
                 row.tests[place] = shape
             elif head is not None:
-                if self._shapes.is_sure(head):
-                    self._sure[place] = head
+                if self._shapes.is_only_constructor(head):
+                    self._known_heads[place] = head
                     pending += self._parts(place, shape)
                 else:
                     row.tests[place] = shape

@@ -33,7 +33,7 @@ def missing_patterns(shapes: Shapes, decision: Decision, width: int) -> list[lis
 class _Reader:
     def __init__(self, shapes: Shapes, decision: Decision) -> None:
         self._shapes = shapes
-        self._sure = decision.sure
+        self._known_heads = decision.known_heads
 
     def product(self, facts: Facts, places: list[Place]) -> Iterator[list[_Found]]:
         """Yield the Cartesian product of the patterns at `places`."""
@@ -48,7 +48,7 @@ class _Reader:
         """Yield patterns that together cover the possible values at `place`."""
         fact = facts.get(place)
         if fact is None:
-            head = self._sure.get(place)
+            head = self._known_heads.get(place)
             size = len(place)
             if head is None or not any(p[:size] == place for p in facts):
                 yield _ANY

@@ -114,7 +114,7 @@ class Shapes:
         if isinstance(pattern, tree.PConstructor):
             return self._variant(self._refs.get(pattern), pattern.args)
         if isinstance(pattern, tree.PLiteral):
-            return self._sure(Shape(_literal(pattern.value)))
+            return self._known_heads(Shape(_literal(pattern.value)))
         if isinstance(pattern, tree.PAtom):
             return Shape(Head("atom", pattern.name))
         if isinstance(pattern, tree.PTuple):
@@ -127,7 +127,7 @@ class Shapes:
             return Shape(either=tuple(self.shape(part) for part in pattern.alternatives))
         return _named(self.shape(pattern.pattern), pattern.name)
 
-    def is_sure(self, head: Head) -> bool:
+    def is_only_constructor(self, head: Head) -> bool:
         """Return whether `head` is the only constructor of its type, and so needs no test."""
         return head.kind in _ALWAYS and not self._is_open
 
@@ -145,7 +145,7 @@ class Shapes:
             return tuple(_variant_head(variant.ref) for variant in variants)
         if head.kind == "Bool":
             return _BOOLS
-        return (head,) if self.is_sure(head) else ()
+        return (head,) if self.is_only_constructor(head) else ()
 
     def _variant(self, ref: Ref | None, args: tuple[tree.Pattern, ...] | None) -> Shape:
         if not isinstance(ref, VariantRef):
@@ -158,7 +158,7 @@ class Shapes:
         size = len(pattern.items)
         head = Head("tuple", size, tuple(("item", i) for i in range(size)))
         shape = Shape(head, tuple(self.shape(item) for item in pattern.items))
-        return self._sure(shape, "tuple")
+        return self._known_heads(shape, "tuple")
 
     def _struct(self, pattern: tree.PStruct) -> Shape:
         ref = self._refs.get(pattern)
@@ -176,7 +176,7 @@ class Shapes:
             rest = rest.tail
         if heads and self._cons_is_any:
             return ANY
-        return self._sure(self._elements([self.shape(p) for p in heads], rest), "List")
+        return self._known_heads(self._elements([self.shape(p) for p in heads], rest), "List")
 
     def _elements(self, first: list[Shape], rest: tree.Pattern) -> Shape:
         """Return the shape of a list with the leading elements `first` and the tail pattern
@@ -196,12 +196,12 @@ class Shapes:
             return _with_rest(shape, rest.name, len(first))
         return shape
 
-    def _sure(self, shape: Shape, class_name: str | None = None) -> Shape:
+    def _known_heads(self, shape: Shape, class_name: str | None = None) -> Shape:
         """Wrap `shape` in a class test if the patterns are open."""
         head = shape.head
         if not self._is_open or head is None:
             if self._is_open and shape.either:
-                return Shape(either=tuple(self._sure(s, class_name) for s in shape.either))
+                return Shape(either=tuple(self._known_heads(s, class_name) for s in shape.either))
             return shape
         name = class_name or _CLASSES[head.kind]
         if name in ("bool", "NoneType"):

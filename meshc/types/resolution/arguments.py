@@ -305,7 +305,7 @@ def check_argument(
             argument.span,
             f"argument {at + 1} has type {{found}}, expected {{expected}}",
             _parameter_label(cx, callee, at),
-            cx.advice(parameter, found, argument.span) or _heading(cx, callee, parameter),
+            cx.suggestions(parameter, found, argument.span) or _heading(cx, callee, parameter),
         )
 
 

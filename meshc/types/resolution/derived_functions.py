@@ -62,7 +62,7 @@ def static_names(cx: Context, type_name: str) -> list[str]:
     return names
 
 
-def lacking_derivation(cx: Context, type_name: str, name: str) -> str | None:
+def missing_derivation(cx: Context, type_name: str, name: str) -> str | None:
     """Return the trait that a type must derive to get the function `name`, or None."""
     info = declared(cx, type_name)
     if info is None or info.module is None:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from meshc.diagnostics.other_language_methods import advice_on_contents, advice_on_member, listing
+from meshc.diagnostics.other_language_methods import help_for_contents, help_for_member, listing
 from meshc.diagnostics.suggest import did_you_mean
 from meshc.syntax import tree
 from meshc.types.constraints.fields import field_type
@@ -213,9 +213,9 @@ def _report_no_method(cx: Context, callee: tree.Field, known: Type) -> None:
             known_names += [m for m in traits.by_method if traits.with_method(m, head)]
         owner = _head_name(known)
         helps = (
-            advice_on_member(owner, name, known_names, exists=in_library)
+            help_for_member(owner, name, known_names, exists=in_library)
             or did_you_mean(name, known_names)
-            or advice_on_contents(owner)
+            or help_for_contents(owner)
         )
         if not helps and known_names and info is None:
             helps = [listing(owner, known_names)]

@@ -59,14 +59,14 @@ from meshc.types.resolution.unknown_names import (
     report_undefined,
 )
 from meshc.types.terms.term import ERROR, Scheme, TCon, TFun, TVar, Type, prune
-from meshc.types.typed import Manner
+from meshc.types.typed import RemoteOperation
 from meshrt.library_types import LIBRARY_TYPES
 
 # The library functions for operators that user code can overload.
 _OPERATIONS = frozenset({*(f"{t}.{t.lower()}" for t in ARITHMETIC.values()), "Neg.neg", "Not.not"})
 
 # These functions have their own typing rule, because their parameters depend on the target.
-_ONLY_CALLED = frozenset(f"Node.{manner}" for manner in get_args(Manner))
+_ONLY_CALLED = frozenset(f"Node.{operation}" for operation in get_args(RemoteOperation))
 
 
 def value_of_name(

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
-from meshc.diagnostics.other_language_methods import advice_on_member, advice_on_module, listing
-from meshc.diagnostics.other_language_names import advice_on_name, keyword_for, misspelt_keyword
+from meshc.diagnostics.other_language_methods import help_for_member, help_for_module, listing
+from meshc.diagnostics.other_language_names import help_for_name, keyword_for, misspelt_keyword
 from meshc.diagnostics.suggest import change, did_you_mean, suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.token_kinds import KEYWORDS
@@ -22,7 +22,7 @@ from meshc.types.declarations.annotations import (
 from meshc.types.declarations.declarations import public_functions
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.derived_functions import (
-    lacking_derivation,
+    missing_derivation,
     static_names,
 )
 
@@ -31,12 +31,12 @@ def report_undefined(cx: Context, env: Env, node: tree.Name) -> None:
     """Report an undefined unqualified name (E0004)."""
     name = node.name
     line, _ = cx.source.position(node.span.start)
-    if may_be_unresolved(cx, name) or line in cx.garbled_lines:
+    if may_be_unresolved(cx, name) or line in cx.typo_lines:
         cx.errors += 1
         return
     keyword = _meant_as_keyword(cx, node)
     if keyword is not None:
-        cx.garbled_lines.add(line)
+        cx.typo_lines.add(line)
     cx.error(
         "E0004",
         f"undefined variable: {name}",
@@ -78,14 +78,14 @@ def _undefined_help(cx: Context, env: Env, node: tree.Name) -> list[str]:
         if module is not None:
             return [f"did you mean `{module}`?"]
         member = re.match(r"\.(\w+)", cx.source.text[node.span.end :])
-        advice = advice_on_module(name, member[1] if member else "", in_library)
+        advice = help_for_module(name, member[1] if member else "", in_library)
         if advice:
             return advice
     return (
-        advice_on_name(name)
+        help_for_name(name)
         or did_you_mean(name, (other for other in candidates if _same_kind(name, other)))
         or did_you_mean(name, (word for word in KEYWORDS if _same_kind(name, word)))
-        or _common_mistakes(name)
+        or _import_or_qualifier_help(name)
     )
 
 
@@ -94,7 +94,7 @@ def _same_kind(name: str, other: str) -> bool:
     return name[:1].isupper() == other[:1].isupper() or name.lower() == other.lower()
 
 
-def _common_mistakes(name: str) -> list[str]:
+def _import_or_qualifier_help(name: str) -> list[str]:
     """Return help for a missing import or a missing module qualifier."""
     if name[:1].isupper():
         return [f"if `{name}` is a module of this project, import it: `import {name}`"]
@@ -148,7 +148,7 @@ def report_no_member(cx: Context, node: tree.Field, qualifier: str) -> None:
         helps = [f"actors are imported by name: `from {interface.name} import {name}`"]
     elif interface is not None and name in interface.types:
         helps = [f"use imported types without the module name: `{name}`"]
-    elif (trait := lacking_derivation(cx, qualifier, name)) is not None:
+    elif (trait := missing_derivation(cx, qualifier, name)) is not None:
         helps = [f"add `{trait}` to the `deriving(…)` clause of `{qualifier}`"]
     else:
         known = [*static_names(cx, qualifier)]
@@ -163,7 +163,7 @@ def report_no_member(cx: Context, node: tree.Field, qualifier: str) -> None:
         if trait_info is not None:
             known += trait_info.methods
         near = suggest(name, known)
-        helps = advice_on_member(qualifier, name, known, f"{qualifier}.", in_library) or _twin(
+        helps = help_for_member(qualifier, name, known, f"{qualifier}.", in_library) or _twin(
             qualifier, name
         )
         if not helps and near:

@@ -36,7 +36,7 @@ from meshrt.node.state.session import (
     NOT_STARTED,
     Cause,
     Outcome,
-    Refusal,
+    Rejection,
     Session,
     Sessions,
 )
@@ -162,21 +162,21 @@ class Cluster:
 
     # --------------------------------------------------------- events from connections
 
-    def admit(self, name: str, creation: int) -> Refusal | None:
+    def admit(self, name: str, creation: int) -> Rejection | None:
         """Decide whether to admit a peer that has dialled this node. See `Sessions.admit`."""
         return self.sessions.admit(name, creation)
 
-    def confirm(self, name: str, creation: int, now: float) -> Refusal | None:
+    def confirm(self, name: str, creation: int, now: float) -> Rejection | None:
         """Repeat `admit` for an authenticated peer. If it is admitted, `connection_up` follows."""
-        refusal = self.sessions.admit(name, creation)
+        rejection = self.sessions.admit(name, creation)
         session = self.sessions.find(name)
-        if refusal is None and session is not None and not session.connection.closed:
-            refusal = self._duplicates.refuse(session, creation, now)
-            if refusal is None:
+        if rejection is None and session is not None and not session.connection.closed:
+            rejection = self._duplicates.refuse(session, creation, now)
+            if rejection is None:
                 self._lost(session, "unresponsive, and replaced by a restarted node", now)
-        if refusal is None and self.started:
+        if rejection is None and self.started:
             self.sessions.admitted(name, now)
-        return refusal
+        return rejection
 
     def connection_up(self, connection: Connection, now: float) -> None:
         """Handle a connection that has completed the handshake."""
@@ -412,11 +412,11 @@ class Cluster:
         """Handle an admin status request: ping all peers, and then emit `SendStatus`."""
         self._status_requests.start(connection, request, self.sessions.all(), now)
 
-    def process_gone(self, number: int, reason: WireReason, now: float) -> None:
+    def process_exited(self, number: int, reason: WireReason, now: float) -> None:
         """Clean up after a local process. Call this before its links and monitors are notified."""
-        self._names.process_gone(number, now)
-        self._node_monitors.process_gone(number)
-        self._spawns.process_gone(number, reason)
+        self._names.process_exited(number, now)
+        self._node_monitors.process_exited(number)
+        self._spawns.process_exited(number, reason)
 
     # --------------------------------------------------------------------------- time
 

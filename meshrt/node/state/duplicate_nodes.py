@@ -14,7 +14,7 @@ other.
 from __future__ import annotations
 
 from meshrt.node.state.effects import Emit, Report, Transmit
-from meshrt.node.state.session import Refusal, Session
+from meshrt.node.state.session import Rejection, Session
 from meshrt.node.wire.messages import Ping
 
 PING_TIMEOUT = 5.0
@@ -32,22 +32,22 @@ class DuplicateNodes:
         self._emit = emit
         self._timeout = min(PING_TIMEOUT, ticktime / 4)
 
-    def refuse(self, session: Session, creation: int, now: float) -> Refusal | None:
+    def refuse(self, session: Session, creation: int, now: float) -> Rejection | None:
         """Return why the authenticated incarnation `creation` cannot replace `session` now.
 
         Returns None if it can, because the current peer is unresponsive.
         """
         asked = session.claims.get(creation)
         if asked is not None and session.connection.last_received <= asked:
-            return Refusal.CONNECTING if now - asked < self._timeout else None
+            return Rejection.CONNECTING if now - asked < self._timeout else None
         if len(session.claims) >= MAX_CLAIMS:
             session.claims.clear()
         session.claims[creation] = now
         self._emit(Transmit(session.connection, Ping(0)))
         if asked is None:
-            return Refusal.CONNECTING
+            return Rejection.CONNECTING
         if not session.contested:
             session.contested = True
             text = f"rejected a duplicate node named {session.name}: the original is still alive"
             self._emit(Report(text))
-        return Refusal.NAME_IN_USE
+        return Rejection.NAME_IN_USE

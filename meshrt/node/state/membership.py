@@ -44,7 +44,7 @@ FIRST_PAUSE = 0.5
 MAX_PAUSE = 60.0
 GIVE_UP_AFTER = 3600.0
 DIALLING = math.inf
-NEVER_MET = 0
+NEVER_CONNECTED = 0
 """The `LostPeer.creation` of a peer that could not be reached."""
 DROPPED = 0xFFFF_FFFF
 """The `LostPeer.creation` of a peer that was dropped because the recipient cannot reach it."""
@@ -147,10 +147,10 @@ class Membership:
             self._announce(name, session.creation)
         elif cause is Cause.STOPPED:
             # The peer has notified the other members itself.
-            self._tell_when_back(name)
+            self._notify_on_reconnect(name)
         else:
             self._redials.pop(name, None)
-            self._look_for_dropped(name, now)
+            self._check_for_dropped(name, now)
             return
         if self._settings.heal:
             # The node with the lower name dials first, so the other one rarely needs to.
@@ -161,9 +161,9 @@ class Membership:
     def _announce(self, name: str, creation: int) -> None:
         for peer in self._sessions.all():
             self._emit(Transmit(peer.connection, LostPeer(name, creation)))
-        self._tell_when_back(name)
+        self._notify_on_reconnect(name)
 
-    def _tell_when_back(self, name: str) -> None:
+    def _notify_on_reconnect(self, name: str) -> None:
         """Remember to notify the other peers when `name` reconnects."""
         if len(self._announced) >= MAX_PEERS:
             self._announced.clear()
@@ -179,9 +179,9 @@ class Membership:
         dropped = self._dropped.get(name)
         if dropped is not None and member in dropped.members:
             dropped.members.discard(member)
-            self._look_for_dropped(name, now)
+            self._check_for_dropped(name, now)
 
-    def _look_for_dropped(self, name: str, now: float) -> None:
+    def _check_for_dropped(self, name: str, now: float) -> None:
         """Redial a dropped node if no reason for the drop remains.
 
         It cannot be dialled while another node with the same name is connected.
@@ -209,19 +209,19 @@ class Membership:
         slow = redial.pause > 2 * FIRST_PAUSE
         if slow and not name_in_use:
             if name not in self._announced:
-                self._announce(name, NEVER_MET)
+                self._announce(name, NEVER_CONNECTED)
             else:
-                self._tell_those_connected(name, redial)
+                self._notify_connected_peers(name, redial)
             redial.known_to.clear()
         redial.at = now + redial.pause
         redial.pause = min(2 * redial.pause, MAX_PAUSE)
 
-    def _tell_those_connected(self, name: str, redial: Redial) -> None:
+    def _notify_connected_peers(self, name: str, redial: Redial) -> None:
         """Report `name` as unreachable to peers that may have joined since the first report."""
         for peer in sorted(redial.known_to):
             session = self._sessions.find(peer)
             if session is not None:
-                self._emit(Transmit(session.connection, LostPeer(name, NEVER_MET)))
+                self._emit(Transmit(session.connection, LostPeer(name, NEVER_CONNECTED)))
 
     def peers_of(self, session: Session, known: Iterable[str], now: float) -> None:
         """Handle a peer list: the peer of `session` is connected to the nodes in `known`."""
@@ -234,7 +234,7 @@ class Membership:
             if name in self._unwanted:
                 continue
             if name in self._announced:
-                self._emit(Transmit(session.connection, LostPeer(name, NEVER_MET)))
+                self._emit(Transmit(session.connection, LostPeer(name, NEVER_CONNECTED)))
             redial = self._redials.get(name)
             if redial is not None:
                 redial.at = min(redial.at, now)
@@ -248,7 +248,7 @@ class Membership:
         other = self._sessions.find(lost.name)
         if other is session:
             return
-        unmet = lost.creation in (NEVER_MET, DROPPED)
+        unmet = lost.creation in (NEVER_CONNECTED, DROPPED)
         if other is None:
             if lost.creation == DROPPED:
                 # Each of the two nodes dropped it because of the other, so both could in fact reach
@@ -256,7 +256,7 @@ class Membership:
                 self._reconsider(lost.name, session.name, now)
             foreign = lost.name != self._sessions.own_name and _dialable(lost.name)
             if unmet and foreign:
-                self._tell_when_back(lost.name)
+                self._notify_on_reconnect(lost.name)
             return
         pair = _pair(session.name, lost.name)
         if unmet:
@@ -305,7 +305,7 @@ class Membership:
         for session in leaving:
             at_odds = {member for member in group if _pair(session.name, member) in broken}
             self._dropped[session.name] = Dropped(session.creation, at_odds)
-            self._tell_when_back(session.name)
+            self._notify_on_reconnect(session.name)
             for member in group:
                 end = self._sessions.find(member)
                 if end is None:

@@ -14,7 +14,7 @@ Answer = Callable[[int], None]
 
 class Phase(Enum):
     WAITING = auto()
-    BOSS = auto()
+    COORDINATOR = auto()
     OTHERS = auto()
     PAUSE = auto()
     CONFIRMING = auto()

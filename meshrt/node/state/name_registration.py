@@ -96,7 +96,7 @@ class GlobalNames:
         # The home node applies its own timeout. The extra time allows its reply to arrive.
         self._forwarded = ForwardedRequests(emit, 2 * timeout)
         self._suspected = SuspectedPeers(emit, sessions)
-        self._look_at = 0.0
+        self._next_check_at = 0.0
         self._numbers = count(1)
 
     def rename(self, home: str, creation: int, now: float) -> None:
@@ -126,7 +126,7 @@ class GlobalNames:
             if session is None:
                 self._emit(Resolve(key, DENIED))
                 return
-            request = self._ask_home(session, key, now)
+            request = self._request_from_home(session, key, now)
             message = RegisterAtHome(request, name, pid.number)
             self._emit(Transmit(session.connection, message))
 
@@ -146,11 +146,11 @@ class GlobalNames:
             if session is None:
                 self._emit(Resolve(key, DENIED))
                 return
-            request = self._ask_home(session, key, now)
+            request = self._request_from_home(session, key, now)
             message = UnregisterAtHome(request, name, entry.registration)
             self._emit(Transmit(session.connection, message))
 
-    def process_gone(self, number: int, now: float) -> None:
+    def process_exited(self, number: int, now: float) -> None:
         """Release the names of an exited local process, before its links and monitors are
         notified.
         """
@@ -258,12 +258,12 @@ class GlobalNames:
             elif ballot.phase is Phase.PAUSE:
                 self._attempt(ballot, now)
         self._forwarded.tick(now, UNDECIDED)
-        if self._ballots and self._look_at <= now:
+        if self._ballots and self._next_check_at <= now:
             self._look(now)
 
     def _look(self, now: float) -> None:
         """Check for unresponsive peers, and advance the ballots that were waiting for them."""
-        self._look_at = now + INTERVAL
+        self._next_check_at = now + INTERVAL
         if self._suspected.look(now):
             for ballot in self._ballots.running():
                 if ballot.phase is not Phase.PAUSE:
@@ -271,7 +271,7 @@ class GlobalNames:
 
     def next_deadline(self) -> float | None:
         """Return the time at which `tick` must next run, or None."""
-        look_at = self._look_at if self._ballots else None
+        look_at = self._next_check_at if self._ballots else None
         times = (self._ballots.next_deadline(), self._forwarded.next_deadline(), look_at)
         return min((time for time in times if time is not None), default=None)
 
@@ -306,7 +306,7 @@ class GlobalNames:
 
     def _run(self, ballot: Ballot, now: float) -> None:
         if not self._ballots:
-            self._look_at = now + INTERVAL
+            self._next_check_at = now + INTERVAL
         ballot.deadline = now + self._timeout
         self._ballots.add(ballot)
 
@@ -318,14 +318,14 @@ class GlobalNames:
         ballot.number = next(self._numbers)
         self._ballots.add(ballot)
         ballot.attempts += 1
-        ballot.phase = Phase.BOSS
+        ballot.phase = Phase.COORDINATOR
         self._request(ballot, self._members()[:1], now)
 
     def _proceed(self, ballot: Ballot, now: float) -> None:
         """Advance to the next phase once all responsive nodes have replied."""
         if ballot.awaited and not self._suspected.all_suspected(ballot.awaited):
             return
-        if ballot.phase is Phase.BOSS:
+        if ballot.phase is Phase.COORDINATOR:
             members = self._members()
             if len(ballot.awaited) < len(ballot.asked):
                 ballot.phase = Phase.OTHERS
@@ -347,7 +347,7 @@ class GlobalNames:
         """Request the lock from the nodes in `names`. This node's own vote counts immediately."""
         ballot.asked.update(dict.fromkeys(names))
         ballot.awaited.update(names)
-        wait = ballot.phase is Phase.BOSS
+        wait = ballot.phase is Phase.COORDINATOR
         for name in names:
             session = self._sessions.find(name)
             if session is not None:
@@ -367,7 +367,7 @@ class GlobalNames:
         ballot = self._ballots.get(vote.ballot)
         if ballot is None or session.name not in ballot.awaited:
             return
-        if ballot.phase not in (Phase.BOSS, Phase.OTHERS):
+        if ballot.phase not in (Phase.COORDINATOR, Phase.OTHERS):
             return
         ballot.awaited.discard(session.name)
         if vote.granted:
@@ -509,7 +509,7 @@ class GlobalNames:
         session = self._sessions.find(pid.node)
         return session if session is not None and session.creation == pid.creation else None
 
-    def _ask_home(self, session: Session, key: int, now: float) -> int:
+    def _request_from_home(self, session: Session, key: int, now: float) -> int:
         request = next(self._numbers)
         self._forwarded.begin(request, session, key, now)
         return request

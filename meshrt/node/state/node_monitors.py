@@ -31,7 +31,7 @@ class NodeMonitors:
             del self._by_name[name]
         return True
 
-    def process_gone(self, number: int) -> None:
+    def process_exited(self, number: int) -> None:
         """Cancel all subscriptions of a process that has exited."""
         for name in [name for name, watchers in self._by_name.items() if number in watchers]:
             self.remove(number, name)

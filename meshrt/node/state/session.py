@@ -55,7 +55,7 @@ class Event(Enum):
     NO_ANSWER = "no answer"  # our dial could not reach the peer
     REFUSED = "refused"  # our dial reached the peer, but the handshake failed
     NAME_IN_USE = "name in use"  # ... because the peer is connected to a live node of our name
-    GAVE_WAY = "gave way"  # our dial was rejected in favour of another connection
+    SUPERSEDED = "gave way"  # our dial was rejected in favour of another connection
     ADMITTED = "admitted"  # the peer's dial needs only the last handshake message
     RETRY = "retry"  # time to dial again
     EXPIRED = "expired"  # the connect timeout has expired
@@ -79,11 +79,11 @@ TRANSITIONS: dict[tuple[State, Event], tuple[State, str | None]] = {
     (D, Event.NO_ANSWER): (A, "fail"),
     (D, Event.REFUSED): (A, "fail"),
     (D, Event.NAME_IN_USE): (A, "fail"),
-    (D, Event.GAVE_WAY): (W, "pause"),
+    (D, Event.SUPERSEDED): (W, "pause"),
     (M, Event.NO_ANSWER): (W, "pause"),
     (M, Event.REFUSED): (W, "pause"),
     (M, Event.NAME_IN_USE): (W, "pause"),
-    (M, Event.GAVE_WAY): (W, "pause"),
+    (M, Event.SUPERSEDED): (W, "pause"),
     (A, Event.ADMITTED): (W, "pause"),
     (W, Event.ADMITTED): (W, "pause"),
     (W, Event.RETRY): (D, "dial"),
@@ -113,10 +113,10 @@ class Outcome(Enum):
     NO_ANSWER = Event.NO_ANSWER
     REFUSED = Event.REFUSED
     NAME_IN_USE = Event.NAME_IN_USE
-    GAVE_WAY = Event.GAVE_WAY
+    SUPERSEDED = Event.SUPERSEDED
 
 
-class Refusal(Enum):
+class Rejection(Enum):
     """The reason for rejecting an incoming connection."""
 
     OWN_NAME = "own name"
@@ -255,22 +255,22 @@ class Sessions:
             if relation.state in (State.DIALLING, State.MEETING, State.WAITING)
         )
 
-    def admit(self, name: str, creation: int) -> Refusal | None:
+    def admit(self, name: str, creation: int) -> Rejection | None:
         """Return the reason to reject a peer that has dialled this node, or None to admit it.
 
         Call this when the peer claims its name, and again when it has authenticated (see
         `admitted`).
         """
         if name == self.own_name:
-            return Refusal.OWN_NAME
+            return Rejection.OWN_NAME
         relation = self._relations.get(name)
         if relation is None:
             return None
         session = relation.session
         if session is not None and not session.connection.closed and session.creation == creation:
-            return Refusal.CONNECTED
+            return Rejection.CONNECTED
         if relation.state in (State.DIALLING, State.MEETING) and self.own_name < name:
-            return Refusal.CONNECTING
+            return Rejection.CONNECTING
         return None
 
     def next_deadline(self) -> float | None:
@@ -404,7 +404,7 @@ class Sessions:
                 self._announce(relation, now)
             case "turn_away":
                 assert relation.arriving is not None
-                self._emit(Close(relation.arriving, Refusal.CONNECTED.value, abort=True))
+                self._emit(Close(relation.arriving, Rejection.CONNECTED.value, abort=True))
             case "lose":
                 self._lose(relation, now)
                 self._fail_waiters(relation)

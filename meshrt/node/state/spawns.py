@@ -129,7 +129,7 @@ class SpawnRequests:
                 signal = SignalExit(spawn.requester.number, nobody, NOCONNECTION, False)
                 self._emit(signal)
 
-    def process_gone(self, number: int, reason: WireReason) -> None:
+    def process_exited(self, number: int, reason: WireReason) -> None:
         """Abandon the pending requests of the local process `number`, which has exited."""
         for request in self._of_requester.pop(number, {}).values():
             request.key, request.why = None, reason

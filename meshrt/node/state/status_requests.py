@@ -49,7 +49,7 @@ class StatusRequests:
         for session in sessions:
             session.round_trip = None
             self._emit(Transmit(session.connection, Ping(self._count)))
-        self._tell_if_done(self._count)
+        self._reply_if_done(self._count)
 
     def pong(self, session: Session, token: int, now: float) -> None:
         """Record a peer's round-trip time."""
@@ -57,27 +57,27 @@ class StatusRequests:
         if waiting is not None and session in waiting.awaited:
             session.round_trip = now - waiting.asked_at
             waiting.awaited.discard(session)
-            self._tell_if_done(token)
+            self._reply_if_done(token)
 
     def session_closed(self, session: Session) -> None:
         """Stop waiting for a peer whose session has closed."""
         for token, waiting in list(self._waiting.items()):
             waiting.awaited.discard(session)
-            self._tell_if_done(token)
+            self._reply_if_done(token)
 
     def tick(self, now: float) -> None:
         """Complete the requests whose pings have timed out."""
         for token, waiting in list(self._waiting.items()):
             if now >= waiting.asked_at + PING_TIMEOUT:
                 waiting.awaited.clear()
-                self._tell_if_done(token)
+                self._reply_if_done(token)
 
     def next_deadline(self) -> float | None:
         """Return the time at which `tick` must next run, or None."""
         asked = min((waiting.asked_at for waiting in self._waiting.values()), default=None)
         return None if asked is None else asked + PING_TIMEOUT
 
-    def _tell_if_done(self, token: int) -> None:
+    def _reply_if_done(self, token: int) -> None:
         waiting = self._waiting[token]
         if not waiting.awaited:
             del self._waiting[token]

@@ -26,12 +26,12 @@ class SuspectedPeers:
         self._sessions = sessions
         self._pinged: dict[Session, float] = {}
         self._silent: set[str] = set()
-        self._looked_at = 0.0
+        self._checked_at = 0.0
 
     def look(self, now: float) -> bool:
         """Check all peers, and return whether any has newly become suspected."""
-        in_time = now - self._looked_at < 2 * INTERVAL
-        self._looked_at = now
+        in_time = now - self._checked_at < 2 * INTERVAL
+        self._checked_at = now
         before, self._pinged = self._pinged, {}
         silent = set()
         for session in self._sessions.all():

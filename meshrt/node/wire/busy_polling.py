@@ -21,7 +21,7 @@ LONGEST: Final = 0.0002
 MISSES: Final = 3
 """The number of misses that suspends polling. Each hit cancels one miss."""
 
-BRISK: Final = 0.001
+RAPID_GAP: Final = 0.001
 """The longest wait, in seconds, that still counts as a rapid exchange."""
 
 _MIN_BACKOFF: Final = 0.01
@@ -32,32 +32,32 @@ _RECOVERY: Final = 0.95
 class Polling:
     """The polling state of one connection. Times are in monotonic seconds."""
 
-    __slots__ = ("_brisk", "_misses", "_rest", "_resting_until")
+    __slots__ = ("_backoff_until", "_misses", "_rapid", "_rest")
 
     def __init__(self) -> None:
-        self._brisk = False
+        self._rapid = False
         self._misses = 0
         self._rest = _MIN_BACKOFF
-        self._resting_until = 0.0
+        self._backoff_until = 0.0
 
     def end(self, now: float) -> float:
         """Return the time until which to poll. A result of `now` means no polling."""
-        return now + LONGEST if self._brisk and now >= self._resting_until else now
+        return now + LONGEST if self._rapid and now >= self._backoff_until else now
 
-    def worthwhile(self) -> None:
+    def record_hit(self) -> None:
         """Record a hit: data arrived during the poll."""
         if self._misses:
             self._misses -= 1
         self._rest = max(_MIN_BACKOFF, self._rest * _RECOVERY)
 
-    def in_vain(self, now: float) -> None:
+    def record_miss(self, now: float) -> None:
         """Record a miss: no data arrived during the poll."""
         self._misses += 1
         if self._misses == MISSES:
             self._misses = 0
-            self._resting_until = now + self._rest
+            self._backoff_until = now + self._rest
             self._rest = min(_MAX_BACKOFF, 2 * self._rest)
 
     def slept(self, seconds: float) -> None:
         """Record that data arrived while the reader slept, `seconds` after the previous data."""
-        self._brisk = seconds < BRISK
+        self._rapid = seconds < RAPID_GAP

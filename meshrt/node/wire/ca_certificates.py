@@ -16,7 +16,7 @@ import ssl
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from meshrt.node.wire.cookies import why_not_private
+from meshrt.node.wire.cookies import privacy_violation
 from meshrt.node.wire.self_signed import Credentials, client_context, hash_of, server_context
 
 CA, CERTIFICATE, KEY = "MESH_TLS_CA", "MESH_TLS_CERT", "MESH_TLS_KEY"
@@ -49,7 +49,7 @@ class Authority:
 
     def _load(self, context: ssl.SSLContext) -> None:
         with _of(KEY, self.key):
-            why = why_not_private(os.stat(self.key))
+            why = privacy_violation(os.stat(self.key))
         if why is not None:
             raise BadCertificate(f"{KEY}: {self.key} {why}")
         with _of(CERTIFICATE, self.certificate):

@@ -29,7 +29,7 @@ def read_cookie(path: str) -> str:
             status = os.fstat(fd)
             if not stat.S_ISREG(status.st_mode):
                 raise NoCookie(f"cookie file {path} is not a file")
-            why = why_not_private(status)
+            why = privacy_violation(status)
             if why is not None:
                 raise NoCookie(f"cookie file {path} {why}")
             data = file.read(MAX_BYTES + 1)
@@ -47,7 +47,7 @@ def read_cookie(path: str) -> str:
     return cookie
 
 
-def why_not_private(status: os.stat_result) -> str | None:
+def privacy_violation(status: os.stat_result) -> str | None:
     """Return the reason why a secret file is not private, or None if it is."""
     if os.name != "posix":
         return None

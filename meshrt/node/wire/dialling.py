@@ -29,10 +29,10 @@ from meshrt.node.wire.handshake import (
     Identity,
     Initiator,
     Inspect,
-    Refusal,
     Refused,
+    RejectedPeer,
+    Rejection,
     SelfConnection,
-    UnwantedPeer,
 )
 from meshrt.node.wire.names import NodeName
 from meshrt.node.wire.peer_log import Reporter
@@ -58,9 +58,9 @@ class DialFailed(Exception):
     Attributes:
         reason: The error without the peer's name, for messages that already include it.
         tcp: Whether the attempt failed before TLS began.
-        refusal: The peer's rejection code, if it sent one.
+        rejection: The peer's rejection code, if it sent one.
         own_name: Whether the peer has this node's name.
-        unwelcome: Whether this side rejected the peer.
+        rejected_locally: Whether this side rejected the peer.
         cut_off: Whether the peer closed the connection without a reason after the TLS handshake.
     """
 
@@ -70,17 +70,17 @@ class DialFailed(Exception):
         *,
         reason: str = "",
         tcp: bool = False,
-        refusal: int | None = None,
+        rejection: int | None = None,
         own_name: bool = False,
-        unwelcome: bool = False,
+        rejected_locally: bool = False,
         cut_off: bool = False,
     ) -> None:
         super().__init__(text)
         self.reason = reason or text
         self.tcp = tcp
-        self.refusal = refusal
+        self.rejection = rejection
         self.own_name = own_name
-        self.unwelcome = unwelcome
+        self.rejected_locally = rejected_locally
         self.cut_off = cut_off
 
 
@@ -88,7 +88,7 @@ class DialFailed(Exception):
 class TransportConfig:
     """The configuration that all connections of a node share.
 
-    `credentials` is None for a client that never listens. `report_stranger` logs events that
+    `credentials` is None for a client that never listens. `report_unauthenticated` logs events that
     unauthenticated peers can trigger. It has its own rate limit, so that they cannot suppress other
     log lines.
     """
@@ -99,7 +99,7 @@ class TransportConfig:
     report: Reporter
     deadline: float = HANDSHAKE_DEADLINE
     write_timeout: float = 60.0
-    report_stranger: Reporter | None = None
+    report_unauthenticated: Reporter | None = None
     client_context: ssl.SSLContext | None = None
 
 
@@ -159,12 +159,12 @@ async def _initiate(
                         return _connection(wire, stream, event)
                     if isinstance(event, Refused):
                         text = f"refused: {event.text}"
-                        raise DialFailed(f"{name} {text}", reason=text, refusal=event.reason)
+                        raise DialFailed(f"{name} {text}", reason=text, rejection=event.reason)
         except (StreamBroken, HandshakeFailed) as failure:
             raise DialFailed(
                 f"handshake with {name} failed: {failure}",
                 own_name=isinstance(failure, SelfConnection),
-                unwelcome=isinstance(failure, UnwantedPeer),
+                rejected_locally=isinstance(failure, RejectedPeer),
                 cut_off=agreed and isinstance(failure, StreamBroken),
             ) from None
         except OSError as error:
@@ -211,7 +211,7 @@ def _connection(wire: TransportConfig, stream: TlsStream, event: Established) ->
     )
 
 
-Decide = Callable[[PeerInfo], tuple[Refusal, str] | None]
+Decide = Callable[[PeerInfo], tuple[Rejection, str] | None]
 """A callback that approves a peer when it claims a name or has authenticated.
 
 It returns None to continue the handshake, or a rejection.
@@ -240,7 +240,7 @@ class Listener:
         self._admission: Admission[trio.CancelScope] = Admission()
 
     @property
-    def strangers(self) -> int:
+    def unauthenticated_count(self) -> int:
         """The number of connections that have not authenticated yet."""
         return len(self._admission)
 
@@ -323,7 +323,7 @@ class Listener:
     ) -> TlsConnection | None:
         """Authenticate an accepted socket. Close it and return None if that fails."""
         wire = listen_config.wire
-        report = wire.report_stranger or wire.report
+        report = wire.report_unauthenticated or wire.report
         credentials = wire.credentials
         assert credentials is not None
         with _closing_unless_kept(sock) as owner:
@@ -369,11 +369,11 @@ async def _accept(
     while True:
         for event in machine.receive(await stream.receive()):
             if isinstance(event, Hello):
-                refusal = listen_config.decide(event.peer)
-                if refusal is None:
+                rejection = listen_config.decide(event.peer)
+                if rejection is None:
                     machine.accept()
                     continue
-                event = machine.refuse(*refusal)
+                event = machine.refuse(*rejection)
             await stream.send(machine.data_to_send())
             if isinstance(event, Established):
                 return event

@@ -91,7 +91,7 @@ class FrameWriter:
         self._urgent: deque[bytes | Batch] = deque()
         # The state of the message that is being fragmented: its unsent bytes, and the number of
         # queue entries that precede it. `_waiting` holds the messages that must not overtake it.
-        self._in_pieces: memoryview | None = None
+        self._fragmenting: memoryview | None = None
         self._before = 0
         self._turn = False
         self._waiting: deque[tuple[bytes, Lane]] = deque()
@@ -102,7 +102,7 @@ class FrameWriter:
         """`queued_bytes` without the message that is being fragmented, which others can
         overtake.
         """
-        long = self._in_pieces
+        long = self._fragmenting
         return self.queued_bytes if long is None else self.queued_bytes - len(long)
 
     def put(self, message: Message, sender: int | None = None) -> None:
@@ -113,7 +113,7 @@ class FrameWriter:
         if (
             self._queue
             and message.__class__ is Send
-            and self._in_pieces is None
+            and self._fragmenting is None
             and self._put_in_outbox(message)
         ):
             return
@@ -124,7 +124,7 @@ class FrameWriter:
             return
         if self._outbox_used:
             self.close_outbox()
-        if self._in_pieces is None and len(data) <= MAX_PAYLOAD:
+        if self._fragmenting is None and len(data) <= MAX_PAYLOAD:
             # This is the common case.
             self._queue.append(data)
         else:
@@ -155,11 +155,11 @@ class FrameWriter:
 
     def _arrange(self, data: bytes, lane: Lane) -> None:
         """Queue a message that needs fragmentation, or that arrives while another is fragmented."""
-        if self._in_pieces is None:
+        if self._fragmenting is None:
             if len(data) <= MAX_PAYLOAD:
                 self._queue.append(data)
                 return
-            self._in_pieces = memoryview(data)
+            self._fragmenting = memoryview(data)
             self._before = len(self._queue)
             self._turn = False
             self._lanes = {lane}
@@ -170,10 +170,10 @@ class FrameWriter:
             self._queue.append(data)
 
     def _finish_fragmented(self) -> None:
-        self._in_pieces = None
+        self._fragmenting = None
         self._lanes = set()
         waiting = self._waiting
-        while waiting and self._in_pieces is None:
+        while waiting and self._fragmenting is None:
             self._arrange(*waiting.popleft())
         if None in self._lanes:
             # Nothing may overtake a node-wide message, so the remaining messages stay in order.
@@ -186,7 +186,7 @@ class FrameWriter:
         """Return up to 64 KiB of whole frames to write next, or b"" if nothing is queued."""
         if self._outbox_used:
             self.close_outbox()
-        elif len(self._queue) == 1 and not self._urgent and self._in_pieces is None:
+        elif len(self._queue) == 1 and not self._urgent and self._fragmenting is None:
             # Fast path for a single message, where latency matters most.
             alone = self._queue[0]
             if not isinstance(alone, Batch):
@@ -208,8 +208,8 @@ class FrameWriter:
         queue = self._urgent
         if not queue:
             queue = self._queue
-            if self._in_pieces is not None and not self._before and (self._turn or not queue):
-                return self._piece(self._in_pieces, room)
+            if self._fragmenting is not None and not self._before and (self._turn or not queue):
+                return self._piece(self._fragmenting, room)
             if not queue:
                 return b""
         waiting = len(queue)
@@ -294,7 +294,7 @@ class FrameWriter:
             return b""
         self.queued_bytes -= size
         if size < len(rest):
-            self._in_pieces = rest[size:]
+            self._fragmenting = rest[size:]
             return _HEADER.pack(PIECE, size) + rest[:size]
         self._finish_fragmented()
         return _HEADER.pack(LAST, size) + rest[:size]

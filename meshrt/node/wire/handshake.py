@@ -81,7 +81,7 @@ class State(enum.Enum):
     FAILED = enum.auto()
 
 
-class Refusal(enum.IntEnum):
+class Rejection(enum.IntEnum):
     """The acceptor's reason for rejecting a peer. The values are used on the wire."""
 
     BAD_VERSION = 1
@@ -92,7 +92,7 @@ class Refusal(enum.IntEnum):
     NAME_IN_USE = 6
 
 
-_NAMING = (Refusal.ALREADY_CONNECTED, Refusal.ALREADY_CONNECTING)
+_NAMING = (Rejection.ALREADY_CONNECTED, Rejection.ALREADY_CONNECTING)
 """The rejections whose text is the acceptor's name."""
 
 Inspect = Callable[[PeerInfo], str | None]
@@ -139,7 +139,7 @@ class Hello:
 
 @dataclass(frozen=True, slots=True)
 class Refused:
-    """The acceptor rejected the connection. `reason` may be a code that `Refusal` does not
+    """The acceptor rejected the connection. `reason` may be a code that `Rejection` does not
     define.
     """
 
@@ -162,7 +162,7 @@ class SelfConnection(HandshakeFailed):
     """The peer has this node's name, so the node has probably dialled itself."""
 
 
-class UnwantedPeer(HandshakeFailed):
+class RejectedPeer(HandshakeFailed):
     """The initiator's `inspect` callback rejected the node at a discovered address."""
 
 
@@ -325,9 +325,9 @@ class Initiator(_Machine):
             raise SelfConnection("the peer has this node's own name", peer.name)
         self._check_name(peer.name)
         self._peer = peer
-        unwelcome = self._inspect(peer) if self._inspect is not None else None
-        if unwelcome is not None:
-            raise UnwantedPeer(unwelcome, peer.name)
+        rejected_locally = self._inspect(peer) if self._inspect is not None else None
+        if rejected_locally is not None:
+            raise RejectedPeer(rejected_locally, peer.name)
         self._note(payload)
         self._send(bytes([_PROOF]) + self._proof(_INITIATOR_LABEL))
         self.state = State.PROOF_SENT
@@ -361,7 +361,7 @@ class Acceptor(_Machine):
         certificate_hash: bytes,
         *,
         nonce: bytes | None = None,
-        confirm: Callable[[PeerInfo], tuple[Refusal, str] | None] | None = None,
+        confirm: Callable[[PeerInfo], tuple[Rejection, str] | None] | None = None,
     ) -> None:
         super().__init__(identity, certificate_hash, nonce)
         self._confirm = confirm
@@ -374,7 +374,7 @@ class Acceptor(_Machine):
         self._transcript.update(self._send(bytes([_CHALLENGE]) + self._introduction()))
         self.state = State.CHALLENGED
 
-    def refuse(self, reason: Refusal, text: str) -> Refused:
+    def refuse(self, reason: Rejection, text: str) -> Refused:
         """Reject the peer after a `Hello` event."""
         if self.state is not State.DECIDING:
             raise RuntimeError(f"refuse() in state {self.state.name}")
@@ -387,9 +387,9 @@ class Acceptor(_Machine):
             self._check_proof(payload, _INITIATOR_LABEL)
             if self._buffer:
                 raise HandshakeFailed("data before the end of the handshake")
-            refusal = self._confirm(self._peer) if self._confirm is not None else None
-            if refusal is not None:
-                return [self._refuse(*refusal)]
+            rejection = self._confirm(self._peer) if self._confirm is not None else None
+            if rejection is not None:
+                return [self._refuse(*rejection)]
             self._send(bytes([_PROOF]) + self._proof(_ACCEPTOR_LABEL))
             self.state = State.ESTABLISHED
             return [Established(self._peer, b"")]
@@ -401,22 +401,22 @@ class Acceptor(_Machine):
         # The version field has the same offset in all protocol versions. The rest may change.
         if len(payload) >= 11 and (version := int.from_bytes(payload[9:11])) != PROTOCOL_VERSION:
             text = f"unsupported protocol version {version}, expected {PROTOCOL_VERSION}"
-            return [self._refuse(Refusal.BAD_VERSION, text)]
+            return [self._refuse(Rejection.BAD_VERSION, text)]
         peer = self._read_introduction(payload[9:], dialled=False)
         try:
             _check_peer_name(peer)
         except HandshakeFailed as failure:
-            return [self._refuse(Refusal.BAD_NAME, str(failure))]
+            return [self._refuse(Rejection.BAD_NAME, str(failure))]
         if peer.name == self._identity.name and peer.creation == self._identity.creation:
-            return [self._refuse(Refusal.OWN_NAME, "a node cannot connect to itself")]
+            return [self._refuse(Rejection.OWN_NAME, "a node cannot connect to itself")]
         if peer.name == self._identity.name:
-            return [self._refuse(Refusal.NAME_IN_USE, "both nodes have the same name")]
+            return [self._refuse(Rejection.NAME_IN_USE, "both nodes have the same name")]
         self._peer = peer
         self._note(payload)
         self.state = State.DECIDING
         return [Hello(peer)]
 
-    def _refuse(self, reason: Refusal, text: str) -> Refused:
+    def _refuse(self, reason: Rejection, text: str) -> Refused:
         self._send(bytes([_REFUSE, reason]) + text.encode()[:1024])
         self.state = State.REFUSED
         return Refused(reason, text)

@@ -230,7 +230,7 @@ class TermCodec:
                 strict_map_key=False,
                 object_pairs_hook=self._decode_checked_map if strict else self._decode_map,
                 list_hook=_checked_items if strict else None,
-                ext_hook=_refuse_extension,
+                ext_hook=_reject_extension,
                 max_array_len=MAX_ARRAY,
                 max_map_len=MAX_ARRAY,
                 max_ext_len=0,
@@ -498,5 +498,5 @@ def _checked_items(items: tuple[Any, ...]) -> tuple[Any, ...]:
     return items
 
 
-def _refuse_extension(code: int, data: bytes) -> Any:
+def _reject_extension(code: int, data: bytes) -> Any:
     raise ProtocolError("extension type in a term")

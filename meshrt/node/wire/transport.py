@@ -287,9 +287,9 @@ class TlsConnection:
             data = receive()
             now = monotonic()
             if now >= end:
-                polling.in_vain(now)
+                polling.record_miss(now)
             elif data is not None:
-                polling.worthwhile()
+                polling.record_hit()
             if data is not None:
                 return data
         data = await self._stream.receive_later()

@@ -51,7 +51,7 @@ from meshrt.values.preemption_marks import (
 TICK = 0.005
 
 # The signal interval in seconds for a program with sockets. Each signal checks for ready sockets.
-LOOK = 0.001
+POLL_INTERVAL = 0.001
 
 # The retry delay in seconds after two signals find the same process outside of a safepoint.
 # Non-preemptible code is short, but a process that calls it in a loop is almost always inside it,
@@ -163,7 +163,7 @@ def arm() -> None:
     if not _state.available or (_state.armed and (computing or scheduler.sockets is None)):
         return
     now = monotonic()
-    if not _state.armed or now - _state.armed_at > LOOK / 2:
+    if not _state.armed or now - _state.armed_at > POLL_INTERVAL / 2:
         _state.armed = True
         _state.armed_at = now
         signal.setitimer(signal.ITIMER_REAL, _interval(), _interval())
@@ -177,7 +177,7 @@ def watch_sockets(sockets: Sockets | None) -> None:
 
 
 def _interval() -> float:
-    return TICK if scheduler.sockets is None else min(LOOK, TICK)
+    return TICK if scheduler.sockets is None else min(POLL_INTERVAL, TICK)
 
 
 def record_preemption() -> None:
@@ -223,12 +223,12 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
                 # The turn has just started and will probably finish before the next signal.
                 # Preempting now would delay this process and barely help the others in the queue.
                 _state.spared += 1
-                if _state.spared * LOOK >= TICK:
+                if _state.spared * POLL_INTERVAL >= TICK:
                     _state.spared = 0
                     QUEUE.appendleft(_PAUSE)
                 return
         _state.looks += 1
-        if _state.looks * LOOK < TICK and not sockets.pending():
+        if _state.looks * POLL_INTERVAL < TICK and not sockets.pending():
             return
     leaves = can_preempt(frame)
     if FOREIGN and note_python_code(None if leaves else frame, _state.armed_at):

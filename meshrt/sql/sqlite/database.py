@@ -33,7 +33,7 @@ _INSTRUCTIONS: Final = 1_000
 _BACKOFF_FACTOR: Final = 20
 _MAX_SLOW_QUERIES: Final = 1_000
 
-_NOT_IN_PLACE: Final = (sqlite3.SQLITE_INTERRUPT, sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED)
+_NOT_INLINE: Final = (sqlite3.SQLITE_INTERRUPT, sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED)
 
 Table = tuple[list[str], list[tuple[Any, ...]]]
 """The column names and the rows that `sqlite3` returns."""
@@ -131,7 +131,7 @@ class Database:
         except (sqlite3.Error, _StatementError) as error:
             return Err(str(error))
 
-    def select_in_place(self, sql: str, parameters: Sequence[str]) -> Table | Variant | None:
+    def select_inline(self, sql: str, parameters: Sequence[str]) -> Table | Variant | None:
         """Try to run a short query inline, in the scheduler's thread.
 
         Returns None, without side effects, if the query might be slow or exceeds its time budget.
@@ -152,7 +152,7 @@ class Database:
                 if took > _INLINE_BUDGET:
                     self._remember(sql, now + _BACKOFF_FACTOR * took)
         except sqlite3.Error as error:
-            if getattr(error, "sqlite_errorcode", 0) & 0xFF in _NOT_IN_PLACE:
+            if getattr(error, "sqlite_errorcode", 0) & 0xFF in _NOT_INLINE:
                 return None
             return Err(str(error))
         except _StatementError as error:

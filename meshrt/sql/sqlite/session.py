@@ -169,7 +169,7 @@ class SqliteSession:
         database = self._database
         found: Table | Variant | None = None
         if not self._worker.waiting:
-            found = database.select_in_place(sql, parameters)
+            found = database.select_inline(sql, parameters)
         if found is None:
             stoppable = statement(sql, database.strict).selects
             found = yield from self._worker.ask(

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-PIECE = 1 << 15
+CHUNK_SIZE = 1 << 15
 """The number of elements in a chunk, which takes a few milliseconds to process."""
 
 _STEP = 1 << 8
@@ -23,18 +23,18 @@ _STEP = 1 << 8
 
 def listed(items: Iterable[Any], length: int) -> list[Any]:
     """Return `list(items)`. `length` is the approximate number of items."""
-    if length <= 2 * PIECE:
+    if length <= 2 * CHUNK_SIZE:
         return list(items)
     result: list[Any] = []
     left = iter(items)
-    while piece := list(islice(left, PIECE)):
+    while piece := list(islice(left, CHUNK_SIZE)):
         result += piece
     return result
 
 
 def mapped(pairs: Iterable[tuple[Any, Any]], length: int) -> dict[Any, Any]:
     """Return `dict(pairs)`. `length` is the number of pairs."""
-    return dict(pairs) if length <= 2 * PIECE else updated({}, pairs, length)
+    return dict(pairs) if length <= 2 * CHUNK_SIZE else updated({}, pairs, length)
 
 
 def updated(
@@ -42,57 +42,59 @@ def updated(
 ) -> dict[Any, Any]:
     """Call `result.update(pairs)` and return `result`. `length` is the number of pairs."""
     left = iter(pairs)
-    for _ in range(0, length, PIECE):
-        result.update(islice(left, PIECE))
+    for _ in range(0, length, CHUNK_SIZE):
+        result.update(islice(left, CHUNK_SIZE))
     return result
 
 
 def keyed(keys: Sequence[Any]) -> dict[Any, None]:
     """Return `dict.fromkeys(keys)`."""
-    if len(keys) <= 2 * PIECE:
+    if len(keys) <= 2 * CHUNK_SIZE:
         return dict.fromkeys(keys)
     result: dict[Any, None] = {}
-    for at in range(0, len(keys), PIECE):
-        result.update(dict.fromkeys(keys[at : at + PIECE]))
+    for at in range(0, len(keys), CHUNK_SIZE):
+        result.update(dict.fromkeys(keys[at : at + CHUNK_SIZE]))
     return result
 
 
 def joined(text: Callable[[Any], str], values: Sequence[Any], separator: str = ", ") -> str:
     """Return `separator.join(map(text, values))`."""
-    if len(values) <= 2 * PIECE:
+    if len(values) <= 2 * CHUNK_SIZE:
         return separator.join(map(text, values))
-    starts = range(0, len(values), PIECE)
-    return separator.join([separator.join(map(text, values[at : at + PIECE])) for at in starts])
+    starts = range(0, len(values), CHUNK_SIZE)
+    return separator.join(
+        [separator.join(map(text, values[at : at + CHUNK_SIZE])) for at in starts]
+    )
 
 
 def join(strings: list[str], separator: str) -> str:
     """Return `separator.join(strings)`."""
-    if len(strings) <= 2 * PIECE:
+    if len(strings) <= 2 * CHUNK_SIZE:
         return separator.join(strings)
-    starts = range(0, len(strings), PIECE)
-    return separator.join([separator.join(strings[at : at + PIECE]) for at in starts])
+    starts = range(0, len(strings), CHUNK_SIZE)
+    return separator.join([separator.join(strings[at : at + CHUNK_SIZE]) for at in starts])
 
 
 def converted(convert: Callable[[str], str], text: str) -> str:
     """Return `convert(text)`, for a function that converts each character independently."""
-    if len(text) <= 2 * PIECE:
+    if len(text) <= 2 * CHUNK_SIZE:
         return convert(text)
-    return "".join([convert(text[at : at + PIECE]) for at in range(0, len(text), PIECE)])
+    return "".join([convert(text[at : at + CHUNK_SIZE]) for at in range(0, len(text), CHUNK_SIZE)])
 
 
 def translated(text: str, table: dict[int, str]) -> str:
     """Return `text.translate(table)`."""
-    if len(text) <= 2 * PIECE:
+    if len(text) <= 2 * CHUNK_SIZE:
         return text.translate(table)
     return converted(lambda piece: piece.translate(table), text)
 
 
 def stripped_start(text: str, characters: str) -> str:
     """Return `text.lstrip(characters)`."""
-    if len(text) <= PIECE:
+    if len(text) <= CHUNK_SIZE:
         return text.lstrip(characters)
-    for at in range(0, len(text), PIECE):
-        piece = text[at : at + PIECE]
+    for at in range(0, len(text), CHUNK_SIZE):
+        piece = text[at : at + CHUNK_SIZE]
         if rest := piece.lstrip(characters):
             return text[at + len(piece) - len(rest) :]
     return ""
@@ -100,17 +102,17 @@ def stripped_start(text: str, characters: str) -> str:
 
 def stripped_end(text: str, characters: str) -> str:
     """Return `text.rstrip(characters)`."""
-    if len(text) <= PIECE:
+    if len(text) <= CHUNK_SIZE:
         return text.rstrip(characters)
-    for at in reversed(range(0, len(text), PIECE)):
-        if rest := text[at : at + PIECE].rstrip(characters):
+    for at in reversed(range(0, len(text), CHUNK_SIZE)):
+        if rest := text[at : at + CHUNK_SIZE].rstrip(characters):
             return text[: at + len(rest)]
     return ""
 
 
 def stripped(text: str, characters: str) -> str:
     """Return `text.strip(characters)`."""
-    if len(text) <= PIECE:
+    if len(text) <= CHUNK_SIZE:
         return text.strip(characters)
     return stripped_end(stripped_start(text, characters), characters)
 
@@ -122,16 +124,18 @@ def sorted_in_pieces(values: Sequence[Any], key: Callable[[Any], Any] | None = N
     chunks then divide the values into buckets of about one chunk each. Sorting a bucket is fast,
     because it consists of runs that are already sorted.
     """
-    if len(values) <= 2 * PIECE:
+    if len(values) <= 2 * CHUNK_SIZE:
         return sorted(values, key=key)
     from bisect import bisect_left  # Imported late: most programs have no such lists.
 
-    runs = [sorted(values[at : at + PIECE], key=key) for at in range(0, len(values), PIECE)]
+    runs = [
+        sorted(values[at : at + CHUNK_SIZE], key=key) for at in range(0, len(values), CHUNK_SIZE)
+    ]
     sample = [value for run in runs for value in run[::_STEP]]
     keys = sorted(sample if key is None else map(key, sample))
     begins = [0] * len(runs)
     result: list[Any] = []
-    for bound in [*keys[PIECE // _STEP :: PIECE // _STEP], None]:
+    for bound in [*keys[CHUNK_SIZE // _STEP :: CHUNK_SIZE // _STEP], None]:
         part: list[Any] = []
         for number, run in enumerate(runs):
             begin = begins[number]

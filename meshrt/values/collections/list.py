@@ -119,7 +119,7 @@ class List:
             items = [item]
             start = stop = 1
         elif items.__class__ is not list:
-            if stop - start <= _SHORT or items.earns_copy(1, stop - start):
+            if stop - start <= _SHORT or items.amortizes_copy(1, stop - start):
                 return _with_gap([item], items[start:stop])
             items = patched(items, start - 1, item)
         elif not start:
@@ -445,7 +445,7 @@ def _may_copy(items: Any, added: int, size: int, stop: int) -> bool:
     a `GAP` records the claim, because no version reaches the end afterwards.
     """
     if items.__class__ is not list:
-        return items.earns_copy(added, size)  # type: ignore[no-any-return]
+        return items.amortizes_copy(added, size)  # type: ignore[no-any-return]
     if stop != len(items):
         return False
     items.append(GAP)

@@ -80,7 +80,7 @@ class Overlay:
             start += len(piece)
         raise ValueError(item)
 
-    def earns_copy(self, added: int, size: int) -> bool:
+    def amortizes_copy(self, added: int, size: int) -> bool:
         """Count `added` new items, and return whether they pay for a copy of `size` items.
 
         All overlays that derive from the same first write share the counter, and a copy resets it.

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.values.collections.chunked import PIECE, mapped
+from meshrt.values.collections.chunked import CHUNK_SIZE, mapped
 from meshrt.values.collections.iter import CURSORS
 from meshrt.values.collections.list import List
 from meshrt.values.collections.persistent_dict import PersistentDict
@@ -41,7 +41,7 @@ class Map(PersistentDict):
 
     @staticmethod
     @preemptible  # The maps are not shared until they are complete.
-    def alike(keys: Sequence[str], rows: Iterable[Iterable[Any]]) -> list[Map]:
+    def with_same_keys(keys: Sequence[str], rows: Iterable[Iterable[Any]]) -> list[Map]:
         """Return one map for each row of values, all with the same distinct String keys."""
         return [Map(dict(zip(keys, values, strict=True))) for values in rows]
 
@@ -50,7 +50,7 @@ class Map(PersistentDict):
     def of_list(pairs: list[tuple[Any, Any]]) -> Map:
         """Create a map like `from_pairs`, but faster, from pairs of the same static type."""
         if not pairs or pairs[0][0].__class__ is str or is_plain(pairs[0][0]):
-            return Map(dict(pairs) if len(pairs) <= PIECE else mapped(pairs, len(pairs)))
+            return Map(dict(pairs) if len(pairs) <= CHUNK_SIZE else mapped(pairs, len(pairs)))
         return Map.from_pairs(pairs)
 
     @preemptible_in_callback
@@ -107,7 +107,7 @@ class Map(PersistentDict):
     def mesh_pairs(self, other: Map) -> list[tuple[Any, Any]] | None:
         if len(self) != len(other):
             return None
-        if len(self) <= PIECE and self.is_plain() and are_plain(self.values()):
+        if len(self) <= CHUNK_SIZE and self.is_plain() and are_plain(self.values()):
             # Copy first, because reading the other version may reroot the shared dict.
             return [] if self.copied() == other.own_entries() else None
         matched = []

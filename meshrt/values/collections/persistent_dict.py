@@ -34,7 +34,7 @@ from __future__ import annotations
 
 from itertools import chain, filterfalse, islice
 
-from meshrt.values.collections.chunked import PIECE, mapped
+from meshrt.values.collections.chunked import CHUNK_SIZE, mapped
 from meshrt.values.collections.transient_map import TransientMap
 from meshrt.values.collections.undo_log import ABSENT, UndoLog, refill
 from meshrt.values.native import are_plain
@@ -357,7 +357,7 @@ class PersistentDict:
         if not size:
             return other
         if 4 * len(other) > size and self.is_plain() and other.is_plain():
-            if (both := size + len(other)) > 2 * PIECE:
+            if (both := size + len(other)) > 2 * CHUNK_SIZE:
                 return self.__class__(mapped(chain(self.pairs(), other.pairs()), both))
             entries = self.ordered().copy()
             entries.update(other.ordered())
@@ -370,7 +370,7 @@ class PersistentDict:
     @preemptible  # It reads only copies of `other`, and this table is not shared.
     def merge_in_place(self, other: Self) -> Self:
         """Apply `merge` in place, with the same requirements as `put_in_place`."""
-        if len(other) <= PIECE and self.is_plain() and other.is_plain():
+        if len(other) <= CHUNK_SIZE and self.is_plain() and other.is_plain():
             self.own_entries().update(other.copied())
         else:
             for key, value in other.pairs():

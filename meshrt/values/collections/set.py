@@ -5,7 +5,7 @@ This module is preemptible, because all shared state belongs to `PersistentDict`
 
 from __future__ import annotations
 
-from meshrt.values.collections.chunked import PIECE, keyed
+from meshrt.values.collections.chunked import CHUNK_SIZE, keyed
 from meshrt.values.collections.iter import CURSORS
 from meshrt.values.collections.list import List
 from meshrt.values.collections.persistent_dict import PersistentDict
@@ -66,7 +66,7 @@ class Set(PersistentDict):
 
     def _compares_quickly(self, other: Set) -> bool:
         """Return whether one short call into C code can look up all elements in `other`."""
-        return len(self) <= PIECE and self.is_plain() and other.is_plain()
+        return len(self) <= CHUNK_SIZE and self.is_plain() and other.is_plain()
 
     def __iter__(self) -> Iterator[Any]:
         return iter(self.keys())

@@ -11,7 +11,7 @@ from _operator import attrgetter, itemgetter
 from math import isnan
 
 from meshrt.values.adt import Struct, Variant
-from meshrt.values.collections.chunked import PIECE
+from meshrt.values.collections.chunked import CHUNK_SIZE
 from meshrt.values.collections.list import List
 from meshrt.values.native import is_plain
 
@@ -74,7 +74,7 @@ def _keys(values: list[Any], depth: int) -> list[Any]:
     cls = first.__class__
     if cls in _LEAVES or (cls is float and not isnan(sum(values))):
         return values
-    if len(values) <= 2 * PIECE and depth:
+    if len(values) <= 2 * CHUNK_SIZE and depth:
         if cls is tuple:
             return _rows(values, [*map(itemgetter, range(len(first)))], depth)
         if issubclass(cls, Struct) and cls.mesh_order is None and cls.__match_args__:

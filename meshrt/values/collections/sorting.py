@@ -5,7 +5,7 @@ from __future__ import annotations
 # `functools` itself takes two milliseconds to load.
 from _functools import cmp_to_key, partial  # type: ignore[import-not-found]
 
-from meshrt.values.collections.chunked import PIECE, sorted_in_pieces
+from meshrt.values.collections.chunked import CHUNK_SIZE, sorted_in_pieces
 from meshrt.values.collections.sort_keys import in_c_order
 from meshrt.values.structural import order
 
@@ -19,7 +19,7 @@ __mesh_preemptible__ = True
 
 def ascending(values: list[Any]) -> list[Any]:
     """Return a new list of the values in ascending order."""
-    if len(values) <= 2 * PIECE and values and values[0].__class__ is str:
+    if len(values) <= 2 * CHUNK_SIZE and values and values[0].__class__ is str:
         return sorted(values)
     return by_keys(values, values)
 
@@ -38,7 +38,7 @@ def by_plain_keys(values: list[Any], keys: list[Any]) -> list[Any]:
     """Sort like `by_keys`, with keys that Python compares natively."""
     if len(values) < 2:
         return values[:]
-    if len(values) <= 2 * PIECE:
+    if len(values) <= 2 * CHUNK_SIZE:
         # `sorted` calls the key function once for each value, in order.
         return sorted(values, key=partial(next, iter(keys)))
     return [values[at] for at in sorted_in_pieces(range(len(keys)), keys.__getitem__)]

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import sys
 
-from meshrt.values.collections.chunked import PIECE, updated
+from meshrt.values.collections.chunked import CHUNK_SIZE, updated
 from meshrt.values.panic import Panic
 
 TYPE_CHECKING = False
@@ -96,7 +96,7 @@ def float_sum(numbers: list[float]) -> float:
 
     Since Python 3.12, `sum` uses compensated summation, which can produce a different result.
     """
-    if _ADDS_IN_ORDER and len(numbers) <= PIECE:
+    if _ADDS_IN_ORDER and len(numbers) <= CHUNK_SIZE:
         return sum(numbers, 0.0)
     total = 0.0
     for number in numbers:
@@ -123,7 +123,7 @@ def entry_deleted(entries: dict[Any, Any], key: Any) -> dict[Any, Any]:
 
 def entries_merged(entries: dict[Any, Any], others: dict[Any, Any]) -> dict[Any, Any]:
     """Implement `Map.merge` and `Set.union` in place."""
-    if len(others) <= PIECE:
+    if len(others) <= CHUNK_SIZE:
         entries.update(others)
     else:
         updated(entries, others.items(), len(others))

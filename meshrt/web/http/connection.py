@@ -119,8 +119,8 @@ class HttpConnection(Connection):
             return
         try:
             request = self._next()
-        except HttpError as refusal:
-            self.refuse(refusal.status)
+        except HttpError as rejection:
+            self.refuse(rejection.status)
             return
         if request is None:
             return
@@ -317,8 +317,8 @@ class HttpConnection(Connection):
         if self.buffer or self._request is not None:
             try:
                 request = self._next()
-            except HttpError as refusal:
-                self.refuse(refusal.status)
+            except HttpError as rejection:
+                self.refuse(rejection.status)
                 return None
             if request is not None:
                 return request
@@ -347,9 +347,9 @@ def answer(me: Process, connection: HttpConnection, request: Request) -> Generat
                         response = yield from response
                 else:
                     response = handler(request)
-            except HttpError as refusal:
-                request.answered(refusal.status)
-                connection.refuse(refusal.status)
+            except HttpError as rejection:
+                request.answered(rejection.status)
+                connection.refuse(rejection.status)
                 return
             except Exception as failure:
                 response = failure_response(failure, request)

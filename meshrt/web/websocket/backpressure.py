@@ -84,7 +84,7 @@ class Peer(Reader, Protocol):
     @property
     def unsent(self) -> object: ...
 
-    def say(self, message: str | bytes) -> bool:
+    def send_message(self, message: str | bytes) -> bool:
         """Send a text or binary message, and return whether the connection accepted it."""
 
     def leave(self, code: int, reason: str) -> None:

@@ -169,7 +169,7 @@ class OutboundConnection:
 
     # Methods for Mesh processes.
 
-    def say(self, message: str | bytes) -> bool:
+    def send_message(self, message: str | bytes) -> bool:
         """Send a text or binary message, and return whether the connection accepted it."""
         if self._is_leaving:
             return False

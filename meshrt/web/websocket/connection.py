@@ -90,7 +90,7 @@ def parameters(function: Callable[..., Any]) -> int:
     )
 
 
-def report_refusal(reason: str) -> None:
+def report_rejection(reason: str) -> None:
     """Report a rejected handshake on standard error."""
     write_error(f"[mesh-rt] WS upgrade failed: {reason}\n", report=True)
 
@@ -235,9 +235,9 @@ class WebSocketConnection(Connection):
             return
         head, end = found
         is_tls = isinstance(self.socket, EncryptedSocket)
-        refusal = handshake.check(head, self.server.callbacks.options, is_tls)
-        if refusal is not None:
-            self._refuse(refusal.reason, refusal.response())
+        rejection = handshake.check(head, self.server.callbacks.options, is_tls)
+        if rejection is not None:
+            self._refuse(rejection.reason, rejection.response())
             return
         self.buffer = self.buffer[end:]
         self.begin(head)
@@ -251,7 +251,7 @@ class WebSocketConnection(Connection):
         self.number = enter(self)
 
     def _refuse(self, reason: str, answer: bytes) -> None:
-        report_refusal(reason)
+        report_rejection(reason)
         self.send(answer)
         self.finish()
 
@@ -293,7 +293,7 @@ class WebSocketConnection(Connection):
             if self.backlog.since:
                 self.give_up()
             else:
-                self._fall_behind()
+                self._mark_backlogged()
         elif self._ping and self.reading:
             self.inbox.append(CloseFrame(LOST.code, "pong timeout", b"\x03\xe9pong timeout"))
             self.due = now + PEER_TIMEOUT
@@ -306,7 +306,7 @@ class WebSocketConnection(Connection):
             # Reading is paused, so a pong would not be seen.
             self.due = now + PEER_TIMEOUT
 
-    def _fall_behind(self) -> None:
+    def _mark_backlogged(self) -> None:
         """Record that output is pending, and start the write timeout."""
         self.backlog.since = now = monotonic()
         self.due = now + PEER_TIMEOUT
@@ -322,7 +322,7 @@ class WebSocketConnection(Connection):
 
     # Methods for Mesh processes.
 
-    def say(self, message: str | bytes) -> bool:
+    def send_message(self, message: str | bytes) -> bool:
         """Send a text or binary message, and return whether the connection accepted it."""
         if self._leaving or self._events < 0:
             return False
@@ -346,7 +346,7 @@ class WebSocketConnection(Connection):
             data = data[sent:]
         self.send(data)
         if self.unsent and not self.backlog.since:
-            self._fall_behind()
+            self._mark_backlogged()
         return self._events >= 0
 
     @property

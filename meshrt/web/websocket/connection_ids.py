@@ -47,4 +47,4 @@ def send(number: int, message: str | bytes) -> int:
         from meshrt.web.websocket.backpressure import wait
 
         wait(peer)
-    return 0 if peer.say(message) else -1
+    return 0 if peer.send_message(message) else -1

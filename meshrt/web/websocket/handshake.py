@@ -21,7 +21,7 @@ _GUID: Final = b"258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
 _KEY: Final = re.compile(r"[A-Za-z0-9+/]{22}==")
 
 
-class Refusal(NamedTuple):
+class Rejection(NamedTuple):
     """The reason why a server rejects a handshake. `reason` is safe to log."""
 
     status: HTTPStatus
@@ -41,10 +41,10 @@ class Refusal(NamedTuple):
         ).encode("ascii")
 
 
-def check(head: Head, options: Options, is_tls: bool) -> Refusal | None:
+def check(head: Head, options: Options, is_tls: bool) -> Rejection | None:
     """Return why the request must be rejected, or None if it is an acceptable handshake."""
     if reason := _syntax_error(head):
-        return Refusal(HTTPStatus.BAD_REQUEST, reason)
+        return Rejection(HTTPStatus.BAD_REQUEST, reason)
     origin = head.fields.get("origin")
     host = head.fields.get("host", "")
     # Browsers always send the header. Other clients could put anything into it.
@@ -52,7 +52,7 @@ def check(head: Head, options: Options, is_tls: bool) -> Refusal | None:
         return None
     name = origins.normalize(origin)
     reason = f"origin {name} is not allowed (see Ws.allow_origin)" if name else "malformed Origin"
-    return Refusal(HTTPStatus.FORBIDDEN, reason)
+    return Rejection(HTTPStatus.FORBIDDEN, reason)
 
 
 def _syntax_error(head: Head) -> str:

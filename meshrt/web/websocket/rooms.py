@@ -172,7 +172,7 @@ def _broadcast_here(room: str, message: str | bytes, but: int, pause: Callable[[
         if copied > _COPIED_AT_ONCE:
             copied = 0
             pause()
-        failed += not peer.say(message)
+        failed += not peer.send_message(message)
         copied += len(message)
     return failed
 

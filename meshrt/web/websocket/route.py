@@ -15,7 +15,7 @@ from meshrt.web.websocket.connection import (
     Callbacks,
     Server,
     WebSocketConnection,
-    report_refusal,
+    report_rejection,
     run_connection,
 )
 
@@ -68,12 +68,12 @@ def handler(callbacks: Callbacks) -> Callable[[Request], Response]:
     """Return a request handler that upgrades acceptable handshakes and rejects other requests."""
 
     def upgrade(request: Request) -> Response:
-        refusal = handshake.check(request.head, callbacks.options, request.secure)
-        if refusal is None:
+        rejection = handshake.check(request.head, callbacks.options, request.secure)
+        if rejection is None:
             return Upgrade(callbacks)
-        if refusal.status == HTTPStatus.FORBIDDEN:
+        if rejection.status == HTTPStatus.FORBIDDEN:
             # A browser does not show the response to the developer of the page.
-            report_refusal(refusal.reason)
-        return Response(refusal.status.value, refusal.body, (("Content-Type", "text/plain"),))
+            report_rejection(rejection.reason)
+        return Response(rejection.status.value, rejection.body, (("Content-Type", "text/plain"),))
 
     return upgrade

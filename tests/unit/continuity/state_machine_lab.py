@@ -92,18 +92,18 @@ class Lab:
         message = self.links[sender, receiver].popleft()
         ledger = self.ledgers[receiver]
         if message is JOINED:
-            self.carry_out(receiver, ledger.joined(sender))
+            self.apply_effects(receiver, ledger.joined(sender))
         elif message is LEFT:
-            self.carry_out(receiver, ledger.left(sender))
+            self.apply_effects(receiver, ledger.left(sender))
         else:
-            self.carry_out(receiver, ledger.received(message))
+            self.apply_effects(receiver, ledger.received(message))
 
     def finish(self, name: str, *, error: str = "") -> None:
         """A work that runs there, any of them, is over."""
         running = self.running[name]
         record = running.pop(self.random.randrange(len(running)))
         result = () if error else (record.payload,)
-        self.carry_out(name, self.ledgers[name].finished(record, error, result))
+        self.apply_effects(name, self.ledgers[name].finished(record, error, result))
 
     # --------------------------------------------------------------------- what is asked for
 
@@ -122,10 +122,10 @@ class Lab:
     def asked(self, name: str, ticket: tuple[str, Effects]) -> str:
         """Somebody at `name` waits under this ticket."""
         self.tickets[ticket[0]] = name
-        self.carry_out(name, ticket[1])
+        self.apply_effects(name, ticket[1])
         return ticket[0]
 
-    def carry_out(self, name: str, effects: Effects) -> None:
+    def apply_effects(self, name: str, effects: Effects) -> None:
         """Do what a ledger wants done, in any order."""
         self.random.shuffle(effects)
         for effect in effects:
@@ -151,7 +151,7 @@ class Lab:
         self.review()
         for ticket, name in self.tickets.items():
             if name in self.ledgers:
-                self.carry_out(name, self.ledgers[name].again(ticket))
+                self.apply_effects(name, self.ledgers[name].again(ticket))
         self.talk()
         while busy := [name for name, running in self.running.items() if running]:
             self.finish(self.random.choice(busy))
@@ -161,7 +161,7 @@ class Lab:
         """Let time pass after a change of the nodes."""
         self.talk()
         for name, ledger in self.ledgers.items():
-            self.carry_out(name, ledger.review())
+            self.apply_effects(name, ledger.review())
         self.talk()
 
     def outcome(self, ticket: str) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from meshc.diagnostics import catalogue
-from meshc.tools.ide.call_deadlocks import circular_calls
+from meshc.tools.ide.call_deadlocks import call_cycle_hints
 from meshc.tools.ide.message_flow import lost_messages
 from meshc.tools.ide.unused_names import unused_names
 from tests.unit.ide.analysed_projects import WorkspaceFactory
@@ -47,5 +47,5 @@ def test_catalogue_examples_get_the_documented_hints(
     analysis = workspace(files["main.mpl"]).analysis("main.mpl")
     assert analysis is not None
     assert analysis.diagnostics == []
-    found = [*unused_names(analysis), *lost_messages(analysis), *circular_calls(analysis)]
+    found = [*unused_names(analysis), *lost_messages(analysis), *call_cycle_hints(analysis)]
     assert [hint.code for hint in found] == ([code] if example == "Wrong" else [])

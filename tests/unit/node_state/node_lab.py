@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 from meshrt.node.receiving import receive
 from meshrt.node.state import effects as do
 from meshrt.node.state.cluster import Cluster
-from meshrt.node.state.session import Refusal
+from meshrt.node.state.session import Rejection
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire.connection import Connection, PeerInfo
 from meshrt.node.wire.messages import Entry, Message, PidTriple, RegistrySync, Request
@@ -166,7 +166,7 @@ class Lab:
         self.cluster.register(name, self.own(number), key, self.now)
         return key
 
-    def refuses(self, name: str, creation: int = 1) -> Refusal | None:
+    def refuses(self, name: str, creation: int = 1) -> Rejection | None:
         """What a stranger who claims to be `name` is told."""
         return self.cluster.admit(name, creation)
 

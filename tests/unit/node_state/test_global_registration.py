@@ -65,7 +65,7 @@ def test_names_end_with_their_process() -> None:
     lab.register("two", 1)
     lab.register("other", 2)
     lab.alive.discard(1)
-    lab.cluster.process_gone(1, NORMAL, lab.now)
+    lab.cluster.process_exited(1, NORMAL, lab.now)
     assert lab.names() == {"other": lab.own(2)}
 
 
@@ -238,7 +238,7 @@ def test_a_process_that_ends_while_its_name_is_voted_on() -> None:
     key = lab.register("svc", 1)
     (request,) = lab.sent(RegisterRequest)
     lab.alive.discard(1)
-    lab.cluster.process_gone(1, NORMAL, lab.now)
+    lab.cluster.process_exited(1, NORMAL, lab.now)
     effects = lab.take()
     assert do.Resolve(key, 1) in effects
     assert do.Transmit(low, RegisterAbort(request.ballot, "svc")) in effects

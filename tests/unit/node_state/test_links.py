@@ -288,7 +288,7 @@ def test_ups_and_downs(lab: Lab, peer: FakeConnection) -> None:
         assert kinds(lab) == [(1, "nodeup"), (2, "nodeup")]
     assert lab.cluster.demonitor_node(1, PEER)
     assert not lab.cluster.demonitor_node(1, PEER)
-    lab.cluster.process_gone(2, CRASH, lab.now)
+    lab.cluster.process_exited(2, CRASH, lab.now)
     lab.lose(peer)
     assert kinds(lab) == []
 

@@ -83,7 +83,7 @@ def test_a_requester_that_ends_takes_its_linked_child_along() -> None:
         lab = Lab()
         peer = lab.peer(PEER)
         _, request = ask(lab, linked=linked)
-        lab.cluster.process_gone(1, CRASH, lab.now)
+        lab.cluster.process_exited(1, CRASH, lab.now)
         signal = Exit(lab.own(1), PidTriple(PEER, 1, 50), CRASH, True)
         assert reply(lab, peer, request) == [do.Transmit(peer, signal)] * linked
 

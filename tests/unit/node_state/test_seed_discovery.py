@@ -68,8 +68,10 @@ def test_a_seed_with_very_many_addresses_is_cut() -> None:
 
 def test_only_news_is_said() -> None:
     discovery = Discovery()
-    assert discovery.news("s", 1, []) == "discovery: s has 1 address"
-    assert discovery.news("s", 1, []) is None
-    assert discovery.news("s", 2, ["b", "a", "b"]) == "discovery: s has 2 addresses; a; b"
-    assert discovery.news("s", 2, ["a", "b"]) is None
-    assert discovery.news("s", 9, list("dcba")) == "discovery: s has 9 addresses; a; b; c; …"
+    assert discovery.status_change("s", 1, []) == "discovery: s has 1 address"
+    assert discovery.status_change("s", 1, []) is None
+    assert discovery.status_change("s", 2, ["b", "a", "b"]) == "discovery: s has 2 addresses; a; b"
+    assert discovery.status_change("s", 2, ["a", "b"]) is None
+    assert (
+        discovery.status_change("s", 9, list("dcba")) == "discovery: s has 9 addresses; a; b; c; …"
+    )

@@ -14,7 +14,7 @@ from meshrt.node.state.session import (
     TRANSITIONS,
     Event,
     Outcome,
-    Refusal,
+    Rejection,
     State,
 )
 from meshrt.node.wire.messages import Goodbye, PeerList, Ping, Pong, RegistrySync
@@ -70,7 +70,7 @@ def test_the_outcome_of_an_overtaken_dial_changes_nothing() -> None:
     (dial,) = lab.every(do.Dial)
     # The peer sorts lower, so its own dial is let in meanwhile.
     connection = lab.connection(LOWER)
-    lab.cluster.dial_did_fail(LOWER, dial.attempt, Outcome.GAVE_WAY, "connecting", lab.now)
+    lab.cluster.dial_did_fail(LOWER, dial.attempt, Outcome.SUPERSEDED, "connecting", lab.now)
     lab.hear(connection, SYNCED)
     assert lab.results() == {first: CONNECTED}
 
@@ -88,14 +88,14 @@ def test_connecting_to_oneself() -> None:
     key = lab.connect(NAME)
     assert lab.results() == {key: CONNECTED}
     assert lab.cluster.nodes() == []
-    assert lab.refuses(NAME) is Refusal.OWN_NAME
+    assert lab.refuses(NAME) is Rejection.OWN_NAME
 
 
 def test_of_simultaneous_dials_that_of_the_lower_name_wins() -> None:
     lab = Lab()
     lab.connect(HIGHER)
     lab.connect(LOWER)
-    assert lab.refuses(HIGHER) is Refusal.CONNECTING
+    assert lab.refuses(HIGHER) is Rejection.CONNECTING
     assert lab.refuses(LOWER) is None
 
 
@@ -103,7 +103,7 @@ def test_a_dial_that_gave_way_waits_for_that_of_the_peer() -> None:
     lab = Lab()
     key = lab.connect(LOWER)
     (dial,) = lab.every(do.Dial)
-    lab.cluster.dial_did_fail(LOWER, dial.attempt, Outcome.GAVE_WAY, "connecting", lab.now)
+    lab.cluster.dial_did_fail(LOWER, dial.attempt, Outcome.SUPERSEDED, "connecting", lab.now)
     assert lab.take() == []
     connection = lab.connection(LOWER)
     lab.hear(connection, SYNCED)
@@ -119,7 +119,7 @@ def test_a_dial_that_gave_way_is_repeated_and_given_up_in_the_end() -> None:
             if isinstance(effect, do.Dial):
                 dials += 1
                 lab.cluster.dial_did_fail(
-                    LOWER, effect.attempt, Outcome.GAVE_WAY, "connecting", lab.now
+                    LOWER, effect.attempt, Outcome.SUPERSEDED, "connecting", lab.now
                 )
             elif isinstance(effect, do.Resolve):
                 assert (effect.key, effect.value) == (key, REFUSED)
@@ -146,8 +146,8 @@ def test_while_the_peer_is_let_in_it_is_not_dialled() -> None:
 def test_a_second_connection_of_the_same_incarnation_is_turned_away() -> None:
     lab = Lab()
     first = lab.peer(HIGHER)
-    assert lab.refuses(HIGHER) is Refusal.CONNECTED
-    assert lab.cluster.confirm(HIGHER, 1, lab.now) is Refusal.CONNECTED
+    assert lab.refuses(HIGHER) is Rejection.CONNECTED
+    assert lab.cluster.confirm(HIGHER, 1, lab.now) is Rejection.CONNECTED
     second = FakeConnection(HIGHER, 1, lab.now)
     lab.cluster.connection_up(second, lab.now)
     (close,) = lab.every(do.Close)
@@ -171,10 +171,10 @@ def test_another_incarnation_ends_the_session_of_a_silent_one_first() -> None:
     lab.cluster.links.monitor(2, 7, lab.cluster.sessions.find(HIGHER).triple(5))  # type: ignore[union-attr]
     lab.take()
     assert lab.refuses(HIGHER, 2) is None
-    assert lab.cluster.confirm(HIGHER, 2, lab.now) is Refusal.CONNECTING
+    assert lab.cluster.confirm(HIGHER, 2, lab.now) is Rejection.CONNECTING
     assert lab.take() == [do.Transmit(old, Ping(0))]
     lab.wait(RETRY_AFTER)
-    assert lab.cluster.confirm(HIGHER, 2, lab.now) is Refusal.CONNECTING
+    assert lab.cluster.confirm(HIGHER, 2, lab.now) is Rejection.CONNECTING
     assert lab.take() == []
     lab.now += SETTINGS.ticktime / 4
     new = lab.connection(HIGHER, 2)
@@ -196,12 +196,12 @@ def test_a_live_peer_keeps_its_place() -> None:
     first = lab.peer(HIGHER, 1)
     reports = []
     for creation in (2, 3):
-        assert lab.cluster.confirm(HIGHER, creation, lab.now) is Refusal.CONNECTING
+        assert lab.cluster.confirm(HIGHER, creation, lab.now) is Rejection.CONNECTING
     for _ in range(5):
         lab.wait(1.0)
         lab.hear(first, Pong(0))
         for creation in (2, 3):
-            assert lab.cluster.confirm(HIGHER, creation, lab.now) is Refusal.NAME_IN_USE
+            assert lab.cluster.confirm(HIGHER, creation, lab.now) is Rejection.NAME_IN_USE
         reports += lab.every(do.Report)
     assert len(reports) == 1
     assert HIGHER in reports[0].text
@@ -304,7 +304,7 @@ def test_a_discovered_node_is_as_good_as_a_dialled_one() -> None:
     assert attempt is not None
     assert lab.take() == []
     # From now on it is a dial like any other.
-    assert lab.refuses(HIGHER) is Refusal.CONNECTING
+    assert lab.refuses(HIGHER) is Rejection.CONNECTING
     assert lab.cluster.meet(HIGHER, lab.now) is None
     key = lab.connect(HIGHER)
     assert lab.take() == []
@@ -363,7 +363,7 @@ def test_nodes_that_discover_each_other_at_once_get_one_connection() -> None:
         if both_meet_first:
             assert lower.cluster.meet(HIGHER, lower.now) is not None
             # The proof of the higher one comes too late, that of the lower one counts.
-            assert lower.cluster.confirm(HIGHER, 1, lower.now) is Refusal.CONNECTING
+            assert lower.cluster.confirm(HIGHER, 1, lower.now) is Rejection.CONNECTING
             assert higher.cluster.confirm(LOWER, 1, higher.now) is None
         else:
             assert lower.cluster.confirm(HIGHER, 1, lower.now) is None

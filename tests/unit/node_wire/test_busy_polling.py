@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from meshrt.node.wire.busy_polling import BRISK, LONGEST, MISSES, Polling
+from meshrt.node.wire.busy_polling import LONGEST, MISSES, RAPID_GAP, Polling
 
 
 def in_conversation() -> Polling:
@@ -24,7 +24,7 @@ def rest(polling: Polling, now: float) -> float:
 def miss(polling: Polling, now: float, times: int = MISSES) -> None:
     for _ in range(times):
         assert polling.end(now) == now + LONGEST
-        polling.in_vain(now)
+        polling.record_miss(now)
 
 
 def test_it_lasts_a_fraction_of_a_millisecond() -> None:
@@ -36,7 +36,7 @@ def test_a_peer_that_answers_in_time_is_looked_out_for_always() -> None:
     polling = in_conversation()
     for now in range(1000):
         assert polling.end(now) > now
-        polling.worthwhile()
+        polling.record_hit()
 
 
 def test_after_some_misses_there_is_a_rest_that_grows() -> None:
@@ -59,7 +59,7 @@ def test_answers_in_time_make_misses_good() -> None:
     for _ in range(100):
         miss(polling, 1.0, MISSES - 1)
         for _ in range(MISSES - 1):
-            polling.worthwhile()
+            polling.record_hit()
     assert polling.end(1.0) > 1.0
 
 
@@ -69,12 +69,12 @@ def test_answers_in_time_shorten_the_rest_little_by_little() -> None:
     for _ in range(8):
         miss(polling, now)
         now += rest(polling, now)
-    polling.worthwhile()
+    polling.record_hit()
     miss(polling, now)
     assert rest(polling, now) > 0.5
     now += 10
     for _ in range(500):
-        polling.worthwhile()
+        polling.record_hit()
     miss(polling, now)
     assert rest(polling, now) < 0.02
 
@@ -82,6 +82,6 @@ def test_answers_in_time_shorten_the_rest_little_by_little() -> None:
 def test_there_is_none_for_who_speaks_now_and_then() -> None:
     polling = Polling()
     assert polling.end(7.0) == 7.0
-    for wait, worth in ((15.0, False), (BRISK / 2, True), (BRISK, False), (0.0, True)):
+    for wait, worth in ((15.0, False), (RAPID_GAP / 2, True), (RAPID_GAP, False), (0.0, True)):
         polling.slept(wait)
         assert (polling.end(7.0) > 7.0) is worth

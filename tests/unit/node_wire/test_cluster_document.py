@@ -220,9 +220,9 @@ def test_status_example_matches_the_command_output() -> None:
 
 def test_duplicate_name_example_matches_the_log_lines() -> None:
     """`tests/cluster/test_duplicate_nodes.py` checks both lines against running nodes."""
-    refusal, failure = sample("mesh node: rejected a duplicate node").splitlines()
+    rejection, failure = sample("mesh node: rejected a duplicate node").splitlines()
     tests = (ROOT / "tests" / "cluster" / "test_duplicate_nodes.py").read_text()
-    assert refusal.replace("shop@10.0.0.7:4370", "{b.name}") in tests
+    assert rejection.replace("shop@10.0.0.7:4370", "{b.name}") in tests
     assert failure.partition(":4370: ")[2] in tests
 
 

@@ -18,11 +18,11 @@ from meshrt.node.wire.handshake import (
     Hello,
     Identity,
     Initiator,
-    Refusal,
     Refused,
+    RejectedPeer,
+    Rejection,
     SelfConnection,
     State,
-    UnwantedPeer,
 )
 from meshrt.node.wire.messages import PROTOCOL_VERSION as VERSION
 
@@ -205,7 +205,7 @@ def test_no_name_is_expected_of_a_discovered_address() -> None:
 
 @pytest.mark.parametrize(
     ("reason", "text"),
-    [(Refusal.ALREADY_CONNECTED, BOB.name), (Refusal.NAME_IN_USE, ""), (99, "x\x1b[31m")],
+    [(Rejection.ALREADY_CONNECTED, BOB.name), (Rejection.NAME_IN_USE, ""), (99, "x\x1b[31m")],
 )
 def test_refusal(reason: int, text: str) -> None:
     initiator, acceptor = pair()
@@ -220,7 +220,7 @@ def test_refusal(reason: int, text: str) -> None:
 def test_who_is_connected_already_has_another_name_than_the_dialled_one() -> None:
     initiator, acceptor = pair(expected="bob@alias:2")
     acceptor.receive(initiator.data_to_send())
-    acceptor.refuse(Refusal.ALREADY_CONNECTED, BOB.name)
+    acceptor.refuse(Rejection.ALREADY_CONNECTED, BOB.name)
     with pytest.raises(HandshakeFailed, match="the node at bob@alias:2 is bob@h:2"):
         initiator.receive(acceptor.data_to_send())
 
@@ -228,19 +228,19 @@ def test_who_is_connected_already_has_another_name_than_the_dialled_one() -> Non
 def test_a_member_is_refused_after_its_proof() -> None:
     asked = []
 
-    def confirm(peer: PeerInfo) -> tuple[Refusal, str]:
+    def confirm(peer: PeerInfo) -> tuple[Rejection, str]:
         asked.append(peer)
-        return (Refusal.ALREADY_CONNECTED, "meanwhile")
+        return (Rejection.ALREADY_CONNECTED, "meanwhile")
 
     initiator = Initiator(ALICE, CERTIFICATE, BOB.name)
     initiator.start()
     acceptor = Acceptor(BOB, CERTIFICATE, confirm=confirm)
     initiator.receive(say_hello(initiator, acceptor))
     assert asked == []
-    refusal = Refused(Refusal.ALREADY_CONNECTED, "meanwhile")
-    assert acceptor.receive(initiator.data_to_send()) == [refusal]
+    rejection = Refused(Rejection.ALREADY_CONNECTED, "meanwhile")
+    assert acceptor.receive(initiator.data_to_send()) == [rejection]
     assert asked == [PeerInfo("alice@h:1", 11, 1, VERSION, dialled=False)]
-    assert initiator.receive(acceptor.data_to_send()) == [refusal]
+    assert initiator.receive(acceptor.data_to_send()) == [rejection]
     assert initiator.state is acceptor.state is State.REFUSED
 
 
@@ -267,9 +267,9 @@ def refused(acceptor: Acceptor, hello: bytes) -> Refused:
 
 def test_own_name_is_refused() -> None:
     initiator, acceptor = pair(alice=BOB)
-    assert refused(acceptor, initiator.data_to_send()).reason == Refusal.OWN_NAME
+    assert refused(acceptor, initiator.data_to_send()).reason == Rejection.OWN_NAME
     initiator, acceptor = pair(alice=replace(ALICE, name=BOB.name))
-    assert refused(acceptor, initiator.data_to_send()).reason == Refusal.NAME_IN_USE
+    assert refused(acceptor, initiator.data_to_send()).reason == Rejection.NAME_IN_USE
 
 
 def test_another_version_is_refused() -> None:
@@ -278,7 +278,7 @@ def test_another_version_is_refused() -> None:
     hello[5 + 8 + 1] = VERSION + 1
     event = refused(acceptor, bytes(hello))
     text = f"unsupported protocol version {VERSION + 1}, expected {VERSION}"
-    assert event == Refused(Refusal.BAD_VERSION, text)
+    assert event == Refused(Rejection.BAD_VERSION, text)
 
 
 def hello_with(name: bytes, creation: int = 1) -> bytes:
@@ -291,12 +291,12 @@ def hello_with(name: bytes, creation: int = 1) -> bytes:
 @pytest.mark.parametrize("name", [b"plain", b"a@h:0", b"a\n@h", b"", b"a" * 252 + b"@h:1"])
 def test_invalid_names_are_refused(name: bytes) -> None:
     event = refused(Acceptor(BOB, CERTIFICATE), hello_with(name))
-    assert event.reason == Refusal.BAD_NAME
+    assert event.reason == Rejection.BAD_NAME
 
 
 def test_creation_zero_is_refused() -> None:
     event = refused(Acceptor(BOB, CERTIFICATE), hello_with(b"a@h", creation=0))
-    assert event.reason == Refusal.BAD_NAME
+    assert event.reason == Rejection.BAD_NAME
 
 
 @pytest.mark.parametrize("data", [
@@ -400,7 +400,7 @@ def test_answers_only_in_their_state() -> None:
     with pytest.raises(RuntimeError):
         acceptor.accept()
     with pytest.raises(RuntimeError):
-        acceptor.refuse(Refusal.BAD_VERSION, "")
+        acceptor.refuse(Rejection.BAD_VERSION, "")
 
 
 @pytest.mark.parametrize(
@@ -455,7 +455,7 @@ def test_whoever_dialled_an_address_decides_before_it_proves_anything() -> None:
             acceptor.receive(initiator.data_to_send())
             assert acceptor.state is State.ESTABLISHED
             continue
-        with pytest.raises(UnwantedPeer, match="already connected"):
+        with pytest.raises(RejectedPeer, match="already connected"):
             initiator.receive(challenge)
         assert initiator.data_to_send() == b""
     assert [peer.name for peer in met] == [BOB.name] * 2

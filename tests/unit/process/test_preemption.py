@@ -175,7 +175,7 @@ def test_process_preempted_in_a_short_turn_is_not_penalized(
     """When many requests are handled concurrently, all should have similar latency."""
     # A turn has to be short compared with the signal interval, also on a slow machine.
     monkeypatch.setattr(preemption, "TICK", scaled(preemption.TICK))
-    monkeypatch.setattr(preemption, "LOOK", scaled(preemption.LOOK))
+    monkeypatch.setattr(preemption, "POLL_INTERVAL", scaled(preemption.POLL_INTERVAL))
     ran = program("""
 class Sockets:
     def pending(self): return True
@@ -572,7 +572,7 @@ def test_timer_signal_is_postponed_while_no_process_is_cpu_bound(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(preemption, "TICK", 100.0)
-    monkeypatch.setattr(preemption, "LOOK", 100.0)
+    monkeypatch.setattr(preemption, "POLL_INTERVAL", 100.0)
     ran = program(
         """
 from meshrt.process.core.scheduler import scheduler

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from meshrt.sql.changeset import Changeset, cast
-from meshrt.sql.constraint_errors import refusal
+from meshrt.sql.constraint_errors import constraint_violation
 from meshrt.std import repo
 from meshrt.values import Err, List, Map, Ok
 from tests.unit.sql.pools import NotingPool, SqlitePool, finished, row
@@ -34,7 +34,7 @@ REFUSALS = [
 
 @pytest.mark.parametrize(("error", "field", "message"), REFUSALS)
 def test_refusal(error: str, field: str, message: str) -> None:
-    assert refusal(error, "users") == (field, message)
+    assert constraint_violation(error, "users") == (field, message)
 
 
 def test_a_nul_that_the_database_refuses_is_the_fault_of_its_field() -> None:

@@ -155,16 +155,16 @@ def numbers(path: str) -> Database:
 
 def test_a_short_query_is_done_in_place() -> None:
     database = numbers(":memory:")
-    found = database.select_in_place("SELECT id FROM t WHERE id = ?", ["7"])
+    found = database.select_inline("SELECT id FROM t WHERE id = ?", ["7"])
     assert found == (["id"], [(7,)])
-    assert database.select_in_place("SELECT FOO", []) == Err("no such column: FOO")
+    assert database.select_inline("SELECT FOO", []) == Err("no such column: FOO")
 
 
 def test_a_long_query_is_not_done_in_place() -> None:
     database = numbers(":memory:")
-    assert database.select_in_place(ENDLESS, []) is None
-    assert database.select_in_place("SELECT count(*) FROM t", []) is None
-    assert database.select_in_place("DELETE FROM t", []) is None
+    assert database.select_inline(ENDLESS, []) is None
+    assert database.select_inline("SELECT count(*) FROM t", []) is None
+    assert database.select_inline("DELETE FROM t", []) is None
     assert database.select("SELECT count(*) FROM t", []) == (["count(*)"], [(1000,)])
 
 
@@ -172,7 +172,7 @@ def test_a_query_that_has_to_wait_for_a_lock_is_not_done_in_place(tmp_path: Path
     database = numbers(str(tmp_path / "db"))
     other = Database(str(tmp_path / "db"))
     assert other.execute("BEGIN EXCLUSIVE", ()) == Ok(0)
-    assert database.select_in_place("SELECT id FROM t WHERE id = 1", []) is None
+    assert database.select_inline("SELECT id FROM t WHERE id = 1", []) is None
     assert other.execute("COMMIT", ()) == Ok(0)
-    found = database.select_in_place("SELECT id FROM t WHERE id = 2", [])
+    found = database.select_inline("SELECT id FROM t WHERE id = 2", [])
     assert found == (["id"], [(2,)])

@@ -12,7 +12,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.line_reader import NOT_UTF8, LineReader, readable, texts_of
+from meshrt.line_reader import NOT_UTF8, LineReader, read_lines, readable
 from meshrt.std import file, io
 from meshrt.values import Err, Panic
 from tests.support import forking
@@ -37,7 +37,7 @@ def lines_of(data: bytes) -> list[str]:
 def test_lines_do_not_depend_on_chunk_boundaries(chunks: list[bytes]) -> None:
     data = b"".join(chunks)
     valid = list(takewhile(lambda line: "\ufffd" not in line, lines_of(data)))
-    texts = texts_of(reader_of(chunks), "f")
+    texts = read_lines(reader_of(chunks), "f")
     assert list(islice(texts, len(valid))) == valid
     if valid == lines_of(data):
         assert list(texts) == []
@@ -71,11 +71,11 @@ def test_rest_returns_the_unread_input_unchanged(chunks: list[bytes], taken: int
 
 def test_stopping_iteration_early_loses_no_lines() -> None:
     reader = reader_of([b"a\nb\nc\nd"])
-    for line in texts_of(reader, "f"):
+    for line in read_lines(reader, "f"):
         if line == "b":
             break
     assert reader.next() == "c"
-    assert list(texts_of(reader, "f")) == ["d"]
+    assert list(read_lines(reader, "f")) == ["d"]
 
 
 def test_fill_is_skipped_if_another_reader_already_filled_the_buffer() -> None:
@@ -113,7 +113,7 @@ def test_file_is_closed_at_eof(tmp_path: Path) -> None:
     path.write_bytes(b"one\r\ntwo\n" + b"x" * 1_000_000)
     with open(path, "rb", buffering=0) as opened:
         reader = LineReader(opened.read, opened.close)
-        assert list(texts_of(reader, "f")) == ["one", "two", "x" * 1_000_000]
+        assert list(read_lines(reader, "f")) == ["one", "two", "x" * 1_000_000]
         assert opened.closed
     assert list(file.lines(str(path))._0) == ["one", "two", "x" * 1_000_000]
     assert file.lines(str(tmp_path)) == Err("Is a directory (os error 21)")
@@ -131,7 +131,7 @@ def test_read_error_during_iteration_panics() -> None:
         raise OSError(5, "")
 
     with pytest.raises(Panic, match=r"File.lines: Input/output error \(os error 5\)"):
-        next(texts_of(LineReader(read), "File.lines"))
+        next(read_lines(LineReader(read), "File.lines"))
 
 
 PROGRAM = """

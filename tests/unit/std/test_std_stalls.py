@@ -23,7 +23,7 @@ from meshrt.std import bytes as std_bytes
 from meshrt.std import csv, datetime, html, json, path, regex, string, url
 from meshrt.std import int as std_int
 from meshrt.values import NONE, Err, List, Ok, Some
-from meshrt.values.collections.chunked import PIECE
+from meshrt.values.collections.chunked import CHUNK_SIZE
 from tests.support.cpu_time import scaled
 
 MILLION = 1_000_000
@@ -120,7 +120,7 @@ def test_a_zone_name_with_many_components_is_unknown() -> None:
     assert datetime.offset(0, "a/" * 2000 + "a") is NONE
 
 
-@pytest.mark.parametrize("count", [0, 1, PIECE - 1, PIECE, PIECE + 1, string.LONG])
+@pytest.mark.parametrize("count", [0, 1, CHUNK_SIZE - 1, CHUNK_SIZE, CHUNK_SIZE + 1, string.LONG])
 def test_long_padding_is_removed_exactly(count: int) -> None:
     blanks, zeros = " " * count, "0" * count
     text = f"{blanks}a b{blanks}"

@@ -32,7 +32,7 @@ def test_results_do_not_depend_on_chunk_boundaries(
         assert list(string_lazy_split.each_word(text)) == words
         assert string.words(text).to_python() == words
         for separator in ("\n", "\n\n", "\r\n", "a\na"):
-            assert list(string_lazy_split.each_piece(text, separator)) == text.split(separator)
+            assert list(string_lazy_split.each_split(text, separator)) == text.split(separator)
             assert string.split(text, separator).to_python() == text.split(separator)
             replaced = string_lazy_split.replace_long(text, separator, "<>")
             assert replaced == text.replace(separator, "<>")
@@ -43,8 +43,8 @@ def test_chunked_case_conversion_handles_the_final_sigma(
     piece: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(string, "LONG", 0)
-    monkeypatch.setattr(string, "PIECE", piece)
-    monkeypatch.setattr("meshrt.values.collections.chunked.PIECE", piece)
+    monkeypatch.setattr(string, "CHUNK_SIZE", piece)
+    monkeypatch.setattr("meshrt.values.collections.chunked.CHUNK_SIZE", piece)
     choose = random.Random(piece)
     for _ in range(500):
         text = "".join(choose.choices("ΣΣaİß ''\u0345", k=choose.randrange(12)))
@@ -68,7 +68,7 @@ def test_lazy_split_does_not_hold_all_substrings_in_memory() -> None:
             sum(1 for _ in pieces)
             for pieces in (
                 string_lazy_split.each_line(text),
-                string_lazy_split.each_piece(text, "\n"),
+                string_lazy_split.each_split(text, "\n"),
             )
         ]
         peak = tracemalloc.get_traced_memory()[1]

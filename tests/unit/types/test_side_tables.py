@@ -193,7 +193,7 @@ fn main() do
 end
 """).typed
     found = [
-        (start.target.name, start.signature, start.result, start.manner)
+        (start.target.name, start.signature, start.result, start.operation)
         for start in typed.remote_starts.values()
     ]
     assert found == [

@@ -7,9 +7,9 @@ from itertools import pairwise
 
 import pytest
 
-from meshrt.values.collections.chunked import PIECE, joined, listed, mapped, sorted_in_pieces
+from meshrt.values.collections.chunked import CHUNK_SIZE, joined, listed, mapped, sorted_in_pieces
 
-LENGTHS = (0, 1, 2 * PIECE, 2 * PIECE + 1, 7 * PIECE + 123)
+LENGTHS = (0, 1, 2 * CHUNK_SIZE, 2 * CHUNK_SIZE + 1, 7 * CHUNK_SIZE + 123)
 
 
 @pytest.mark.parametrize("length", LENGTHS)
@@ -25,7 +25,7 @@ def test_chunked_sort_is_correct_and_stable(length: int, different: int) -> None
 
 
 def test_chunked_sort_handles_sorted_and_reversed_input() -> None:
-    ascending = list(range(5 * PIECE))
+    ascending = list(range(5 * CHUNK_SIZE))
     assert sorted_in_pieces(ascending) == ascending
     assert sorted_in_pieces(ascending[::-1]) == ascending
 

@@ -102,7 +102,7 @@ def test_a_websocket_client_has_to_read(capfd: pytest.CaptureFixture[str]) -> No
     with ours, client:
         connection = WebSocketConnection(WebSocketServer(hub, callbacks), ours)
         connection.number = 7
-        assert connection.say("x" * (4 << 20))
+        assert connection.send_message("x" * (4 << 20))
         assert PEER_TIMEOUT - 5 < after(connection) <= PEER_TIMEOUT
         for _ in range(5):
             # Slowly, but it does.

@@ -55,8 +55,8 @@ class _Conversion:
             return None
         edits = [*edits, *self._message_type(edits), (self.actor.span, made.rstrip("\n"))]
         edits.sort()
-        is_apart = all(one.end <= other.start for (one, _), (other, _) in pairwise(edits))
-        return edits if is_apart else None
+        is_disjoint = all(one.end <= other.start for (one, _), (other, _) in pairwise(edits))
+        return edits if is_disjoint else None
 
     def written(self, node: tree.Node) -> str:
         return self.text[slice(*node.span)]

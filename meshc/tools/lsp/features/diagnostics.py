@@ -8,21 +8,21 @@ from typing import Any
 from meshc.diagnostics import catalogue
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.diagnostics.text import clamp
-from meshc.tools.ide.call_deadlocks import circular_calls
+from meshc.tools.ide.call_deadlocks import call_cycle_hints
 from meshc.tools.ide.message_flow import lost_messages
 from meshc.tools.ide.unused_names import unused_names
 from meshc.tools.lsp.projects import View
 
 _SEVERITIES = {"error": 1, "warning": 2, "hint": 4}
 _UNNECESSARY = 1
-_FADED = frozenset({"W0001", "H0001"})
+_UNNECESSARY_CODES = frozenset({"W0001", "H0001"})
 _PAGES = Path(catalogue.__file__).parent / "pages"
 
 
 def findings(view: View) -> list[Diagnostic]:
     """Return the errors, warnings and hints of a file."""
     analysis = view.analysis
-    hints = [*unused_names(analysis), *lost_messages(analysis), *circular_calls(analysis)]
+    hints = [*unused_names(analysis), *lost_messages(analysis), *call_cycle_hints(analysis)]
     return [*analysis.diagnostics, *hints]
 
 
@@ -51,7 +51,7 @@ def _diagnostic(view: View, found: Diagnostic) -> dict[str, Any]:
     page = _PAGES / f"{found.code}.md"
     if page.exists():
         shown["codeDescription"] = {"href": f"{page.as_uri()}#{found.code}"}
-    if found.code in _FADED:
+    if found.code in _UNNECESSARY_CODES:
         shown["tags"] = [_UNNECESSARY]
     if found.labels:
         shown["relatedInformation"] = [
