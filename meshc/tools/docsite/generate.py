@@ -35,9 +35,7 @@ _LEAD: Final = (
 
 
 # Matches a program and its output.
-_FIRST_PROGRAM: Final = re.compile(
-    r'<figure class="mesh">.*?</figure>\s*<figure.*?</figure>', re.DOTALL
-)
+_PROGRAM: Final = re.compile(r'<figure class="mesh">.*?</figure>\s*<figure.*?</figure>', re.DOTALL)
 
 _NUMBER: Final = re.compile(r"(?<=/)\d+-")
 
@@ -81,9 +79,9 @@ def _home(home: Page, sections: list[Section]) -> str:
     """Return the content of the home page, which links to every other page."""
     parts = [f'<h1>{NAME}</h1>\n<p class="lead">{_LEAD}</p>\n']
     guide = next((section.pages for section in sections if section.title == _SECTIONS["guide"]), [])
-    program = _FIRST_PROGRAM.search(guide[0].content) if guide else None
-    if program is not None:
-        parts.append(program[0])
+    programs = _PROGRAM.findall(guide[0].content) if guide else []
+    # Show the first example of the tour that uses an actor.
+    parts.append(next((program for program in programs if "spawn" in program), ""))
     for section in filter(lambda section: section.pages, sections):
         links = "".join(
             f'<li><a href="{home.link(page.path)}">{escape(page.title)}</a></li>'

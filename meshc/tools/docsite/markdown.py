@@ -6,6 +6,7 @@ import re
 from collections import Counter
 from collections.abc import Callable
 from html import escape
+from itertools import cycle
 from typing import Any, NamedTuple
 
 from markdown_it import MarkdownIt
@@ -53,6 +54,8 @@ def rendered(text: str, link: Callable[[str], str], *, html: bool = False) -> Te
             seen[slug] += 1
             token.attrSet("id", anchor)
             headings.append(Heading(int(token.tag[1:]), title, anchor, []))
+        elif token.type == "table_open":
+            _stack_if_wordy(tokens, at)
         elif token.type == "inline":
             if headings:
                 headings[-1].body.append(_plain(token))
@@ -64,7 +67,7 @@ def rendered(text: str, link: Callable[[str], str], *, html: bool = False) -> Te
                     elif isinstance(target, str):
                         child.attrSet(name, url)
     markdown.add_render_rule("fence", _fence)
-    markdown.add_render_rule("table_open", lambda *_: '<div class="wide"><table>\n')
+    markdown.add_render_rule("table_open", _table_open)
     markdown.add_render_rule("table_close", lambda *_: "</table></div>\n")
     return Text(markdown.renderer.render(tokens, markdown.options, {}), headings)
 
@@ -74,6 +77,27 @@ def _plain(token: Any) -> str:
         " " if child.type in ("softbreak", "hardbreak") else child.content
         for child in token.children or ()
     )
+
+
+def _stack_if_wordy(tokens: Any, start: int) -> None:
+    """Mark the table at `start` as stacked if its last column holds long descriptions.
+
+    The other columns would squeeze a description into a narrow strip. The style sheet therefore
+    puts it on its own line, and labels the other cells with their column headings.
+    """
+    stop = next(at for at in range(start, len(tokens)) if tokens[at].type == "table_close")
+    labels = [_plain(tokens[at + 1]) for at in range(start, stop) if tokens[at].type == "th_open"]
+    cells = [at for at in range(start, stop) if tokens[at].type == "td_open"]
+    lengths = [len(_plain(tokens[at + 1])) for at in cells[len(labels) - 1 :: len(labels)]]
+    if len(labels) >= 4 and labels[-1] == "Meaning" and sum(lengths) > 60 * len(lengths):
+        tokens[start].attrSet("class", "stacked")
+        for at, label in zip(cells, cycle(labels)):
+            tokens[at].attrSet("data-label", label)
+
+
+def _table_open(renderer: Any, tokens: Any, at: int, _options: Any, _env: Any) -> str:
+    """Open a table inside a container that scrolls horizontally."""
+    return f'<div class="wide"><table{renderer.renderAttrs(tokens[at])}>\n'
 
 
 def _fence(_renderer: Any, tokens: Any, at: int, _options: Any, _env: Any) -> str:
