@@ -20,7 +20,7 @@ SUMMARIES: Final = {
     "Bytes": "binary data and gzip compression",
     "Changeset": "validation of input before it is written to a database",
     "Command": "running external programs",
-    "Continuity": "cluster jobs that fail over to another node",
+    "Continuity": "clustered work that fails over to another node",
     "Crypto": "hashes, HMAC, password hashing and random identifiers",
     "Csv": "CSV parsing and encoding (RFC 4180)",
     "DateTime": "timestamps, time zones, parsing and formatting",

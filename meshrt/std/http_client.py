@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 @mesh("Http.build", "(Atom, String) -> Int")
 def build(method: Atom, url: str) -> int:
-    """Create a request, and returns its handle for the other functions.
+    """Create a request, and return its handle for the other functions.
 
     The method, such as `:get`, `:post` or `:propfind`, is sent in upper case. Sending `:connect`
     returns `Err`.
@@ -138,7 +138,7 @@ def follow_redirects(request: int, follow: bool) -> int:
 
 @mesh("Http.send", "(Int) -> Result<HttpResponse, String>", suspends=True)
 def send(me: Process, request: int) -> Generator[Any, Any, Variant]:
-    """Send a request and returns the response, which has the fields `status`, `body` and
+    """Send a request and return the response, which has the fields `status`, `body` and
     `headers`.
 
     Any status is `Ok`. A body that is invalid in its charset or larger than 64 MiB is an `Err`. A

@@ -413,7 +413,7 @@ def dispatch_bytes_with_headers(
 
 @mesh("HTTP.serve", "(Router, Int) -> ()", suspends=True)
 def serve(me: Process, router: Router, port: int) -> Generator[Any, Any, None]:
-    """Listen on a port and serves each connection in its own process.
+    """Listen on a port and serve each connection in its own process.
 
     Does not return. Port 0 picks a free port, which is reported on standard error. If the port
     cannot be opened, the program exits with status 1.

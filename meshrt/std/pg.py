@@ -122,7 +122,7 @@ def listen(
 
 @mesh("Pg.unlisten", "(Pid<()>) -> ()", process=True)
 def unlisten(listener: Pid) -> None:
-    """Stop a listener that `Pg.listen` returned, and closes its connection.
+    """Stop a listener that `Pg.listen` returned, and close its connection.
 
     Notifications that arrived before are still delivered. It does nothing if the listener has
     exited.

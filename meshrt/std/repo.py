@@ -253,7 +253,7 @@ def delete(me: Process, pool: Pool, table: str, id: str) -> Running:
 
 @mesh("Repo.delete_where", "(PoolHandle, String, Query) -> Result<Int, String>", suspends=True)
 def delete_where(me: Process, pool: Pool, table: str, query: Query) -> Running:
-    """Delete the rows that meet the conditions of a query, and returns their number.
+    """Delete the rows that meet the conditions of a query, and return their number.
 
     A query without conditions, or with a limit, offset, join, HAVING or fragment, is an `Err`.
 

@@ -91,7 +91,7 @@ def serve(
     on_close: Callable[..., Any],
     port: int,
 ) -> None:
-    """Start a server on a port and returns.
+    """Start a server on a port and return.
 
     The server keeps the program alive. Each connection has a process that calls `on_connect` with
     the connection, `on_message` with each text message, and finally `on_close`. `on_connect` may

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 def connect(
     me: Process, url: str, on_message: Callable[..., Any], on_close: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:
-    """Connect to a `ws://` or `wss://` URL, and returns a connection for `Ws.send`, `Ws.join` and
+    """Connect to a `ws://` or `wss://` URL, and return a connection for `Ws.send`, `Ws.join` and
     `Ws.close`.
 
     A new process calls `on_message` with each text message, and finally `on_close`, which may also
