@@ -169,7 +169,7 @@ def require(cx: Context, type_: Type, trait: str, span: Span, origin: Label | No
         "E0006",
         f"{show(lacking)} does not implement {name}",
         span,
-        label=f"this needs {name}"
+        label=f"this expression requires {name}"
         if key != "Concat"
         else "only strings and lists can be concatenated",
         labels=[origin] if origin is not None else [],

@@ -229,7 +229,7 @@ end
       geometry.mpl:16:19 `Point { x: 0, y: 0 }` `origin` returns this
       help: use interpolation: `"${…}"`
     E0006 8:16 `"a"` String does not implement Add
-      > this needs Add
+      > this expression requires Add
       geometry.mpl:20:20 `a + b` Add is needed here
       help: use `<>` to concatenate strings
     E0009 9:20 `Point { x: 1, y: 2 }` type Geometry.Point has no field `name`
