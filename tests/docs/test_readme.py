@@ -163,8 +163,8 @@ PAIRS = {
     "docs/how-to/cluster.md": ["stock.mpl", "shop.mpl"],
 }
 ERRORS = {
-    "stock.mpl": "Mesh panic at .*stock.mpl:[0-9]+: so many are not sold\n",
-    "shop.mpl": "mesh node: cannot connect to nobody@localhost:1: Connection refused\n",
+    "stock.mpl": "Mesh panic at .*stock.mpl:[0-9]+: at most 10 apples per order\n",
+    "shop.mpl": "mesh node: cannot connect to missing@localhost:1: Connection refused\n",
 }
 """What they say on standard error."""
 
