@@ -1,4 +1,4 @@
-"""Fixtures for tests with several programs."""
+"""Fixtures for tests that run several Mesh programs."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from tests.cluster.mesh_programs import Member, Program, killing_programs, reser
 
 @pytest.fixture
 def member() -> Iterator[type[Member]]:
-    """Starts members: `member("a", ticktime=1.0)`."""
+    """Provide a factory for cluster members: `member("a", ticktime=1.0)`."""
     with killing_programs():
         yield Member
 
 
 @pytest.fixture
 def program(tmp_path: Path) -> Iterator[Callable[..., Program]]:
-    """Runs program texts: `program("name", TEXT, "argument")`."""
+    """Provide a function that runs Mesh source code: `program("name", SOURCE, "argument")`."""
 
     def start(name: str, text: str, *arguments: str, **options: Any) -> Program:
         path = tmp_path / f"{name}.mpl"
@@ -33,7 +33,7 @@ def program(tmp_path: Path) -> Iterator[Callable[..., Program]]:
 
 @pytest.fixture
 def run() -> Iterator[Callable[..., Program]]:
-    """Runs programs of the folder `programs`, files or projects: `run("values", "argument")`."""
+    """Provide a function that runs a file or project in `programs/`: `run("values", "arg")`."""
     folder = Path(__file__).parent / "programs"
 
     def start(name: str, *arguments: str) -> Program:
@@ -46,6 +46,6 @@ def run() -> Iterator[Callable[..., Program]]:
 
 @pytest.fixture
 def port() -> Iterator[int]:
-    """A port that no other test gets."""
+    """Reserve a free port for this test."""
     with reserved_ports(1) as (port,):
         yield port

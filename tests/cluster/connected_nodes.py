@@ -1,4 +1,4 @@
-"""Nodes that are connections over loopback TLS and nothing else, all in this process."""
+"""In-process test nodes that have only a transport layer, connected over loopback TLS."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ CREDENTIALS = make_credentials()
 
 
 class Recorder:
-    """An owner that remembers what it hears, and on request waits for it."""
+    """A connection owner that records all callbacks. Use `until` to wait for a condition."""
 
     def __init__(self) -> None:
         self.messages: list[Message] = []
@@ -61,7 +61,7 @@ class Recorder:
 
 
 class Node:
-    """A listening node whose connections are run with a recorder as their owner."""
+    """A listening node whose connections are all owned by one `Recorder`."""
 
     def __init__(self, name: str, cookie: str = "secret", **wire: Any) -> None:
         wanted = parse(name, allow_port_zero=True)
@@ -112,9 +112,9 @@ def run(test: Callable[..., Awaitable[None]], *args: Any) -> None:
 
 
 def run_with_mock_clock(test: Callable[[trio.testing.MockClock], Awaitable[None]]) -> None:
-    """Run `test` with a clock that it advances itself.
+    """Run `test` with a mock clock that the test advances.
 
-    As a guard against hangs, the clock jumps to the next deadline after 30 idle seconds.
+    To guard against hangs, the clock jumps to the next deadline after 30 idle seconds.
     """
     clock = trio.testing.MockClock(autojump_threshold=30)
 

@@ -1,7 +1,7 @@
-"""Mesh programs as operating system processes, their output, and ports that nobody else takes.
+"""Helpers that run Mesh programs as OS processes, read their output and reserve ports.
 
-A test waits for lines of output and for nothing else. Lines may come in any order from different
-actors, so it waits for a given line, wherever it stands; what was not asked for stays.
+Tests synchronize only on lines of output. Different actors may print in any order, so a test waits
+for a specific line, and the lines that it skips remain available for later matches.
 """
 
 from __future__ import annotations
@@ -25,21 +25,25 @@ import pytest
 
 from tests.support import forking
 
-PATIENCE = 40.0
-"""Seconds to wait for a line before a test fails; a passing test never waits so long."""
+TIMEOUT = 40.0
+"""Timeout in seconds when waiting for a line. A passing test never reaches it."""
 
 MEMBER = Path(__file__).parent / "programs" / "member.mpl"
 COOKIE = "a cookie for tests"
 
 _running: list[Program] = []
 
-# Below the range from which systems take ports for outgoing connections.
+# Below the ephemeral port range, which the OS uses for outgoing connections.
 _PORTS = range(20_000, 32_000)
 
 
 class Program:
-    """A running Mesh program: its source, or the file that `meshc build` made of it. `ticktime`: of
-    its node, in seconds."""
+    """A running Mesh program.
+
+    Args:
+        path: A source file, a project directory, or an executable from `meshc build`.
+        ticktime: The node's tick time (heartbeat timeout), in seconds.
+    """
 
     def __init__(
         self, path: Path, *arguments: str, ticktime: float | None = None, **environment: str
@@ -83,41 +87,41 @@ class Program:
         lines.put(None)
 
     def write(self, line: str) -> None:
-        """Give it a line of input."""
+        """Write a line to the program's stdin."""
         assert self.process.stdin is not None
         self.process.stdin.write(line + "\n")
         self.process.stdin.flush()
 
-    def match(self, pattern: str, patience: float = PATIENCE) -> re.Match[str]:
-        """Wait for a line of output that the whole pattern describes; take it away."""
+    def match(self, pattern: str, timeout: float = TIMEOUT) -> re.Match[str]:
+        """Wait for a line of stdout that fully matches `pattern`, and consume it."""
         for at, line in enumerate(self._unseen):
             if found := re.fullmatch(pattern, line):
                 del self._unseen[at]
                 return found
         while True:
-            line = self._next(self._lines, patience, pattern)
+            line = self._next(self._lines, timeout, pattern)
             if found := re.fullmatch(pattern, line):
                 return found
             self._unseen.append(line)
 
-    def expect(self, line: str, patience: float = PATIENCE) -> None:
-        """Wait for just this line."""
-        self.match(re.escape(line), patience)
+    def expect(self, line: str, timeout: float = TIMEOUT) -> None:
+        """Wait for exactly this line of stdout, and consume it."""
+        self.match(re.escape(line), timeout)
 
     def error(self, pattern: str) -> re.Match[str]:
-        """Wait for a line on standard error in which the pattern occurs."""
+        """Wait for a line of stderr that contains a match for `pattern`."""
         while True:
-            line = self._next(self._error_lines, PATIENCE, pattern)
+            line = self._next(self._error_lines, TIMEOUT, pattern)
             if found := re.search(pattern, line):
                 return found
 
     def error_line(self) -> str:
-        """The next line on standard error."""
+        """Return the next line of stderr."""
         return self.error("").string
 
-    def _next(self, lines: queue.Queue[str | None], patience: float, wanted: str) -> str:
+    def _next(self, lines: queue.Queue[str | None], timeout: float, wanted: str) -> str:
         try:
-            line = lines.get(timeout=patience)
+            line = lines.get(timeout=timeout)
         except queue.Empty:
             line = None
         if line is None:
@@ -125,20 +129,20 @@ class Program:
         return line
 
     def line(self) -> str | None:
-        """The next line of output, None at its end."""
+        """Return the next line of stdout, or None at EOF."""
         if self._unseen:
             return self._unseen.pop(0)
         try:
-            return self._lines.get(timeout=PATIENCE)
+            return self._lines.get(timeout=TIMEOUT)
         except queue.Empty:
             raise AssertionError(f"no further output\n{describe_all()}") from None
 
     def first_line(self) -> str:
-        """The next line of output, which has to come."""
+        """Return the next line of stdout. Fail the test at EOF."""
         return self.match(".*").string
 
     def unseen(self) -> list[str]:
-        """The lines that came and nobody asked for."""
+        """Return the lines of stdout that have arrived but have not been consumed."""
         while not self._lines.empty():
             line = self._lines.get()
             if line is not None:
@@ -146,30 +150,30 @@ class Program:
         return self._unseen
 
     def end(self, with_signal: signal.Signals | None = None) -> tuple[int, list[str], str]:
-        """Wait for the end: status, the rest of the output, all of standard error."""
+        """Wait for the program to exit. Return its status, unconsumed stdout and all of stderr."""
         if with_signal is not None:
             self.process.send_signal(with_signal)
         try:
-            status = self.process.wait(PATIENCE)
+            status = self.process.wait(TIMEOUT)
         except subprocess.TimeoutExpired:
-            raise AssertionError(f"{self.path.stem} does not end\n{describe_all()}") from None
+            raise AssertionError(f"{self.path.stem} did not exit\n{describe_all()}") from None
         for thread in self._threads:
-            thread.join(PATIENCE)
+            thread.join(TIMEOUT)
         return status, self.unseen(), "".join(f"{line}\n" for line in self.errors)
 
     def stop(self) -> None:
-        """A node stays up until it is told to end; then it ends without a word."""
+        """Check that the node is still running, and that SIGTERM stops it without any output."""
         assert self.process.poll() is None, describe_all()
         assert self.end(signal.SIGTERM) == (128 + signal.SIGTERM, [], ""), describe_all()
 
     def kill(self) -> None:
-        """End it for certain, also when it is stopped."""
+        """Kill the program with SIGKILL, which also works after SIGSTOP."""
         self.process.kill()
         self.process.wait()
 
 
 class Member(Program):
-    """A node under the test's command; see programs/member.mpl."""
+    """A node that the test controls through stdin. See `programs/member.mpl`."""
 
     def __init__(
         self,
@@ -188,42 +192,47 @@ class Member(Program):
 
     @property
     def name(self) -> str:
-        """The name of its node, once that is started."""
+        """The node's name. The first access waits until the node has started."""
         if not self._name:
             self._name = self.match(r"main: start 0 (.+)").group(1)
         return self._name
 
     def tell(self, who: str, verb: str, text: str = "", target: str = "") -> None:
-        """Give a command; its outcome is a line of output."""
+        """Send a command without waiting. The program prints the result on stdout."""
         assert self.name
         self.write(f"{who}|{verb}|{text}|{target}")
 
     def call(self, verb: str, text: str = "", target: str = "") -> str:
-        """What a call of `main` returned."""
+        """Run a command in `main` and return its result."""
         self.tell("main", verb, text, target)
         word = {"spin": "spinning", "spawn": "spawned"}.get(verb, verb)
         return self.match(rf"main: {word} (.*)").group(1)
 
     def agent(self, *tags: str) -> None:
-        """Start actors."""
+        """Spawn an agent (an actor that accepts commands) for each tag."""
         for tag in tags:
             assert self.call("agent", tag) == "0"
 
     def nodes(self) -> list[str]:
-        """What `Node.list()` says."""
+        """Return the result of `Node.list()`."""
         text = self.call("list")
         return [name for name in text.strip("[]").split(", ") if name]
 
     def monitor(self, who: str, target: str, owner: Member, agent: str) -> None:
-        """Let the agent `who` monitor the process named `target`, which is `agent` at `owner`;
-        return when its node knows."""
+        """Have the agent `who` monitor the process named `target`.
+
+        `target` must refer to the agent `agent` on the node `owner`. This method returns once that
+        node has registered the monitor.
+        """
         self.tell(who, "monitor", "", target)
         self.tell(who, "ping", "monitored", target)
         owner.expect(f"{agent}: monitored")
 
     def watch(self, *others: Member) -> None:
-        """Wait until this node is connected to others, and let its agent `watch` tell of what
-        happens to them from then on."""
+        """Wait until this node is connected to `others`, and monitor them.
+
+        An agent named `watch` prints their subsequent nodeup and nodedown events.
+        """
         self.agent("watch")
         names = {other.name for other in others}
         for name in names:
@@ -231,14 +240,14 @@ class Member(Program):
             self.expect("watch: watches 0")
         while names - set(self.nodes()):
             self.match("watch: nodeup .+")
-        # What it has heard up to now.
+        # Flush and discard the events that the agent has received so far.
         self.tell("watch", "say", "watching")
         self.expect("watch: watching")
         self._unseen.clear()
 
 
 def describe_all() -> str:
-    """Output and standard error of all programs of the test."""
+    """Return the recent stdout and stderr of all running programs, for failure messages."""
     texts = []
     for program in _running:
         title = f"--- {program.path.stem} ({program.process.pid}, {program.process.poll()})"
@@ -248,7 +257,7 @@ def describe_all() -> str:
 
 @contextmanager
 def killing_programs() -> Iterator[None]:
-    """Programs that are started in this context are killed at its end."""
+    """Kill, on exit from the context, all programs that were started inside it."""
     before = len(_running)
     try:
         yield
@@ -263,7 +272,7 @@ def killing_programs() -> Iterator[None]:
 
 
 class Programs:
-    """Starts the programs of a directory, with ports 4000 and 4001 replaced by `ports`."""
+    """A launcher for the programs in a directory. It replaces ports 4000 and 4001 with `ports`."""
 
     def __init__(self, sources: Path, directory: Path, ports: list[int]) -> None:
         self.sources = sources
@@ -279,19 +288,19 @@ class Programs:
 
 @contextmanager
 def programs_of(sources: Path, directory: Path) -> Iterator[Programs]:
-    """The programs of `sources`, copied to `directory`; killed at the end."""
+    """Provide a launcher that copies programs from `sources` to `directory`. Kill them on exit."""
     with reserved_ports(2) as ports, killing_programs():
         yield Programs(sources, directory, ports)
 
 
 @contextmanager
 def reserved_ports(count: int) -> Iterator[list[int]]:
-    """Ports that are free, and that no other test on this machine gets meanwhile."""
+    """Reserve free ports, using lock files to exclude other tests on this machine."""
     directory = Path(tempfile.gettempdir()) / f"mesh-test-ports-{os.getuid()}"
     directory.mkdir(exist_ok=True)
     found: list[int] = []
     with ExitStack() as held:
-        # pytest seeds `random` alike in all workers.
+        # pytest seeds `random` identically in all workers.
         for port in random.SystemRandom().sample(_PORTS, len(_PORTS)):
             if len(found) == count:
                 break

@@ -1,4 +1,4 @@
-"""Clusters in which an authority signs the certificates."""
+"""Mutual TLS between nodes, with certificates signed by a certificate authority."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def status(node: Member, **environment: str) -> subprocess.CompletedProcess[str]
     )
 
 
-def test_only_those_with_a_certificate_get_as_far_as_the_cookie(
+def test_peers_without_a_trusted_certificate_are_rejected_before_the_cookie_check(
     member: type[Member], tmp_path: Path
 ) -> None:
     authority = TestAuthority(tmp_path / "ours")
@@ -45,7 +45,7 @@ def test_only_those_with_a_certificate_get_as_far_as_the_cookie(
     assert "MESH_TLS_KEY is not" in status(a, **(of_a | {"MESH_TLS_KEY": ""})).stderr
 
 
-def test_a_node_with_half_of_the_settings_does_not_start(
+def test_node_does_not_start_with_incomplete_tls_settings(
     member: type[Member], tmp_path: Path
 ) -> None:
     environment = TestAuthority(tmp_path / "ours").environment("a")

@@ -1,7 +1,7 @@
-"""Nodes that are started and find each other by what their environment says.
+"""Node startup and discovery, configured by environment variables.
 
-All listen at one port of different loopback addresses; the seed is `localhost`, the address of one
-of them.
+All nodes listen on the same port at different loopback addresses. The discovery seed is
+`localhost`, which resolves to one of them.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ Start = Callable[..., Program]
 
 @pytest.fixture
 def start(run: object, port: int) -> Start:
-    """Starts the program: `start("a", "127.0.0.1", "peer")`."""
+    """Provide a function that starts the program: `start("a", "127.0.0.1", "peer")`."""
 
     def begin(part: str, address: str, *arguments: str, **environment: str) -> Program:
         settings = {
@@ -37,23 +37,23 @@ def start(run: object, port: int) -> Start:
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="needs several loopback addresses")
-def test_a_seed_brings_all_together(start: Start, port: int) -> None:
+def test_nodes_form_a_cluster_through_the_discovery_seed(start: Start, port: int) -> None:
     first, second, third = (
         f"{part}:{port}" for part in ("a@127.0.0.1", "b@127.0.0.2", "c@127.0.0.3")
     )
     b = start("b", "127.0.0.2", third)
     b.expect(f"cluster {second} localhost {port}")
-    # Nobody is at the seed's address yet.
+    # No node listens at the seed's address yet.
     b.error("discovery: localhost has .* address.*cannot connect")
     b.expect(f"down {third}")
     c = start("c", "127.0.0.3", second)
     c.expect(f"down {second}")
     a = start("a", "127.0.0.1")
     a.expect(f"cluster {first} localhost {port}")
-    # Both find the first, which brings them together.
+    # `b` and `c` both discover `a`, which introduces them to each other.
     b.expect(f"up {third}")
     c.expect(f"up {second}")
-    # A node that comes back is found again.
+    # A restarted node rejoins the cluster.
     c.process.kill()
     b.expect(f"down {third}")
     start("c", "127.0.0.3")
@@ -62,16 +62,16 @@ def test_a_seed_brings_all_together(start: Start, port: int) -> None:
         assert not [line for line in program.errors if "handshake" in line]
 
 
-def test_a_program_by_itself(start: Start) -> None:
+def test_program_runs_standalone_without_cluster_variables(start: Start) -> None:
     empty = dict.fromkeys(
         ("MESH_CLUSTER_COOKIE", "MESH_DISCOVERY_SEED", "MESH_CLUSTER_PORT", "MESH_NODE_NAME"), ""
     )
     program = start("a", "127.0.0.1", **empty)
-    # Nothing was started, so it ends with `main`.
+    # No node was started, so the program exits when `main` returns.
     assert program.end() == (0, ["standalone   4370"], "")
 
 
-def test_what_is_wrong_with_the_environment(start: Start, port: int) -> None:
+def test_port_mismatch_and_port_in_use_are_reported(start: Start, port: int) -> None:
     program = start("a", "127.0.0.1", MESH_NODE_NAME="a@127.0.0.1:1")
     text = f"error: the port of a@127.0.0.1:1 is 1, but the cluster port is {port} "
     assert program.end() == (0, [text + "(MESH_CLUSTER_PORT)"], "")

@@ -1,4 +1,4 @@
-"""How a connection waits for what its peer sends next, over real loopback TLS."""
+"""Busy polling on connections, tested over real loopback TLS."""
 
 from __future__ import annotations
 
@@ -14,17 +14,17 @@ from meshrt.node.wire.transport import TlsConnection
 from tests.cluster.connected_nodes import TWO, connect, nodes, run
 
 
-class Looks:
-    """Counts the looks at a connection, and what they find."""
+class PollSpy:
+    """A spy that counts a connection's polls and records the size of each successful read."""
 
     def __init__(self, connection: TlsConnection) -> None:
         self.times = 0
         self.found: list[int] = []
         stream: Any = connection._stream
         self._receive_now = stream.receive_now
-        stream.receive_now = self._look
+        stream.receive_now = self._poll
 
-    def _look(self) -> bytes | None:
+    def _poll(self) -> bytes | None:
         self.times += 1
         data: bytes | None = self._receive_now()
         if data is not None:
@@ -33,21 +33,21 @@ class Looks:
 
 
 class Always(Polling):
-    """Until something comes, however long that takes."""
+    """A policy that keeps polling until data arrives."""
 
     def end(self, now: float) -> float:
         return now + 60
 
 
 class Slow(Polling):
-    """For a peer that lets a minute pass."""
+    """A policy that behaves as if the peer took a minute to send each message."""
 
     def slept(self, seconds: float) -> None:
         super().slept(seconds + 60)
 
 
 def recorded(kind: type[Polling], log: list[str]) -> Polling:
-    """One that tells what becomes of it, and never rests."""
+    """Return a policy of the given class that logs each outcome and never backs off."""
 
     class Recorded(kind):  # type: ignore[misc, valid-type]
         def slept(self, seconds: float) -> None:
@@ -64,44 +64,44 @@ def recorded(kind: type[Polling], log: list[str]) -> Polling:
     return polling
 
 
-def test_who_has_heard_from_its_peer_looks_out_for_more_and_then_sleeps() -> None:
+def test_reader_polls_after_a_message_and_then_sleeps() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
             await trio.testing.wait_all_tasks_blocked()
-            looks = Looks(b.connections[0])
+            polls = PollSpy(b.connections[0])
             b.connections[0]._polling = recorded(Polling, [])
             connection.send(Ping(1))
             await b.owner.until(lambda: b.owner.messages == [Ping(1)])
-            # It is over when nobody is runnable any more.
+            # Polling has stopped once no task is runnable.
             await trio.testing.wait_all_tasks_blocked()
-            count = looks.times
+            count = polls.times
             assert count > 0
             for _ in range(3):
                 await trio.testing.wait_all_tasks_blocked(0.001)
-            assert looks.times == count
+            assert polls.times == count
             connection.send(Ping(2))
             await b.owner.until(lambda: b.owner.messages == [Ping(1), Ping(2)])
 
     run(test)
 
 
-def test_a_peer_that_says_something_after_a_while_is_not_looked_out_for() -> None:
+def test_reader_does_not_poll_for_a_slow_peer() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
             await trio.testing.wait_all_tasks_blocked()
             b.connections[0]._polling = Slow()
-            looks = Looks(b.connections[0])
+            polls = PollSpy(b.connections[0])
             connection.send(Ping(1))
             await b.owner.until(lambda: b.owner.messages == [Ping(1)])
             await trio.testing.wait_all_tasks_blocked()
-            assert looks.times == 0
+            assert polls.times == 0
 
     run(test)
 
 
-def test_what_polling_comes_to_decides_on_the_next() -> None:
+def test_polling_outcome_is_reported_to_the_policy() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -115,14 +115,14 @@ def test_what_polling_comes_to_decides_on_the_next() -> None:
                     await b.owner.until(lambda sent=number: len(b.owner.messages) > sent)  # type: ignore[misc]
                     if kind is Polling:
                         await trio.testing.wait_all_tasks_blocked()
-                # The first message under the second kind finds the reader asleep.
+                # With `Always`, the reader is asleep when the first message arrives.
                 assert log == [expected] * (3 if kind is Polling else 2)
                 log.clear()
 
     run(test)
 
 
-def test_a_conversation_needs_no_sleep_and_lets_others_go_on() -> None:
+def test_ping_pong_is_received_by_polling_without_starving_other_tasks() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -131,17 +131,17 @@ def test_a_conversation_needs_no_sleep_and_lets_others_go_on() -> None:
             ends = [connection, b.connections[0]]
             for end in ends:
                 end._polling = Always()
-            looks = [Looks(end) for end in ends]
+            polls = [PollSpy(end) for end in ends]
             b.owner.on_messages = lambda c, m: [c.send(Pong(p.token)) for p in m]
             a.owner.on_messages = lambda c, m: [c.send(Ping(p.token + 1)) for p in m]
             turns = 0
             with trio.fail_after(60):
                 connection.send(Ping(1))
-                while len(looks[0].found) < 200:
+                while len(polls[0].found) < 200:
                     turns += 1
                     await trio.lowlevel.checkpoint()
-            # What the first message found asleep is not among them.
-            assert len(looks[1].found) >= 199
+            # The first message woke a sleeping reader, so polling did not receive it.
+            assert len(polls[1].found) >= 199
             assert turns > 200
             for node in (a, b):
                 node.owner.on_messages = lambda c, m: None
@@ -157,30 +157,32 @@ def test_a_conversation_needs_no_sleep_and_lets_others_go_on() -> None:
         (b"", "closed by the peer"),
     ],
 )
-def test_what_polling_finds_can_end_the_connection(bytes_sent: bytes, reason: str) -> None:
+def test_invalid_data_or_eof_during_polling_closes_the_connection(
+    bytes_sent: bytes, reason: str
+) -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
             connection.send(Ping(0))
             await b.owner.until(lambda: bool(b.owner.messages))
             b.connections[0]._polling = Always()
-            looks = Looks(b.connections[0])
+            polls = PollSpy(b.connections[0])
             connection.send(Ping(1))
             await b.owner.until(lambda: len(b.owner.messages) == 2)
-            looks.found.clear()
+            polls.found.clear()
             if bytes_sent:
                 connection._stream.send_now(bytes_sent)
             else:
                 connection._stream.end_sending()
             await b.owner.until(lambda: bool(b.owner.lost))
-            assert looks.found == [len(bytes_sent)]
+            assert polls.found == [len(bytes_sent)]
             assert b.owner.lost[0].startswith(reason)
             assert len(b.owner.messages) == 2
 
     run(test)
 
 
-def test_a_connection_that_is_aborted_looks_out_no_longer() -> None:
+def test_abort_stops_polling() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)

@@ -1,4 +1,4 @@
-"""`meshc cluster status`: what running nodes say to an operator, and what it says without them."""
+"""`meshc cluster status`: its output for running nodes, and its error messages."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def command(*arguments: str) -> list[str]:
 
 
 def status(*arguments: str, **environment: str) -> tuple[int, str, str]:
-    """Exit status, output and errors of the command."""
+    """Run the command, and return its exit status, stdout and stderr."""
     settings = {key: value for key, value in os.environ.items() if key not in COOKIES}
     done = forking.run(
         command(*arguments),
@@ -55,7 +55,7 @@ def pair(member: type[Member]) -> tuple[Member, Member]:
     return a, b
 
 
-def test_what_a_node_says(pair: tuple[Member, Member]) -> None:
+def test_json_output_describes_membership_sessions_and_names(pair: tuple[Member, Member]) -> None:
     a, b = pair
     found = status_json(a)
     assert found["target"] == a.name
@@ -76,13 +76,13 @@ def test_what_a_node_says(pair: tuple[Member, Member]) -> None:
     assert found["names"]["total"] == 1
     assert found["processes"]["total"] == 1
     assert found["node"]["strangers"] == 0
-    # A tool is no node: nobody has seen it come or go.
+    # The CLI client does not join the cluster, so no node sees it connect or disconnect.
     assert a.nodes() == [b.name]
     assert status_json(b)["processes"]["total"] == 2
     assert a.errors == b.errors == []
 
 
-def test_what_people_read(pair: tuple[Member, Member]) -> None:
+def test_human_readable_output(pair: tuple[Member, Member]) -> None:
     a, b = pair
     code, out, err = status(b.name, MESH_CLUSTER_COOKIE=COOKIE)
     assert (code, err) == (0, "")
@@ -111,7 +111,7 @@ def test_what_people_read(pair: tuple[Member, Member]) -> None:
     assert re.fullmatch(r"processes: 2, \d runnable", lines[13])
 
 
-def test_a_peer_that_does_not_answer_is_shown_as_such(pair: tuple[Member, Member]) -> None:
+def test_unresponsive_peer_has_no_round_trip_time(pair: tuple[Member, Member]) -> None:
     a, b = pair
     b.process.send_signal(signal.SIGSTOP)
     try:
@@ -122,7 +122,7 @@ def test_a_peer_that_does_not_answer_is_shown_as_such(pair: tuple[Member, Member
     assert found["membership"]["peer_nodes"] == [b.name]
 
 
-def test_the_cookie_from_a_file(member: type[Member], tmp_path: Path) -> None:
+def test_cookie_is_read_from_a_private_file(member: type[Member], tmp_path: Path) -> None:
     a = member("a")
     path = tmp_path / "cookie"
     path.write_text(COOKIE + "\n")
@@ -135,7 +135,7 @@ def test_the_cookie_from_a_file(member: type[Member], tmp_path: Path) -> None:
     assert "accessible to other users" in err
 
 
-def test_what_goes_wrong_is_said_in_one_line(member: type[Member], port: int) -> None:
+def test_errors_are_reported_in_one_line(member: type[Member], port: int) -> None:
     a = member("a")
 
     def line(*arguments: str) -> str:
@@ -160,16 +160,16 @@ def listener() -> Iterator[socket.socket]:
         yield found
 
 
-def test_something_else_listens_there(listener: socket.socket) -> None:
+def test_server_that_is_not_a_mesh_node_is_reported(listener: socket.socket) -> None:
     name = f"a@127.0.0.1:{listener.getsockname()[1]}"
     code, _, err = status(name, "--cookie", COOKIE, "--timeout-ms", "300")
     assert code == 1
     assert f"no response from {name} within 0.3 s" in err
-    # Not every server is silent.
+    # This time the server responds, but in a different protocol.
     asking = forking.Popen(
         command(name, "--cookie", COOKIE), stderr=subprocess.PIPE, text=True, env=os.environ
     )
-    listener.accept()[0].close()  # of the first command
+    listener.accept()[0].close()  # the first command's connection
     with listener.accept()[0] as stream:
         stream.recv(65536)
         stream.sendall(b"HTTP/1.1 400 Bad Request\r\n\r\n")
@@ -178,7 +178,7 @@ def test_something_else_listens_there(listener: socket.socket) -> None:
     assert "is not a Mesh node" in err
 
 
-def test_watching(pair: tuple[Member, Member]) -> None:
+def test_watch_prints_updates_until_interrupted(pair: tuple[Member, Member]) -> None:
     a, b = pair
     watching = forking.Popen(
         command(a.name, "--cookie", COOKIE, "--json", "--watch", "0.01"),
@@ -198,7 +198,7 @@ def test_watching(pair: tuple[Member, Member]) -> None:
         while peers():
             pass
         a.process.kill()
-        # One attempt may have been under way.
+        # A request may have been in flight when the node was killed.
         while "node is unreachable" not in json.loads(watching.stdout.readline()).get("error", ""):
             pass
         watching.send_signal(signal.SIGINT)
@@ -209,8 +209,8 @@ def test_watching(pair: tuple[Member, Member]) -> None:
         watching.wait()
 
 
-def test_what_others_have_named_does_nothing_to_the_terminal() -> None:
-    """Global names are any text, and a node may say anything about its peers."""
+def test_control_characters_in_names_are_escaped() -> None:
+    """Global names are arbitrary strings, and a node can report anything about its peers."""
     hostile = "\x1b[2J\x1b]0;owned\x07\nunauthenticated connections: 0\u202e"
     status = {
         "name": hostile,

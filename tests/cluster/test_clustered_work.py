@@ -18,30 +18,30 @@ PROGRAM = Path(__file__).parent / "programs" / "clustered.mpl"
 
 
 class Worker(Program):
-    """One of the nodes."""
+    """A node that runs `programs/clustered.mpl`."""
 
     def __init__(self, name: str, peers: list[str], directory: Path) -> None:
-        # The machine may be slow: no answer is late.
-        patience = {"MESH_CLUSTER_ANSWER_MS": "60000"}
-        super().__init__(PROGRAM, name, ",".join(peers), str(directory), **patience)
+        # Use a long timeout, because the machine may be slow.
+        environment = {"MESH_CLUSTER_ANSWER_MS": "60000"}
+        super().__init__(PROGRAM, name, ",".join(peers), str(directory), **environment)
         self.name = name
 
     def tell(self, verb: str, key: str = "", text: str = "") -> list[str]:
-        """The words of the line that a command prints."""
+        """Run a command, and return the words of the line that it prints."""
         self.write(f"{verb}|{key}|{text}")
         return self.match(r"(accepted|duplicate|conflict|error:|submitted|completed|rejected) .*")[
             0
         ].split(" ")
 
     def who(self, key: str, text: str = "") -> str:
-        """What a clustered route answers."""
+        """Send a request to the clustered route, and return the response body."""
         self.write(f"who|{key}|{text}")
         return self.match("who (.*)")[1]
 
 
 @pytest.fixture
 def workers(tmp_path: Path) -> Iterator[list[Worker]]:
-    """Three nodes that know of one another's part in the work."""
+    """Start three nodes, and wait until each one routes requests to all three."""
     with reserved_ports(3) as ports, killing_programs():
         names = [f"{part}@127.0.0.1:{port}" for part, port in zip("abc", ports, strict=True)]
         found: list[Worker] = []
@@ -57,28 +57,28 @@ def workers(tmp_path: Path) -> Iterator[list[Worker]]:
 
 
 def submit_elsewhere(worker: Worker, payload: str) -> tuple[str, str]:
-    """Let another node do work: the key, and that node."""
+    """Submit work until it is placed on another node. Return the key and that node's name."""
     for number in range(1000):
         outcome, _, executor = worker.tell("do", f"key {number}", payload)
         assert outcome == "accepted"
         if executor != worker.name:
             return f"key {number}", executor
-    raise AssertionError("all work falls to one node")
+    raise AssertionError("all work was placed on one node")
 
 
 def until(find: Callable[[], Any], wanted: object) -> None:
-    """Ask again and again until the answer is right."""
+    """Poll `find` until it returns `wanted`."""
     while (found := find()) != wanted:
         assert found in ("submitted", "error:"), found
 
 
-def test_routes(workers: list[Worker]) -> None:
+def test_clustered_route_handles_text_binary_and_panics(workers: list[Worker]) -> None:
     a, b, _ = workers
     assert a.who("you", "böse {").endswith(": böse {")
     assert b.who("fail") == '{"error":"panic"}'
     b.write("get|fail|")
     b.expect("503")
-    # Each request has its own key, so most of these fall to another node.
+    # Each request has its own key, so most of these run on another node.
     for _ in range(10):
         a.write("binary|bytes|")
         assert a.match("binary (.*)")[1] == "200 ff"
@@ -86,8 +86,8 @@ def test_routes(workers: list[Worker]) -> None:
         assert a.match(r"binary (\d+) .*")[1] == "400"
 
 
-def held_up_elsewhere(workers: list[Worker], name: str) -> Worker:
-    """Ask the first node until another one has a request that waits: that one."""
+def block_remote_worker(workers: list[Worker], name: str) -> Worker:
+    """Send requests to the first node until one blocks on another node, and return that node."""
     first = workers[0]
     while True:
         first.write(f"who|{name}|{first.name}")
@@ -96,23 +96,23 @@ def held_up_elsewhere(workers: list[Worker], name: str) -> Worker:
             return next(worker for worker in workers if worker.name == node)
 
 
-def test_another_node_answers_for_a_lost_one(workers: list[Worker], tmp_path: Path) -> None:
-    lost = held_up_elsewhere(workers, "wait")
+def test_request_fails_over_when_its_node_is_killed(workers: list[Worker], tmp_path: Path) -> None:
+    lost = block_remote_worker(workers, "wait")
     (tmp_path / "go").touch()
     lost.kill()
     assert workers[0].match("who waited at (.*)")[1] != lost.name
 
 
-def test_a_node_that_is_stopped_answers_what_is_under_way(
+def test_graceful_shutdown_completes_in_flight_requests(
     workers: list[Worker], tmp_path: Path
 ) -> None:
-    stopped = held_up_elsewhere(workers, "linger")
+    stopped = block_remote_worker(workers, "linger")
     stopped.process.terminate()
     (tmp_path / "go").touch()
     assert workers[0].match("who waited at (.*)")[1] == stopped.name
 
 
-def test_work_is_done_once(workers: list[Worker]) -> None:
+def test_work_with_the_same_key_runs_once(workers: list[Worker]) -> None:
     a, b, c = workers
     outcome, attempt, executor = a.tell("do", "photo", "7")
     assert outcome == "accepted"
@@ -122,7 +122,7 @@ def test_work_is_done_once(workers: list[Worker]) -> None:
     assert c.tell("do", "photo", "8")[0] == "conflict"
     until(lambda: c.tell("ask", "photo")[0], "completed")
     assert c.tell("ask", "photo")[:4] == ["completed", attempt, executor, "mirrored"]
-    # One that has failed can be submitted again.
+    # Failed work can be resubmitted.
     assert a.tell("do", "small", "fail")[0] == "accepted"
     until(lambda: b.tell("ask", "small")[0], "rejected")
     assert " ".join(b.tell("ask", "small")[4:]) == "panic: too small"
@@ -141,7 +141,7 @@ def cluster(*arguments: str) -> subprocess.CompletedProcess[str]:
     )
 
 
-def test_what_an_operator_sees(tmp_path: Path) -> None:
+def test_continuity_and_diagnostics_commands_show_records(tmp_path: Path) -> None:
     with reserved_ports(1) as (port,), killing_programs():
         node = Worker(f"a@127.0.0.1:{port}", [], tmp_path)
         node.expect(f"started {node.name}")
@@ -178,9 +178,7 @@ def test_what_an_operator_sees(tmp_path: Path) -> None:
             assert cluster(*wrong).returncode == 2
 
 
-def test_another_node_goes_on_with_the_work_of_a_lost_one(
-    workers: list[Worker], tmp_path: Path
-) -> None:
+def test_work_fails_over_when_its_node_is_killed(workers: list[Worker], tmp_path: Path) -> None:
     first = workers[0]
     key, executor = submit_elsewhere(first, "wait")
     (lost,) = [worker for worker in workers if worker.name == executor]
@@ -193,7 +191,7 @@ def test_another_node_goes_on_with_the_work_of_a_lost_one(
         assert worker.tell("ask", key)[2] in (first.name, left.name)
 
 
-def test_another_node_goes_on_with_the_work_of_one_that_is_stopped(workers: list[Worker]) -> None:
+def test_work_fails_over_when_its_node_shuts_down(workers: list[Worker]) -> None:
     first = workers[0]
     key, executor = submit_elsewhere(first, "wait")
     (stopped,) = [worker for worker in workers if worker.name == executor]
@@ -204,7 +202,7 @@ def test_another_node_goes_on_with_the_work_of_one_that_is_stopped(workers: list
     assert record[0] == "submitted"
 
 
-def test_work_of_the_program_itself(workers: list[Worker]) -> None:
+def test_manually_completed_work_can_be_reclaimed_after_node_loss(workers: list[Worker]) -> None:
     a, b, c = workers
     outcome, attempt, executor = c.tell("take", "order", "x")
     assert (outcome, executor) == ("accepted", c.name)
@@ -212,7 +210,7 @@ def test_work_of_the_program_itself(workers: list[Worker]) -> None:
     assert b.tell("safe", "order", attempt)[0] == "submitted"
     assert a.tell("done", "order", "1/nobody") == ["error:", "stale", "attempt"]
     c.kill()
-    # Its node is lost, so others may try; what the first says does not count any more.
+    # The owner is lost, so another node may claim the work. The first attempt is then stale.
     while (taken := b.tell("take", "order", "x"))[0] == "duplicate":
         pass
     assert (taken[0], taken[2]) == ("accepted", b.name)

@@ -1,4 +1,4 @@
-"""Links that cross unlinks: both ends believe the same in the end."""
+"""Races between link and unlink: both processes eventually agree on the state of the link."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Callable
 from tests.cluster.mesh_programs import Program
 
 
-def test_both_ends_agree_about_a_link(run: Callable[..., Program]) -> None:
+def test_both_processes_agree_after_concurrent_link_and_unlink(run: Callable[..., Program]) -> None:
     far = run("crossing")
     near = run("crossing", far.first_line())
     near.expect("100 of 100 pairs agree")

@@ -1,4 +1,4 @@
-"""Two live nodes with one name: a program keeps the one that it is connected with."""
+"""Duplicate node names: a node stays connected to the original and rejects the duplicate."""
 
 from __future__ import annotations
 
@@ -15,9 +15,11 @@ from meshrt.node.wire.terms import TermCodec
 from tests.cluster.mesh_programs import COOKIE, Member
 
 
-def knock(name: str, at: str) -> DialFailed | None:
-    """Dial as a node called `name`, as often as one does that is told to wait: why it is not let in
-    then; None if it is."""
+def dial_as(name: str, at: str) -> DialFailed | None:
+    """Connect to the node `at` under the name `name`, retrying on `ALREADY_CONNECTING`.
+
+    Return the failure, or None if the connection is accepted.
+    """
 
     async def main() -> DialFailed | None:
         codec = MessageCodec(TermCodec(lambda value: None, lambda triple: triple))
@@ -30,18 +32,18 @@ def knock(name: str, at: str) -> DialFailed | None:
                     if failure.rejection != Rejection.ALREADY_CONNECTING:
                         return failure
                 else:
-                    connection.abort("it was let in")
+                    connection.abort("connection accepted")
                     return None
 
     return trio.run(main)
 
 
-def test_the_first_stays_while_it_lives(member: type[Member]) -> None:
+def test_duplicate_is_rejected_while_the_original_is_alive(member: type[Member]) -> None:
     a, b = member("a", ticktime=60.0), member("b")
     assert b.call("connect", a.name) == "0"
     a.watch(b)
     for _ in range(3):
-        failure = knock(b.name, a.name)
+        failure = dial_as(b.name, a.name)
         assert failure is not None
         assert failure.rejection == Rejection.NAME_IN_USE
         assert failure.reason == "refused: the name is in use by another live node"
@@ -49,17 +51,19 @@ def test_the_first_stays_while_it_lives(member: type[Member]) -> None:
     assert a.unseen() == []
     b.kill()
     a.expect(f"watch: nodedown {b.name}")
-    assert knock(b.name, a.name) is None
+    assert dial_as(b.name, a.name) is None
     assert [line for line in a.errors if "duplicate node" in line] == [
         f"mesh node: rejected a duplicate node named {b.name}: the original is still alive"
     ]
 
 
-def test_a_silent_one_makes_room_long_before_the_tick_time(member: type[Member]) -> None:
+def test_unresponsive_original_is_replaced_before_the_heartbeat_timeout(
+    member: type[Member],
+) -> None:
     a, b = member("a", ticktime=8.0), member("b")
     assert b.call("connect", a.name) == "0"
     a.watch(b)
     b.process.send_signal(signal.SIGSTOP)
-    assert knock(b.name, a.name) is None
+    assert dial_as(b.name, a.name) is None
     a.expect(f"watch: nodedown {b.name}")
     a.error(f"lost {b.name}: unresponsive, and replaced by a restarted node")

@@ -1,7 +1,7 @@
-"""What has ended is freed there and then, and does not wait for the garbage collector.
+"""Closed connections are freed by reference counting, without the cyclic garbage collector.
 
-The collector of a running program seldom looks at what has lived for a while, and does not know
-what OpenSSL keeps for a connection.
+In a running program, the collector rarely scans long-lived objects, and it cannot see the memory
+that OpenSSL allocates for a connection.
 """
 
 from __future__ import annotations
@@ -24,12 +24,12 @@ from meshrt.node.wire.names import parse
 from meshrt.node.wire.transport import TlsConnection
 from tests.cluster.test_transport import TWO, Node, connect, nodes, raw_tcp, read_to_end, run
 
-ENDS = 20
+CONNECTIONS = 20
 
 
 @pytest.fixture(autouse=True)
 def without_collector() -> Iterator[None]:
-    """Only the last reference frees an object."""
+    """Disable the garbage collector, so that only reference counting frees objects."""
     gc.collect()
     gc.disable()
     try:
@@ -43,7 +43,7 @@ def _count(cls: type) -> int:
 
 
 def _cut(connection: TlsConnection) -> None:
-    # Below TLS, as when the process of the peer is killed.
+    # Shut down the socket underneath TLS, as happens when the peer's OS process is killed.
     socket.socket.shutdown(connection._stream._socket, socket.SHUT_RDWR)
 
 
@@ -55,10 +55,12 @@ def _cut(connection: TlsConnection) -> None:
         _cut,
         lambda connection: connection._stream._socket.send(b"not a frame"),
     ],
-    ids=["closed", "aborted", "cut", "protocol broken"],
+    ids=["closed", "aborted", "cut", "protocol error"],
 )
-def test_both_ends_of_a_connection(end: Callable[[TlsConnection], object]) -> None:
-    async def meet_and_part(a: Node, b: Node, nursery: trio.Nursery) -> None:
+def test_both_sides_of_a_closed_connection_are_freed(
+    end: Callable[[TlsConnection], object],
+) -> None:
+    async def connect_and_close(a: Node, b: Node, nursery: trio.Nursery) -> None:
         lost = len(a.owner.lost)
         got = len(a.owner.messages)
         b.owner.on_messages = lambda connection, messages: connection.send(messages[0])
@@ -74,9 +76,9 @@ def test_both_ends_of_a_connection(end: Callable[[TlsConnection], object]) -> No
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             before = _count(TlsConnection), _count(ssl.SSLSocket)
-            for _ in range(ENDS):
-                await meet_and_part(a, b, nursery)
-            # Until the tasks that served the last connection are gone too.
+            for _ in range(CONNECTIONS):
+                await connect_and_close(a, b, nursery)
+            # Wait until the tasks that served the last connection have also exited.
             await trio.testing.wait_all_tasks_blocked()
             after = _count(TlsConnection), _count(ssl.SSLSocket)
             assert after == before
@@ -84,7 +86,7 @@ def test_both_ends_of_a_connection(end: Callable[[TlsConnection], object]) -> No
     run(test)
 
 
-def test_a_connection_that_is_not_run() -> None:
+def test_connection_aborted_before_it_runs_is_freed() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), _):
             connection = await dial(a.wire, b.name)
@@ -97,8 +99,8 @@ def test_a_connection_that_is_not_run() -> None:
     run(test)
 
 
-def test_strangers() -> None:
-    async def turned_away(a: Node, b: Node) -> None:
+def test_sockets_of_failed_handshakes_are_freed() -> None:
+    async def dial_rejected(a: Node, b: Node) -> None:
         with pytest.raises(DialFailed):
             await dial(a.wire, b.name)
 
@@ -113,9 +115,9 @@ def test_strangers() -> None:
             before = _count(ssl.SSLSocket)
             for _ in range(3):
                 await no_tls(b)
-                await turned_away(replace_cookie(a, "another"), b)
+                await dial_rejected(replace_cookie(a, "another"), b)
                 b.rejection = (Rejection.ALREADY_CONNECTED, "no")
-                await turned_away(replace_cookie(a, "secret"), b)
+                await dial_rejected(replace_cookie(a, "secret"), b)
                 b.rejection = None
             with trio.fail_after(60):
                 while b.listener.unauthenticated_count:
@@ -131,7 +133,7 @@ def replace_cookie(node: Node, cookie: str) -> Node:
     return node
 
 
-def test_a_dial_that_nobody_answers() -> None:
+def test_failed_dial_leaks_no_exceptions() -> None:
     async def test() -> None:
         a = Node(TWO[0])
         b = Node(TWO[1])

@@ -1,4 +1,4 @@
-"""`exit(status)` on a node that is connected, and a service that hears of it."""
+"""`exit(status)` on a connected node, as observed by a service on another node."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ end
 """
 
 
-def test_a_node_leaves_in_good_order(program: Callable[..., Program]) -> None:
+def test_exit_shuts_down_processes_before_disconnecting(program: Callable[..., Program]) -> None:
     leaver = program("leaver", LEAVER)
     observer = program("observer", OBSERVER, leaver.first_line())
     assert leaver.end() == (6, ["closed"], "")

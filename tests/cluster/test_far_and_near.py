@@ -1,5 +1,8 @@
-"""What is the same far and near: timers, links, plain functions, pids from before the start; and
-what comes in which order when a process, or a node, ends."""
+"""Location transparency and signal ordering.
+
+Covers timers, links, spawned functions, pids created before `Node.start`, and the order of messages
+when a process exits or a node is lost.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,7 @@ from tests.cluster.mesh_programs import Program
 Run = Callable[..., Program]
 
 
-def test_what_is_the_same_far_and_near(run: Run) -> None:
+def test_remote_and_local_processes_behave_the_same(run: Run) -> None:
     far = run("corners")
     name = far.first_line()
     near = run("corners", name)
@@ -27,10 +30,10 @@ def test_what_is_the_same_far_and_near(run: Run) -> None:
     near.expect(f"the child of {name}: it fails")
     near.match(r"the child of near@127\.0\.0\.1:\d+: it fails")
     near.expect("watching 0 0")
-    # A message that is due later is looked at while there is somebody to fail.
+    # A delayed message is validated when it is scheduled, while the sender can still panic.
     near.error("corners.mpl:117: cannot send a function to another node")
     far.kill()
-    # Who watches twice hears once; a node that is down already is so at once.
+    # Monitoring a node twice yields one nodedown. Monitoring a lost node yields one immediately.
     for line in (f"down {name}", "watching again 0", f"down {name}", "up the end of the mailbox"):
         near.expect(line)
     assert near.unseen() == []

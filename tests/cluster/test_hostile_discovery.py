@@ -1,4 +1,4 @@
-"""What the answers of a hostile name server, and hosts at addresses that it gives, can do."""
+"""Discovery with a malicious DNS server, and with malicious hosts at the addresses it returns."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ OWN, CLAIMED = "a@127.0.0.1:1", "z@127.0.0.1:2"
 
 
 class Host:
-    """A node that looks for others; `failed` gets what came of those that were met."""
+    """A stub node that runs discovery. `failed` records the peers whose handshake failed."""
 
     def __init__(self) -> None:
         self.cluster = Cluster(Settings(), lambda number: True)
@@ -44,7 +44,7 @@ class Host:
         self.wire = TransportConfig(identity, CREDENTIALS, codec, Reporter(self.lines.append))
 
     def arrived(self, connection: Any) -> None:
-        raise AssertionError("nobody has proved to be a member")
+        raise AssertionError("no peer should authenticate")
 
     def dial_failed(self, name: str, attempt: int, failure: DialFailed) -> None:
         self.failed.append((name, str(failure)))
@@ -58,14 +58,14 @@ def run(test: Callable[[], Awaitable[None]]) -> None:
     trio.run(bounded)
 
 
-def answering(addresses: list[str]) -> Callable[[str], Awaitable[list[str]]]:
+def resolving_to(addresses: list[str]) -> Callable[[str], Awaitable[list[str]]]:
     async def resolve(_seed: str) -> list[str]:
         return addresses
 
     return resolve
 
 
-async def claim_and_say_no_more(listener: socket.socket) -> None:
+async def claim_name_and_stall(listener: socket.socket) -> None:
     sock, _ = await trio.to_thread.run_sync(listener.accept)
     stream = TlsStream(sock, CREDENTIALS.server_context, server_side=True)
     await stream.handshake()
@@ -77,8 +77,10 @@ async def claim_and_say_no_more(listener: socket.socket) -> None:
     await trio.sleep_forever()
 
 
-def test_a_stranger_that_claims_a_name_is_soon_done_with(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(discovery_task, "_resolve", answering(["127.0.0.1"]))
+def test_host_that_claims_a_name_but_never_authenticates_times_out(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(discovery_task, "_resolve", resolving_to(["127.0.0.1"]))
     monkeypatch.setattr(discovery_task, "PROOF_TIME", 0.05)
 
     async def test() -> None:
@@ -86,7 +88,7 @@ def test_a_stranger_that_claims_a_name_is_soon_done_with(monkeypatch: pytest.Mon
         with socket.create_server(("127.0.0.1", 0)) as listener:
             port = listener.getsockname()[1]
             async with trio.open_nursery() as nursery:
-                nursery.start_soon(claim_and_say_no_more, listener)
+                nursery.start_soon(claim_name_and_stall, listener)
                 await DiscoveryTask(host, host.wire, "seed", port, 1000.0).look()
                 nursery.cancel_scope.cancel()
         assert host.failed == [
@@ -96,15 +98,15 @@ def test_a_stranger_that_claims_a_name_is_soon_done_with(monkeypatch: pytest.Mon
     run(test)
 
 
-def test_many_addresses_do_not_use_up_the_sockets(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_addresses_and_concurrent_dials_are_limited(monkeypatch: pytest.MonkeyPatch) -> None:
     addresses = [f"10.0.{i // 256}.{i % 256}" for i in range(2 * MAX_ADDRESSES)]
-    monkeypatch.setattr(discovery_task, "_resolve", answering(addresses))
-    count = SimpleNamespace(now=0, most=0, all=0)
+    monkeypatch.setattr(discovery_task, "_resolve", resolving_to(addresses))
+    count = SimpleNamespace(now=0, peak=0, all=0)
 
     async def dial(_wire: TransportConfig, _name: NodeName, **_options: Any) -> None:
         count.now += 1
         count.all += 1
-        count.most = max(count.most, count.now)
+        count.peak = max(count.peak, count.now)
         for _ in range(2 * MAX_DIALS):
             await trio.lowlevel.checkpoint()
         count.now -= 1
@@ -115,15 +117,17 @@ def test_many_addresses_do_not_use_up_the_sockets(monkeypatch: pytest.MonkeyPatc
     async def test() -> None:
         host = Host()
         await DiscoveryTask(host, host.wire, "seed", 4370, 1000.0).look()
-        assert (count.all, count.most) == (MAX_ADDRESSES, MAX_DIALS)
+        assert (count.all, count.peak) == (MAX_ADDRESSES, MAX_DIALS)
         assert host.lines == [f"discovery: seed has {2 * MAX_ADDRESSES} addresses; nobody there"]
 
     run(test)
 
 
-def test_what_a_stranger_says_is_no_more_than_a_line(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Text of a refusal, which anybody may write."""
-    monkeypatch.setattr(discovery_task, "_resolve", answering(["127.0.0.1"]))
+def test_rejection_message_is_truncated_and_escaped_in_the_log(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """Any host can send a rejection with arbitrary text, without authenticating."""
+    monkeypatch.setattr(discovery_task, "_resolve", resolving_to(["127.0.0.1"]))
 
     async def dial(_wire: TransportConfig, name: NodeName, **_options: Any) -> None:
         raise DialFailed(f"{name} refused: \x1b[2J" + "x" * 100_000)
@@ -143,12 +147,12 @@ def test_what_a_stranger_says_is_no_more_than_a_line(monkeypatch: pytest.MonkeyP
     run(test)
 
 
-def test_news_without_end_keeps_no_other_line_from_being_read(
+def test_changing_dns_results_do_not_suppress_other_log_lines(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """Answers that differ from round to round use up only what strangers may use up."""
+    """These lines count only against the log rate limit for unauthenticated peers."""
     answers = ["10.0.0.1"]
-    monkeypatch.setattr(discovery_task, "_resolve", answering(answers))
+    monkeypatch.setattr(discovery_task, "_resolve", resolving_to(answers))
 
     async def dial(_wire: TransportConfig, _name: NodeName, **_options: Any) -> None:
         raise DialFailed("nobody there", tcp=True)
@@ -157,13 +161,13 @@ def test_news_without_end_keeps_no_other_line_from_being_read(
 
     async def test() -> None:
         host = Host()
-        of_strangers: list[str] = []
-        wire = replace(host.wire, report_unauthenticated=Reporter(of_strangers.append))
+        untrusted_lines: list[str] = []
+        wire = replace(host.wire, report_unauthenticated=Reporter(untrusted_lines.append))
         finder = DiscoveryTask(host, wire, "seed", 4370, 1000.0)
         for i in range(3 * BURST):
             answers.append(f"10.0.1.{i}")
             await finder.look()
-        assert len(of_strangers) == BURST
+        assert len(untrusted_lines) == BURST
         assert host.lines == []
 
     run(test)

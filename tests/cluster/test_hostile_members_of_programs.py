@@ -1,5 +1,7 @@
-"""A hand-made member with the cookie does its worst: the program it is connected with keeps its
-promises to others, and says in one line what was wrong."""
+"""Attacks by a malicious member that knows the cookie.
+
+The attacked node must keep its guarantees to other peers, and log each problem in one line.
+"""
 
 from __future__ import annotations
 
@@ -47,11 +49,11 @@ Run = Callable[..., Program]
 
 
 class Hostile:
-    """A member that says what it is told to; `names` are the global names of the other."""
+    """A member that sends arbitrary messages. `names` holds the target node's global names."""
 
     def __init__(self) -> None:
         self.names: dict[str, PidTriple] = {}
-        self.heard: list[Message] = []
+        self.received: list[Message] = []
         self.lost = trio.Event()
         self._changed = trio.Event()
         self.connection: TlsConnection
@@ -60,7 +62,7 @@ class Hostile:
         for message in messages:
             if isinstance(message, RegistrySync):
                 self.names |= {entry.name: entry.pid for entry in message.entries}
-        self.heard += messages
+        self.received += messages
         self._changed.set()
         self._changed = trio.Event()
 
@@ -70,29 +72,29 @@ class Hostile:
     def connection_lost(self, connection: Any, reason: str) -> None:
         self.lost.set()
 
-    def say(self, *messages: Message) -> None:
+    def send(self, *messages: Message) -> None:
         for message in messages:
             self.connection.send(message)
 
-    async def hear(self, kind: type[Message]) -> Any:
-        """The next message of that kind."""
+    async def receive(self, kind: type[Message]) -> Any:
+        """Wait for the next message of the given class, discarding earlier messages."""
         while True:
-            for at, message in enumerate(self.heard):
+            for at, message in enumerate(self.received):
                 if isinstance(message, kind):
-                    del self.heard[: at + 1]
+                    del self.received[: at + 1]
                     return message
             await self._changed.wait()
 
     async def call(self, name: str, signature: str, result: str, *args: object) -> CallReply:
-        self.say(Call(5, 1, name, len(args), signature, result, args))
-        reply: CallReply = await self.hear(CallReply)
+        self.send(Call(5, 1, name, len(args), signature, result, args))
+        reply: CallReply = await self.receive(CallReply)
         return reply
 
 
 def against(
     program: Program, test: Callable[[Hostile], Awaitable[None]], *, flags: int = 0
 ) -> None:
-    """Run a test with a hostile member of the program's cluster, or a hostile tool."""
+    """Run `test` while connected to `program` as a malicious member or, with `TOOL`, CLI client."""
 
     async def main() -> None:
         codec = MessageCodec(TermCodec(_triple, lambda triple: triple))
@@ -104,8 +106,8 @@ def against(
             async with trio.open_nursery() as nursery:
                 nursery.start_soon(hostile.connection.run, hostile)
                 if not flags:
-                    hostile.say(PeerList(()), RegistrySync((), True))
-                    await hostile.hear(RegistrySync)
+                    hostile.send(PeerList(()), RegistrySync((), True))
+                    await hostile.receive(RegistrySync)
                 await test(hostile)
                 nursery.cancel_scope.cancel()
 
@@ -113,7 +115,7 @@ def against(
 
 
 def address(program: Program) -> str:
-    """The name of its node, which is the last of its first lines."""
+    """Return the node name that the program printed at startup."""
     return next(line for line in program.output if "@" in line)
 
 
@@ -130,29 +132,29 @@ def fortress(run: Run) -> Program:
     return program
 
 
-def test_only_public_functions_can_be_started(fortress: Program) -> None:
+def test_only_public_functions_can_be_spawned(fortress: Program) -> None:
     async def test(hostile: Hostile) -> None:
         own = PidTriple(OWN, CREATION, 1)
         for name in ("secret", "main", "__mesh_main__", "guard_names", "Global.register"):
-            hostile.say(Spawn(1, own, False, name, 0, "()", ()))
-            reply = await hostile.hear(SpawnReply)
+            hostile.send(Spawn(1, own, False, name, 0, "()", ()))
+            reply = await hostile.receive(SpawnReply)
             assert (reply.ok, "undefined function" in reply.text) == (False, True)
-        # As many arguments as it says, and the types that it has.
-        hostile.say(Spawn(2, own, False, "twice", 1, "(Int)", ()))
-        assert not (await hostile.hear(SpawnReply)).ok
-        hostile.say(Spawn(3, own, False, "twice", 1, "(String)", ("x",)))
-        assert not (await hostile.hear(SpawnReply)).ok
+        # The argument count must match the arity, and the signature must match the function's.
+        hostile.send(Spawn(2, own, False, "twice", 1, "(Int)", ()))
+        assert not (await hostile.receive(SpawnReply)).ok
+        hostile.send(Spawn(3, own, False, "twice", 1, "(String)", ("x",)))
+        assert not (await hostile.receive(SpawnReply)).ok
         assert await hostile.call("twice", "(Int)", "Int", 4) == CallReply(5, True, 8, "")
 
     against(fortress, test)
 
 
-def test_values_of_the_wrong_type_are_the_failure_of_one_process(fortress: Program) -> None:
+def test_ill_typed_value_crashes_only_the_receiving_process(fortress: Program) -> None:
     async def test(hostile: Hostile) -> None:
         adder = hostile.names["adder"]
-        hostile.say(Monitor(PidTriple(OWN, CREATION, 1), adder, 9))
-        hostile.say(Send(adder.number, adder.creation, (1, "x")))
-        down = await hostile.hear(MonitorExit)
+        hostile.send(Monitor(PidTriple(OWN, CREATION, 1), adder, 9))
+        hostile.send(Send(adder.number, adder.creation, (1, "x")))
+        down = await hostile.receive(MonitorExit)
         assert "a value of the wrong type" in down.reason.text
         reply = await hostile.call("owner", "(Main.Account)", "String", 5)
         assert reply.text.startswith("panic: a value of the wrong type")
@@ -162,34 +164,35 @@ def test_values_of_the_wrong_type_are_the_failure_of_one_process(fortress: Progr
     fortress.error("Mesh panic at .*: a value of the wrong type")
 
 
-def test_nobody_speaks_for_others(fortress: Program) -> None:
+def test_messages_with_forged_senders_are_ignored(fortress: Program) -> None:
     async def test(hostile: Hostile) -> None:
         guard = hostile.names["guard"]
         stale = PidTriple(guard.node, guard.creation ^ 1, guard.number)
         forged = PidTriple(OWN, CREATION + 1, 1)
         for sender in (PidTriple("other@h", 1, 1), guard, forged):
-            hostile.say(Exit(sender, guard, KILL, False), Exit(sender, guard, KILL, True))
-            hostile.say(Link(sender, guard), Monitor(sender, guard, 4))
-        # Over a link that there is not, and to another incarnation.
+            hostile.send(Exit(sender, guard, KILL, False), Exit(sender, guard, KILL, True))
+            hostile.send(Link(sender, guard), Monitor(sender, guard, 4))
+        # Signals over a nonexistent link or monitor, and messages for another incarnation.
         own = PidTriple(OWN, CREATION, 1)
-        hostile.say(Exit(own, guard, KILL, True), Exit(own, stale, KILL, False))
-        hostile.say(Send(guard.number, stale.creation, ("say", "for another")))
-        hostile.say(MonitorExit(own, guard, 1, KILL))
-        # Names of others, and of processes that are not its own.
+        hostile.send(Exit(own, guard, KILL, True), Exit(own, stale, KILL, False))
+        hostile.send(Send(guard.number, stale.creation, ("say", "for another")))
+        hostile.send(MonitorExit(own, guard, 1, KILL))
+        # Changes to another node's names, and registrations of processes that the member does not
+        # own.
         entry = _entry("guard", guard.node, guard)
-        hostile.say(Unregister(0, "guard", 1), RegisterCommit(1, entry))
-        hostile.say(RegisterCommit(2, _entry("stolen", OWN, guard)))
-        hostile.say(RegisterCommit(3, _entry("stolen", OWN, forged)))
-        hostile.say(Send(guard.number, guard.creation, ("say", "still here")))
+        hostile.send(Unregister(0, "guard", 1), RegisterCommit(1, entry))
+        hostile.send(RegisterCommit(2, _entry("stolen", OWN, guard)))
+        hostile.send(RegisterCommit(3, _entry("stolen", OWN, forged)))
+        hostile.send(Send(guard.number, guard.creation, ("say", "still here")))
         assert await hostile.call("twice", "(Int)", "Int", 4) == CallReply(5, True, 8, "")
 
     against(fortress, test)
     assert fortress.first_line() == "guard: still here"
 
 
-def test_a_broken_frame_ends_the_session_with_one_line(fortress: Program) -> None:
+def test_malformed_frame_closes_the_session_and_is_logged(fortress: Program) -> None:
     async def test(hostile: Hostile) -> None:
-        # A frame of one message, which is no message.
+        # A single-message frame with an unknown message tag.
         await hostile.connection._stream.send(bytes([ONE, 0, 0, 0, 2]) + b"\x91\x05")
         await hostile.lost.wait()
 
@@ -202,27 +205,29 @@ def _entry(name: str, home: str, pid: PidTriple) -> Any:
     return Entry(name, pid, home, home, 1, 1)
 
 
-def test_a_tool_asks_one_thing_and_nothing_else(fortress: Program) -> None:
-    async def asks_twice(tool: Hostile) -> None:
-        tool.say(StatusRequest(1))
-        tool.say(StatusRequest(2))
+def test_tool_is_disconnected_for_a_concurrent_request_or_a_function_call(
+    fortress: Program,
+) -> None:
+    async def requests_twice(tool: Hostile) -> None:
+        tool.send(StatusRequest(1))
+        tool.send(StatusRequest(2))
         await tool.lost.wait()
-        assert len(tool.heard) <= 1
+        assert len(tool.received) <= 1
 
-    async def acts(tool: Hostile) -> None:
-        # No session, no processes of its own: nothing of what members say counts, and no call but
-        # questions about the runtime.
-        tool.say(Call(5, 1, "twice", 1, "(Int)", "Int", (4,)))
+    async def calls_function(tool: Hostile) -> None:
+        # A tool has no session and no processes. It may not send member messages, and it may call
+        # only the runtime's introspection functions.
+        tool.send(Call(5, 1, "twice", 1, "(Int)", "Int", (4,)))
         await tool.lost.wait()
-        assert tool.heard == []
+        assert tool.received == []
 
-    async def looks(hostile: Hostile) -> None:
+    async def still_responds(hostile: Hostile) -> None:
         assert await hostile.call("twice", "(Int)", "Int", 4) == CallReply(5, True, 8, "")
 
     for _ in range(3):
-        against(fortress, asks_twice, flags=TOOL)
-        against(fortress, acts, flags=TOOL)
-    against(fortress, looks)
+        against(fortress, requests_twice, flags=TOOL)
+        against(fortress, calls_function, flags=TOOL)
+    against(fortress, still_responds)
 
 
 @pytest.fixture(autouse=True)

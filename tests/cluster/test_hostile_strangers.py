@@ -1,4 +1,4 @@
-"""Strangers that take their time, and strangers that keep coming."""
+"""Denial-of-service attacks by unauthenticated peers: slow handshakes and connection floods."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from meshrt.node.wire.dialling import Listener
 from meshrt.node.wire.handshake import Identity, Initiator
 from meshrt.node.wire.self_signed import client_context
 from tests.cluster.connected_nodes import run_with_mock_clock
-from tests.cluster.test_transport import TWO, nodes, raw_tcp, read_to_end, run, still_serves
+from tests.cluster.test_transport import TWO, assert_still_accepts, nodes, raw_tcp, read_to_end, run
 
 CONNECTIONS = 5
 
@@ -30,9 +30,8 @@ def hello() -> bytes:
     return stranger.data_to_send()
 
 
-def test_members_get_in_while_strangers_keep_coming() -> None:
-    """They come from another thread, thousands a second, and more than may shake hands at a
-    time."""
+def test_members_can_connect_during_a_connection_flood() -> None:
+    """A thread opens thousands of connections per second, exceeding the handshake limit."""
     stop = threading.Event()
 
     def flood(port: int) -> None:
@@ -44,7 +43,7 @@ def test_members_get_in_while_strangers_keep_coming() -> None:
             opened.append(sock)
             if len(opened) > 3 * MAX_PENDING_HANDSHAKES:
                 opened.popleft().close()
-            # Else the kernel's queue of connections overflows, and members wait for its timers.
+            # Without a pause, the accept queue overflows and members wait for retransmissions.
             stop.wait(0.0002)
         for sock in opened:
             sock.close()
@@ -57,7 +56,7 @@ def test_members_get_in_while_strangers_keep_coming() -> None:
                 while b.listener.unauthenticated_count < MAX_PENDING_HANDSHAKES // 2:
                     await trio.sleep(0.001)
                 for _ in range(CONNECTIONS):
-                    await still_serves(b, a, nursery)
+                    await assert_still_accepts(b, a, nursery)
                     assert b.listener.unauthenticated_count <= MAX_PENDING_HANDSHAKES
             finally:
                 stop.set()
@@ -67,7 +66,7 @@ def test_members_get_in_while_strangers_keep_coming() -> None:
     run(test)
 
 
-def test_slow_handshake_survives_a_flood_of_silent_connections() -> None:
+def test_slow_handshake_survives_a_flood_of_idle_connections() -> None:
     async def test() -> None:
         async with nodes(*TWO, deadline=3600.0) as ((_a, b), _nursery):
             member = trio.SSLStream(await raw_tcp(b), client_context(), server_hostname="x")
@@ -82,7 +81,9 @@ def test_slow_handshake_survives_a_flood_of_silent_connections() -> None:
     run(test)
 
 
-def test_listener_refuses_tls_to_an_address_over_its_rate(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_listener_rejects_an_address_over_its_handshake_rate_limit(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(admission, "HANDSHAKES_PER_SECOND", 1)
 
     async def test(clock: trio.testing.MockClock) -> None:
@@ -95,13 +96,13 @@ def test_listener_refuses_tls_to_an_address_over_its_rate(monkeypatch: pytest.Mo
             assert "127.0.0.1 closed: too many failed handshakes" in b.lines[0]
             clock.jump(1)
             for _ in range(3):
-                await still_serves(b, a, nursery)
+                await assert_still_accepts(b, a, nursery)
 
     run_with_mock_clock(test)
 
 
 @pytest.mark.parametrize("in_tls", [False, True])
-def test_whoever_sends_byte_by_byte_has_no_more_time_than_others(in_tls: bool) -> None:
+def test_sending_one_byte_at_a_time_does_not_extend_the_handshake_deadline(in_tls: bool) -> None:
     async def test(clock: trio.testing.MockClock) -> None:
         async with nodes(*TWO, deadline=0.3) as ((a, b), nursery):
             plain = await raw_tcp(b)
@@ -116,38 +117,38 @@ def test_whoever_sends_byte_by_byte_has_no_more_time_than_others(in_tls: bool) -
                 for byte in data:
                     await stream.send_all(bytes([byte]))
                     sent += 1
-                    # The node has its turn, and its deadline passes in the end.
+                    # Let the node run, then advance the clock towards the deadline.
                     await trio.testing.wait_all_tasks_blocked()
                     clock.jump(0.01)
             except trio.BrokenResourceError:
                 pass
             assert 0 < sent < len(data)
             await stream.aclose()
-            await still_serves(b, a, nursery)
+            await assert_still_accepts(b, a, nursery)
 
     run_with_mock_clock(test)
 
 
-def test_a_half_open_connection_is_given_up() -> None:
-    """Who ends its own direction in the middle of the handshake gets no answer to wait for."""
+def test_half_closed_connection_is_dropped() -> None:
+    """The node closes the connection if the client sends EOF during the handshake."""
 
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             stream = await raw_tcp(b)
             await stream.send_all(b"\x16\x03\x01")
             await stream.send_eof()
-            # Nothing, or what TLS calls an alert.
+            # The node sends either nothing or a TLS alert.
             assert await read_to_end(stream) in (b"", b"\x15\x03\x03\x00\x02\x022")
             while b.listener.unauthenticated_count:
                 await trio.sleep(0.001)
-            await still_serves(b, a, nursery)
+            await assert_still_accepts(b, a, nursery)
             assert b.lines == []
 
     run(test)
 
 
-def test_a_wrong_proof_keeps_its_place_for_a_while(monkeypatch: pytest.MonkeyPatch) -> None:
-    """So guesses are few: no more than there are places, in that time."""
+def test_wrong_proof_holds_its_handshake_slot_for_a_delay(monkeypatch: pytest.MonkeyPatch) -> None:
+    """This limits cookie guessing to one attempt per slot per delay."""
     monkeypatch.setattr(dialling, "_PAUSE_AFTER_FAILED_PROOF", 1000.0)
 
     async def test() -> None:
@@ -162,14 +163,14 @@ def test_a_wrong_proof_keeps_its_place_for_a_while(monkeypatch: pytest.MonkeyPat
                 await trio.sleep(0.001)
             assert "cookie mismatch" in b.lines[0]
             assert b.listener.unauthenticated_count == 1
-            await still_serves(b, a, nursery)
+            await assert_still_accepts(b, a, nursery)
             assert b.listener.unauthenticated_count == 1
 
     run(test)
 
 
 @pytest.mark.parametrize("proof", [b"\x03" + bytes(32), b"\x03" + bytes(31), b"\x01", b"\xff" * 9])
-def test_whatever_is_wrong_with_a_proof_the_end_is_the_same(proof: bytes) -> None:
+def test_all_invalid_proofs_close_the_connection_without_a_response(proof: bytes) -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((_a, b), _nursery):
             stream = trio.SSLStream(await raw_tcp(b), client_context(), server_hostname="x")
@@ -184,11 +185,11 @@ def test_whatever_is_wrong_with_a_proof_the_end_is_the_same(proof: bytes) -> Non
 
 
 @pytest.mark.parametrize("number", [errno.EMFILE, errno.ENFILE, errno.ENOBUFS])
-def test_a_listener_that_cannot_accept_does_not_spin(number: int) -> None:
+def test_listener_backs_off_when_accept_fails(number: int) -> None:
     tries = 0
 
     class Broken:
-        """A listening socket of a system in need; other errors are those of one connection."""
+        """A listening socket whose `accept` always fails because the system is out of resources."""
 
         def getsockname(self) -> tuple[str, int]:
             return "127.0.0.1", 1
@@ -206,12 +207,12 @@ def test_a_listener_that_cannot_accept_does_not_spin(number: int) -> None:
         wire: Any = None
         began = trio.current_time()
         await Listener([broken]).serve(wire, lambda peer: None, welcome)
-        # Of a clock that stands still while anybody has something to do.
+        # The mock clock advances only while all tasks sleep.
         assert trio.current_time() - began >= 1.0
 
     async def welcome(_connection: object) -> None:
-        raise AssertionError("nobody has come")
+        raise AssertionError("no connection should be accepted")
 
     trio.run(test, clock=trio.testing.MockClock(autojump_threshold=0))
-    # The end of the socket is noticed.
+    # The listener stops once the socket is closed.
     assert tries == 20

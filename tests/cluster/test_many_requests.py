@@ -1,4 +1,4 @@
-"""Thousands of processes ask something of the cluster at the same time."""
+"""Thousands of concurrent global registrations and remote spawns."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ Run = Callable[..., Program]
 
 
 @pytest.mark.parametrize("what", ["names", "links"])
-def test_none_is_refused(run: Run, what: str) -> None:
+def test_4000_concurrent_requests_all_succeed(run: Run, what: str) -> None:
     other = run("many")
     many = run("many", what, other.first_line(), "4000")
     many.expect("connected: 0")

@@ -1,4 +1,4 @@
-"""Starting, connecting and leaving, with nodes that are programs of their own."""
+"""Starting, connecting, disconnecting and stopping nodes that run in separate OS processes."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from tests.cluster.mesh_programs import COOKIE, Member, Program, killing_program
 from tests.support import forking
 
 
-def test_codes_of_starting(member: type[Member], port: int) -> None:
+def test_start_and_stop_return_codes(member: type[Member], port: int) -> None:
     a = member("a")
     assert a.call("self") == a.name
     assert a.nodes() == []
@@ -30,7 +30,7 @@ def test_codes_of_starting(member: type[Member], port: int) -> None:
     assert a.call("start", f"a@127.0.0.1:{port}", "cookie") == f"0 a@127.0.0.1:{port}"
 
 
-def test_codes_of_connecting(member: type[Member], port: int) -> None:
+def test_connect_and_disconnect_return_codes(member: type[Member], port: int) -> None:
     a, b = member("a"), member("b")
     assert a.call("connect", f"nobody@127.0.0.1:{port}") == "-2"
     a.error("cannot connect to nobody@")
@@ -43,7 +43,7 @@ def test_codes_of_connecting(member: type[Member], port: int) -> None:
     assert a.call("connect", b.name) == "0"
     assert (a.nodes(), b.nodes()) == ([b.name], [a.name])
     assert b.call("connect", a.name) == "0"
-    # Also when the two are connected: nobody waits for one of that name.
+    # An alias of the peer's name is rejected even while the two nodes are connected.
     assert a.call("connect", f"b@localhost:{port_of_b}") == "-3"
     a.error(f"the node at b@localhost:{port_of_b} is {b.name}")
     assert a.call("disconnect", b.name) == "0"
@@ -53,7 +53,7 @@ def test_codes_of_connecting(member: type[Member], port: int) -> None:
     assert a.call("connect", b.name) == "-1"
 
 
-def test_another_cookie_leaves_both_unaffected(member: type[Member]) -> None:
+def test_cookie_mismatch_leaves_both_nodes_unaffected(member: type[Member]) -> None:
     a, b, stranger = member("a"), member("b"), member("s", cookie="another")
     assert a.call("connect", stranger.name) == "-3"
     assert stranger.call("connect", a.name) == "-3"
@@ -64,7 +64,7 @@ def test_another_cookie_leaves_both_unaffected(member: type[Member]) -> None:
     assert a.nodes() == [b.name]
 
 
-def test_both_dial_at_the_same_time(member: type[Member]) -> None:
+def test_simultaneous_connects_create_one_session(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     a.agent("w")
     a.tell("w", "watch", b.name)
@@ -83,7 +83,7 @@ def test_both_dial_at_the_same_time(member: type[Member]) -> None:
     assert not [line for line in a.unseen() if "node" in line]
 
 
-def test_one_connection_makes_a_mesh(member: type[Member]) -> None:
+def test_connecting_to_one_member_creates_a_full_mesh(member: type[Member]) -> None:
     a, b, c = (member(part) for part in "abc")
     assert b.call("connect", a.name) == "0"
     assert c.call("connect", a.name) == "0"
@@ -95,14 +95,16 @@ def test_one_connection_makes_a_mesh(member: type[Member]) -> None:
     assert c.nodes() == [a.name, b.name]
 
 
-def test_a_node_that_stops_is_gone_at_once_and_comes_back(member: type[Member], port: int) -> None:
+def test_stopped_node_leaves_immediately_and_rejoins_on_restart(
+    member: type[Member], port: int
+) -> None:
     a, b = member("a"), member("b", port=port)
     assert a.call("connect", b.name) == "0"
     a.watch(b)
     assert b.call("stop") == "0"
     a.expect(f"watch: nodedown {b.name}")
     assert a.nodes() == []
-    # In the same program, and in another: nobody tells it to connect.
+    # The node rejoins without `Node.connect`: first in the same OS process, then in a new one.
     assert b.call("start", b.name, COOKIE) == f"0 {b.name}"
     a.expect(f"watch: nodeup {b.name}")
     b.end(signal.SIGTERM)
@@ -113,7 +115,7 @@ def test_a_node_that_stops_is_gone_at_once_and_comes_back(member: type[Member], 
     assert a.errors == b.errors == again.errors == []
 
 
-def test_a_disconnected_node_is_not_dialled_again(member: type[Member]) -> None:
+def test_disconnected_node_is_not_redialled(member: type[Member]) -> None:
     with reserved_ports(1) as (port,):
         a, b = member("a"), member("b", port=port)
         assert a.call("connect", b.name) == "0"
@@ -130,7 +132,7 @@ def test_a_disconnected_node_is_not_dialled_again(member: type[Member]) -> None:
             raise AssertionError("the disconnected node was dialled")
 
 
-def test_sigterm_is_a_goodbye(member: type[Member]) -> None:
+def test_sigterm_disconnects_gracefully(member: type[Member]) -> None:
     a, b = member("a", ticktime=60.0), member("b")
     assert a.call("connect", b.name) == "0"
     a.watch(b)
@@ -139,13 +141,13 @@ def test_sigterm_is_a_goodbye(member: type[Member]) -> None:
     assert a.errors == b.errors == []
 
 
-def test_pinging(member: type[Member], port: int) -> None:
+def test_ping_reports_reachability_and_connects(member: type[Member], port: int) -> None:
     a, b = member("a"), member("b")
     assert a.call("ping", f"nobody@127.0.0.1:{port}") == "false"
     a.error("cannot connect to nobody@")
     assert a.call("ping", a.name) == "true"
     assert a.nodes() == []
-    # Who answers is connected.
+    # A successful ping also connects the nodes.
     assert a.call("ping", b.name) == "true"
     assert (a.nodes(), b.nodes()) == ([b.name], [a.name])
     assert a.call("ping", b.name) == "true"
@@ -153,7 +155,7 @@ def test_pinging(member: type[Member], port: int) -> None:
     assert a.call("ping", b.name) == "false"
 
 
-def test_a_node_stays_up_unless_it_is_to_halt(tmp_path: Path) -> None:
+def test_node_outlives_main_unless_run_with_halt(tmp_path: Path) -> None:
     program = tmp_path / "up.mpl"
     program.write_text('fn main() do\n  Node.start("a@127.0.0.1:0", "c")\n  println("up")\nend\n')
     with killing_programs():

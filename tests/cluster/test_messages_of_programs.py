@@ -1,4 +1,4 @@
-"""What programs send each other arrives as it was, complete and in order."""
+"""Messages and calls between nodes arrive unchanged, complete and in order."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ EXPECTED = [
 ]
 
 
-def test_every_kind_of_value_there_and_back(run: Run) -> None:
+def test_every_value_type_round_trips(run: Run) -> None:
     a = run("values")
     name = a.first_line()
     b = run("values", name)
@@ -50,7 +50,7 @@ def test_every_kind_of_value_there_and_back(run: Run) -> None:
     assert a.errors == b.errors == []
 
 
-def test_pids_are_good_on_every_node(run: Run) -> None:
+def test_pids_are_valid_on_every_node(run: Run) -> None:
     a = run("pids", "a")
     name_of_a = a.first_line()
     b = run("pids", "b", name_of_a)
@@ -60,13 +60,13 @@ def test_pids_are_good_on_every_node(run: Run) -> None:
     c.expect("connected 0 0")
     c.expect("relay false")
     c.match(r"my own: true <0\.\d+>")
-    # By the first node, and by the second, which has it from the first.
+    # One message comes from the first node, and one from the second, via the forwarded pid.
     c.expect("reached")
     c.expect("reached")
     assert a.errors == b.errors == c.errors == []
 
 
-def test_many_messages_long_ones_and_such_as_cannot_be_sent(run: Run) -> None:
+def test_many_and_large_messages_arrive_and_unsendable_ones_panic(run: Run) -> None:
     a = run("stream")
     b = run("stream", a.first_line())
     assert b.line() == "10000 in order"
@@ -81,7 +81,7 @@ def test_many_messages_long_ones_and_such_as_cannot_be_sent(run: Run) -> None:
     assert a.errors == []
 
 
-def test_one_of_an_unknown_type_and_one_that_cannot_be_sent_in_a_row(
+def test_unknown_type_and_unsendable_value_do_not_affect_the_rest_of_a_batch(
     run: Run, program: Callable[..., Program]
 ) -> None:
     there = (PROGRAMS / "rows.mpl").read_text().replace("Here", "There")
@@ -97,7 +97,7 @@ def test_one_of_an_unknown_type_and_one_that_cannot_be_sent_in_a_row(
     assert a.unseen() == []
 
 
-def test_calls_of_services_on_another_node(run: Run) -> None:
+def test_remote_service_calls(run: Run) -> None:
     a = run("services")
     b = run("services", a.first_line())
     assert b.line() == "Ada 5"
@@ -113,14 +113,14 @@ def test_calls_of_services_on_another_node(run: Run) -> None:
     assert b.line() == "lost: service call failed: noconnection"
 
 
-def test_calls_and_answers_overtake_nothing(run: Run) -> None:
+def test_calls_and_replies_do_not_overtake_earlier_messages(run: Run) -> None:
     a = run("orders")
     b = run("orders", a.first_line())
     b.expect("calls that overtook: 0")
     b.expect("answers that overtook: 0")
 
 
-def test_calls_that_cannot_be_made_fail_the_caller_alone(
+def test_rejected_service_calls_crash_only_the_caller(
     run: Run, program: Callable[..., Program]
 ) -> None:
     text = (PROGRAMS / "refusals.mpl").read_text()
@@ -149,7 +149,7 @@ def test_calls_that_cannot_be_made_fail_the_caller_alone(
         b.match(f"{label}: {reason}")
         line = text[: text.index(f'try("{label}"')].count("\n") + 1
         b.error(f"Mesh panic at .*refusals.mpl:{line}: {reason}")
-    # The service has handled those that reached it, and goes on.
+    # The service handled the calls that reached it, and is still running.
     b.expect("calls: 3")
     assert a.match("a stray message: .*").group(0) == "a stray message: end"
     a.error("unknown type Main.Item")
@@ -159,14 +159,12 @@ def test_calls_that_cannot_be_made_fail_the_caller_alone(
 
 @pytest.fixture
 def silent() -> Iterator[str]:
-    """The name of a node that never says a word."""
+    """Provide the name of a node that accepts connections but never responds."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
         yield f"silent@127.0.0.1:{listener.getsockname()[1]}"
 
 
-def test_calls_of_functions_on_another_node(
-    run: Run, program: Callable[..., Program], silent: str
-) -> None:
+def test_remote_function_calls(run: Run, program: Callable[..., Program], silent: str) -> None:
     text = (PROGRAMS / "calls.mpl").read_text()
     text = text.replace("fn only_here()", "fn only_there()").replace(
         "other, only_here", "other, only_there"
@@ -214,7 +212,7 @@ def test_calls_of_functions_on_another_node(
     assert re.findall("Mesh panic at .*: (.*)", errors) == ["division by zero"]
 
 
-def test_functions_and_actors_outside_the_entry_module(run: Run) -> None:
+def test_remote_calls_and_spawns_work_outside_the_entry_module(run: Run) -> None:
     a = run("modules")
     b = run("modules", a.first_line())
     for line in ("Ok(8)", "Ok(10)", "Ok(7)", "Ok(21)", "Ok(2)", "80", "90"):
@@ -222,7 +220,7 @@ def test_functions_and_actors_outside_the_entry_module(run: Run) -> None:
     a.stop()
 
 
-def test_builds_that_differ_in_the_types_of_fields(
+def test_values_are_rejected_when_builds_differ_in_field_types(
     run: Run, program: Callable[..., Program]
 ) -> None:
     text = (PROGRAMS / "builds.mpl").read_text()
@@ -238,7 +236,7 @@ def test_builds_that_differ_in_the_types_of_fields(
         text = text.replace(here, there)
     a = program("builds", text)
     b = run("builds", a.first_line())
-    # The variant that both builds have, and the struct whose content is of the caller's type.
+    # `Square` is identical in both builds, and so is the generic `Box`, so these two are accepted.
     a.expect("area 9")
     for line in (
         "Err(refused: unknown type Main.Price with different fields in an argument)",

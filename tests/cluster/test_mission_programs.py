@@ -1,7 +1,7 @@
-"""The programs of the language's chapter on distributed actors, run as that chapter says.
+"""The canonical distributed actor examples, run over real sockets.
 
-Each runs unchanged but for its port numbers, as an operating system process of its own,
-with the partner node that its text implies as a second one, over real sockets.
+Each example runs in its own OS process, with only its port numbers changed. The partner node that
+it expects runs in a second OS process.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.cluster.mesh_programs import PATIENCE, Program, Programs, describe_all, programs_of
+from tests.cluster.mesh_programs import TIMEOUT, Program, Programs, describe_all, programs_of
 
 Start = Callable[[str], Program]
 
@@ -44,7 +44,7 @@ def start_partner(start: Start, name: str = "partner") -> Program:
 def test_starting_a_node(start: Start, ports: list[str]) -> None:
     app = start("start")
     assert app.line() == "Node started"
-    with socket.create_connection(("localhost", int(ports[0])), PATIENCE):
+    with socket.create_connection(("localhost", int(ports[0])), TIMEOUT):
         app.stop()
 
 
@@ -56,7 +56,7 @@ def test_connecting_nodes(start: Start) -> None:
     partner.stop()
 
 
-def test_another_cookie_is_rejected(start: Start, ports: list[str]) -> None:
+def test_different_cookie_is_rejected(start: Start, ports: list[str]) -> None:
     partner = start_partner(start, "partner_stranger")
     app = start("query")
     assert app.line() == f"I am: app@localhost:{ports[0]}"
@@ -94,7 +94,7 @@ def test_registering_a_name(start: Start, ports: list[str]) -> None:
     app = start("register")
     assert app.line() == "Registered as db_service"
     observer = start("partner_observer")
-    # main has returned, and with it the process that had the name.
+    # `main` owned the name and has returned, so the name is unregistered.
     assert observer.line() == "db_service: <0.0>"
     assert observer.line() == "temp_worker: <0.0>"
     assert observer.line() == f"nodes: [app@localhost:{ports[0]}]"
@@ -127,13 +127,13 @@ def test_node_monitoring(start: Start, ports: list[str]) -> None:
     _wait_for_listener(int(ports[0]))
     assert start("partner_bystander").line() == f"sees worker@localhost:{ports[1]}"
     partner.kill()
-    # The message is in main's mailbox, which nobody reads: nothing is printed, and the
-    # node stays up, with the one line that tells of the loss.
+    # The nodedown message goes to the mailbox of `main`, which is never read. The node prints
+    # nothing, logs the loss in one line and keeps running.
     assert app.error_line().startswith(f"mesh node: lost worker@localhost:{ports[1]}")
     assert app.end(signal.SIGTERM)[:2] == (128 + signal.SIGTERM, [])
 
 
-def test_the_watcher_hears_of_a_killed_node(start: Start, ports: list[str]) -> None:
+def test_watcher_receives_nodedown_for_a_killed_node(start: Start, ports: list[str]) -> None:
     partner = start_partner(start)
     app = start("watched")
     assert app.line() == "watching"
@@ -144,12 +144,11 @@ def test_the_watcher_hears_of_a_killed_node(start: Start, ports: list[str]) -> N
 
 
 def _wait_for_listener(port: int) -> None:
-    """Return when something listens on the port: connecting blocks or fails at once, so
-    this asks again and again, without a fixed number of times."""
-    deadline = time.monotonic() + PATIENCE
+    """Poll until the port accepts connections. Fail the test on timeout."""
+    deadline = time.monotonic() + TIMEOUT
     while time.monotonic() < deadline:
         try:
-            socket.create_connection(("localhost", port), PATIENCE).close()
+            socket.create_connection(("localhost", port), TIMEOUT).close()
             return
         except OSError:
             time.sleep(0.02)

@@ -1,4 +1,4 @@
-"""Global names in a cluster of programs."""
+"""The global name registry, tested with nodes in separate OS processes."""
 
 from __future__ import annotations
 
@@ -23,20 +23,20 @@ def three(member: type[Member]) -> Three:
     return a, b, c
 
 
-def test_a_name_is_known_everywhere_when_register_returns(three: Three) -> None:
+def test_name_is_visible_on_all_nodes_when_register_returns(three: Three) -> None:
     a, b, c = three
     assert a.call("register", "svc", "agent a") == "0"
     for node in (b, c):
         assert node.call("whereis", "svc").startswith(f"<{a.name}.")
     assert a.call("whereis", "svc").startswith("<0.")
-    # Taken, also by another process, another node, and for the same one.
+    # Registering the name again fails on every node, even for its current owner.
     for node in (a, b, c):
         assert node.call("register", "svc", f"agent {node.part}") == "1"
     assert a.call("register", "", "agent a") == "1"
     assert a.call("register", "two names", "agent a") == "0"
     c.tell("svc", "say", "found")
     a.expect("agent a: found")
-    # A process of another node, and one that has ended.
+    # A remote process can be registered, but a nonexistent process cannot.
     b.agent("mine")
     assert b.call("register", "mine", "mine") == "0"
     assert c.call("register", "for another", "mine") == "0"
@@ -44,21 +44,21 @@ def test_a_name_is_known_everywhere_when_register_returns(three: Three) -> None:
     assert c.call("register", "nobody", "nobody at all") == "1"
 
 
-def test_names_go_with_their_process_and_by_request(three: Three) -> None:
+def test_name_is_removed_by_unregister_and_on_process_exit(three: Three) -> None:
     a, b, c = three
     assert a.call("register", "x", "agent a") == "0"
     assert a.call("register", "y", "agent a") == "0"
-    # Unregistering from elsewhere, then again, then registering anew.
+    # Unregister from another node, repeat that, and then register the name again.
     assert c.call("unregister", "x") == "0"
     assert [node.call("whereis", "x") for node in three] == ["<0.0>"] * 3
     assert c.call("unregister", "x") == "1"
     assert b.call("register", "x", "agent b") == "0"
-    # Names are gone before a monitor hears of the exit.
+    # Names are removed before monitors are notified of the exit.
     b.monitor("agent b", "y", a, "agent a")
     a.tell("agent a", "panic", "the owner ends")
     b.match("agent b: down the owner ends of .* true")
     assert b.call("whereis", "y") == "<0.0>"
-    # `b` may register it at once.
+    # `b` can register the name immediately.
     assert b.call("register", "y", "agent b") == "0"
     assert a.call("whereis", "y").startswith(f"<{b.name}.")
 
@@ -78,8 +78,8 @@ def test_concurrent_registrations_have_one_winner(three: Three) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("hanging", [0, 2])
-def test_a_member_that_hangs_holds_up_no_registration(three: Three, hanging: int) -> None:
-    """Also if it is the one that is asked first."""
+def test_unresponsive_member_does_not_block_registration(three: Three, hanging: int) -> None:
+    """This also holds when the unresponsive member is the one that votes first."""
     stopped = three[hanging]
     first, second = (node for node in three if node is not stopped)
     stopped.process.send_signal(signal.SIGSTOP)
@@ -92,7 +92,7 @@ def test_a_member_that_hangs_holds_up_no_registration(three: Three, hanging: int
     assert stopped.call("whereis", "svc").startswith(f"<{second.name}.")
 
 
-def test_names_are_known_when_connect_returns(member: type[Member]) -> None:
+def test_names_are_synchronized_when_connect_returns(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     a.agent("early")
     b.agent("late")
@@ -105,7 +105,7 @@ def test_names_are_known_when_connect_returns(member: type[Member]) -> None:
     assert a.call("whereis", "late").startswith(f"<{b.name}.")
 
 
-def test_names_registered_before_the_node_was_started(member: type[Member]) -> None:
+def test_names_registered_before_node_start_are_published(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     b.agent("old", "older")
     assert b.call("stop") == "0"
@@ -118,7 +118,7 @@ def test_names_registered_before_the_node_was_started(member: type[Member]) -> N
     b.expect("old: reached")
 
 
-def test_after_a_partition_the_older_registration_stands(member: type[Member]) -> None:
+def test_older_registration_wins_when_clusters_merge(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     a.agent("x")
     b.agent("y")
@@ -136,9 +136,11 @@ def test_after_a_partition_the_older_registration_stands(member: type[Member]) -
     b.expect("y: alive")
 
 
-def test_both_sides_of_a_partition_register_one_name(member: type[Member]) -> None:
-    """The connections of one node break while it is stopped, and are not made again by
-    themselves: each side goes on alone, until somebody connects."""
+def test_split_brain_conflicts_are_resolved_on_reconnect(member: type[Member]) -> None:
+    """One node is suspended until its connections time out, with reconnection disabled.
+
+    Each side of the partition then runs independently until an explicit `Node.connect`.
+    """
     a, b, c = (member(part, ticktime=2.0, MESH_NET_HEAL="0") for part in "abc")
     nodes = (a, b, c)
     for other in (b, c):
@@ -156,7 +158,7 @@ def test_both_sides_of_a_partition_register_one_name(member: type[Member]) -> No
     c.process.send_signal(signal.SIGCONT)
     for node in (a, b):
         c.expect(f"watch: nodedown {node.name}")
-    # The names of the other side are gone, and may be registered anew.
+    # The other side's names have been removed, so they can be registered again.
     assert c.call("whereis", "before") == "<0.0>"
     assert c.call("register", "svc", "x") == "0"
     assert c.call("register", "before", "x") == "0"

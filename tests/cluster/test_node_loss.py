@@ -1,4 +1,4 @@
-"""Nodes that are killed, stopped, restarted or busy."""
+"""Failure detection for nodes that are killed, suspended, restarted or busy."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ def watching_pair(member: type[Member], ticktime: float) -> tuple[Member, Member
     return a, b
 
 
-def test_kill_9_is_noticed_at_once(member: type[Member]) -> None:
+def test_sigkill_is_detected_immediately(member: type[Member]) -> None:
     # With this tick time, only the closed connection can reveal the loss.
     a, b = watching_pair(member, ticktime=3600.0)
     b.process.send_signal(signal.SIGKILL)
@@ -24,27 +24,29 @@ def test_kill_9_is_noticed_at_once(member: type[Member]) -> None:
     a.error(f"lost {b.name}")
 
 
-def test_a_silent_node_is_lost_after_the_tick_time(member: type[Member]) -> None:
+def test_unresponsive_node_is_lost_after_the_tick_time(member: type[Member]) -> None:
     """tests/unit/node_state/test_heartbeat.py checks the upper bound under a virtual clock."""
     a, b = watching_pair(member, ticktime=1.0)
     b.agent("x")
     began = time.monotonic()
-    # The registration sends a message to `a`, so the silence starts after `began`.
+    # The registration sends a message to `a`, so the timeout starts after `began`.
     assert b.call("register", "x", "x") == "0"
     b.process.send_signal(signal.SIGSTOP)
     a.expect(f"watch: nodedown {b.name}")
     assert time.monotonic() - began >= 1.0
     a.error("heartbeat timeout: no data received for 1 s")
-    # It comes back by itself.
+    # The node reconnects automatically.
     b.process.send_signal(signal.SIGCONT)
     a.expect(f"watch: nodeup {b.name}")
     b.agent("y")
     assert b.nodes() == [a.name]
 
 
-def test_a_short_stop_of_the_observer_harms_nobody(member: type[Member]) -> None:
-    """A node that was itself stopped for longer than the tick time of its own must not take
-    its peers for dead; here the peer has a long one, so that nothing but that could happen."""
+def test_suspended_node_does_not_drop_its_peers_on_resume(member: type[Member]) -> None:
+    """A node that was suspended for longer than its own tick time must not declare peers dead.
+
+    The peer has a long tick time, so only the suspended node could close the connection.
+    """
     a, b = member("a", ticktime=0.5), member("b", ticktime=60.0)
     assert a.call("connect", b.name) == "0"
     a.watch(b)
@@ -58,7 +60,7 @@ def test_a_short_stop_of_the_observer_harms_nobody(member: type[Member]) -> None
     assert a.unseen() == []
 
 
-def test_an_actor_in_an_endless_loop_delays_no_heartbeat(member: type[Member]) -> None:
+def test_infinite_loop_in_an_actor_does_not_delay_heartbeats(member: type[Member]) -> None:
     a, b = watching_pair(member, ticktime=1.0)
     b.agent("x")
     b.call("register", "x", "x")
@@ -72,7 +74,7 @@ def test_an_actor_in_an_endless_loop_delays_no_heartbeat(member: type[Member]) -
     assert a.errors == []
 
 
-def test_a_node_that_comes_back_is_another(member: type[Member], port: int) -> None:
+def test_restarted_node_is_a_new_incarnation(member: type[Member], port: int) -> None:
     a, b = member("a"), member("b", port=port)
     a.agent("m", "l")
     b.agent("old")
@@ -103,7 +105,7 @@ def test_a_node_that_comes_back_is_another(member: type[Member], port: int) -> N
     assert a.unseen() == []
 
 
-def test_everybody_notices_a_killed_member_once(member: type[Member]) -> None:
+def test_every_node_receives_one_nodedown_for_a_killed_member(member: type[Member]) -> None:
     a, b, c = (member(part) for part in "abc")
     b.agent("x")
     assert b.call("connect", a.name) == "0"
@@ -120,7 +122,7 @@ def test_everybody_notices_a_killed_member_once(member: type[Member]) -> None:
     assert not [line for node in (a, c) for line in node.unseen() if "nodedown" in line]
 
 
-def test_who_has_taken_a_monitor_back_hears_nothing(member: type[Member]) -> None:
+def test_demonitor_stops_nodedown_messages(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     assert a.call("connect", b.name) == "0"
     a.agent("one", "other")
@@ -132,7 +134,7 @@ def test_who_has_taken_a_monitor_back_hears_nothing(member: type[Member]) -> Non
         a.expect(f"one: unwatches {code}")
     b.process.kill()
     a.expect(f"other: nodedown {b.name}")
-    # What it was sent before comes before this.
+    # A nodedown message would arrive before this command.
     a.tell("one", "say", "nothing more")
     a.expect("one: nothing more")
     assert f"one: nodedown {b.name}" not in a.output

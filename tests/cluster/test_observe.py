@@ -1,5 +1,4 @@
-"""`meshc observe`: the processes of a running node, its supervisors, and the messages of one
-process."""
+"""`meshc observe`: listing a node's processes and supervisors, and tracing one process."""
 
 from __future__ import annotations
 
@@ -80,7 +79,7 @@ end
 
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Program, str]]:
-    """A program, and the name of its node."""
+    """Provide a running program and its node name."""
     path = tmp_path_factory.mktemp("shop") / "main.mpl"
     with reserved_ports(1) as (port,), killing_programs():
         path.write_text(MAIN.replace("PORT", str(port)).replace("COOKIE", COOKIE))
@@ -103,7 +102,7 @@ def observed(*arguments: str) -> Any:
     return json.loads(done.stdout)
 
 
-def test_who_has_most(shop: tuple[Program, str]) -> None:
+def test_processes_are_sorted_by_mailbox_cpu_time_or_restarts(shop: tuple[Program, str]) -> None:
     _, node = shop
     found = observed(node)
     assert found["target"] == node
@@ -119,7 +118,7 @@ def test_who_has_most(shop: tuple[Program, str]) -> None:
     assert (restarted["definition"], restarted["restarts"]) == ("Main.Till", 1)
 
 
-def test_what_people_read(shop: tuple[Program, str]) -> None:
+def test_human_readable_output(shop: tuple[Program, str]) -> None:
     _, node = shop
     done = observe(node)
     assert (done.stderr, done.returncode) == ("", 0)
@@ -137,7 +136,7 @@ def test_what_people_read(shop: tuple[Program, str]) -> None:
     assert tree[1].startswith("└─ till <0.") and tree[1].endswith("> (permanent, 1 restart)")
 
 
-def test_the_last_messages_of_a_process(shop: tuple[Program, str]) -> None:
+def test_recent_messages_of_a_process_are_shown(shop: tuple[Program, str]) -> None:
     program, node = shop
     found = observed(node, "clerk")
     assert found["process"]["mailbox"] == "2"
@@ -150,7 +149,7 @@ def test_the_last_messages_of_a_process(shop: tuple[Program, str]) -> None:
     assert 'last messages:\n  "one"\n' in observe(node, "clerk").stdout
 
 
-def test_calls_are_messages(shop: tuple[Program, str]) -> None:
+def test_service_calls_are_shown_as_messages(shop: tuple[Program, str]) -> None:
     program, node = shop
     (till,) = observed(node, "--by", "restarts", "--limit", "1")["processes"]
     assert observed(node, till["pid"])["messages"] == []
@@ -159,7 +158,9 @@ def test_calls_are_messages(shop: tuple[Program, str]) -> None:
     assert observed(node, till["pid"])["messages"] == ["Main.Till.peek(2)"]
 
 
-def test_on_a_terminal_it_goes_on(shop: tuple[Program, str], tmp_path: Path) -> None:
+def test_output_refreshes_on_a_terminal_until_interrupted(
+    shop: tuple[Program, str], tmp_path: Path
+) -> None:
     _, node = shop
     terminal = Terminal(command(node), tmp_path)
     try:
@@ -171,7 +172,7 @@ def test_on_a_terminal_it_goes_on(shop: tuple[Program, str], tmp_path: Path) -> 
         terminal.close()
 
 
-def test_what_goes_wrong_is_said_in_one_line(tmp_path: Path) -> None:
+def test_errors_are_reported_in_one_line(tmp_path: Path) -> None:
     with reserved_ports(1) as (port,), killing_programs():
         node = f"shop@127.0.0.1:{port}"
         done = observe(node)
@@ -187,7 +188,7 @@ def test_what_goes_wrong_is_said_in_one_line(tmp_path: Path) -> None:
         assert "Mesh observe" not in program.end(signal.SIGTERM)[2]
 
 
-def test_a_small_screen_leaves_out_processes_first() -> None:
+def test_small_screen_truncates_the_process_list_first() -> None:
     process = {
         "pid": "<0.1>",
         "names": [],

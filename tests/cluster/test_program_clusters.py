@@ -1,4 +1,4 @@
-"""What a cluster promises when a node dies or computes without end, with real programs."""
+"""End-to-end cluster guarantees when a node is killed or runs an infinite loop."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ def programs(tmp_path: Path) -> Iterator[Programs]:
         yield found
 
 
-def test_a_killed_node(programs: Programs) -> None:
-    """The watchers hear of it, links break, its names vanish on every node."""
+def test_killed_node_triggers_monitors_breaks_links_and_loses_its_names(programs: Programs) -> None:
+    """The global names disappear on every node, including one that is only a bystander."""
     worker = programs.start("worker")
     assert worker.line() == "ready"
     watcher = programs.start("watcher")
@@ -41,8 +41,8 @@ def test_a_killed_node(programs: Programs) -> None:
         assert "Traceback" not in errors
 
 
-def test_a_node_that_computes_without_end_is_not_lost(programs: Programs) -> None:
-    """Its heartbeats go out in time, and its other actors answer."""
+def test_node_running_an_infinite_loop_stays_connected(programs: Programs) -> None:
+    """The node sends its heartbeats on time, and its other actors still respond."""
     tick = {"MESH_NET_TICKTIME_MS": "600"}
     worker = programs.start("worker", tick)
     assert worker.line() == "ready"

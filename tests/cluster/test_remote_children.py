@@ -1,4 +1,4 @@
-"""Supervisors of children on other nodes."""
+"""Supervision across nodes."""
 
 from __future__ import annotations
 
@@ -9,25 +9,25 @@ from tests.cluster.mesh_programs import Program
 Run = Callable[..., Program]
 
 
-def test_a_child_on_another_node(run: Run) -> None:
+def test_remote_child_is_restarted_until_its_node_is_lost(run: Run) -> None:
     host = run("remote_children")
     name = host.match("host@.*").string
     boss = run("remote_children", name)
     boss.expect("watching")
     host.expect("child 0")
     boss.match("boss@.*")
-    # An end with a reason is one like any other.
+    # The supervisor restarts a crashed remote child just like a local one.
     boss.write("a mistake")
     host.error("a mistake")
     host.expect("child 0")
-    # The loss of the node is too, and nobody can be started there again: these starts fail
-    # until the supervisor gives up.
+    # Losing the node also triggers restarts. They all fail, until the supervisor reaches its
+    # restart limit.
     host.process.kill()
     boss.match("the boss ended: .*")
     boss.error(f"spawn on {name} failed: not connected")
 
 
-def test_a_supervisor_ends_with_the_node_that_had_it_started(run: Run) -> None:
+def test_linked_supervisor_stops_when_the_node_that_started_it_is_lost(run: Run) -> None:
     host = run("remote_fleets")
     name = host.match("host@.*").string
     owner = run("remote_fleets", name)
@@ -38,6 +38,6 @@ def test_a_supervisor_ends_with_the_node_that_had_it_started(run: Run) -> None:
     owner.process.kill()
     host.expect("linked stops")
     host.expect("linked later stops")
-    # That one is linked to nobody.
+    # The third supervisor is not linked, so it survives.
     host.write("")
     host.expect("free: true")

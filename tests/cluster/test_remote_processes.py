@@ -1,4 +1,4 @@
-"""Spawning, links, monitors and exit signals between programs."""
+"""Spawning, links, monitors and exit signals across nodes."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.cluster.mesh_programs import MEMBER, Member
 
 @pytest.fixture
 def pair(member: type[Member]) -> tuple[Member, Member]:
-    """Two connected nodes, each with an agent that is known everywhere: `one` and `two`."""
+    """Start two connected nodes with the globally registered agents `one` and `two`."""
     a, b = member("a"), member("b")
     a.agent("one")
     b.agent("two")
@@ -26,16 +26,16 @@ def pair(member: type[Member]) -> tuple[Member, Member]:
 Pair = tuple[Member, Member]
 
 
-def test_spawning_from_main_and_from_an_actor(pair: Pair) -> None:
+def test_remote_spawn_works_from_main_and_from_an_actor(pair: Pair) -> None:
     a, b = pair
     assert a.call("spawn", b.name).startswith(f"<{b.name}.")
     a.tell("one", "spawn", b.name)
     a.match(rf"one: spawned <{b.name}\..*")
-    # On itself a node spawns without the network.
+    # Spawning on the local node bypasses the network.
     assert a.call("spawn", a.name).startswith("<0.")
 
 
-def test_spawns_that_fail_give_the_null_pid(member: type[Member], tmp_path: Path) -> None:
+def test_failed_spawn_returns_the_null_pid(member: type[Member], tmp_path: Path) -> None:
     text = MEMBER.read_text().replace("only_here", "not_there")
     text = text.replace("differing(n :: Int)", "differing(n :: String)")
     other = tmp_path / "other.mpl"
@@ -48,7 +48,7 @@ def test_spawns_that_fail_give_the_null_pid(member: type[Member], tmp_path: Path
     a.error(f"spawn on {nobody} failed: not connected")
     assert a.call("spawn", "nonsense") == "<0.0>"
     a.error("spawn on nonsense failed: not connected")
-    # A node that can be reached is connected to.
+    # Spawning connects automatically if the node is reachable.
     assert a.call("spawn", b.name).startswith(f"<{b.name}.")
     assert a.nodes() == [b.name]
     a.tell("one", "unknown", b.name)
@@ -63,7 +63,7 @@ def test_spawns_that_fail_give_the_null_pid(member: type[Member], tmp_path: Path
         assert "differing(String)" in found
 
 
-def test_a_node_that_dies_while_it_is_asked_to_spawn(pair: Pair) -> None:
+def test_spawn_fails_if_the_node_dies_during_the_request(pair: Pair) -> None:
     a, b = pair
     a.tell("one", "trap")
     a.expect("one: trapped before: false")
@@ -71,7 +71,7 @@ def test_a_node_that_dies_while_it_is_asked_to_spawn(pair: Pair) -> None:
     b.process.send_signal(signal.SIGSTOP)
     a.tell("one", "child", b.name)
     a.tell("other", "spawn", b.name)
-    # Whoever could run before this has run.
+    # This round trip ensures that both agents have sent their requests.
     assert a.nodes() == [b.name]
     b.process.send_signal(signal.SIGKILL)
     a.expect("other: spawned <0.0>")
@@ -79,7 +79,7 @@ def test_a_node_that_dies_while_it_is_asked_to_spawn(pair: Pair) -> None:
     a.match("one: exit noconnection from .*")
 
 
-def test_a_child_that_panics(pair: Pair) -> None:
+def test_remote_child_panic_propagates_to_the_parent(pair: Pair) -> None:
     a, b = pair
     a.agent("mortal")
     a.tell("one", "trap")
@@ -97,7 +97,7 @@ def test_a_child_that_panics(pair: Pair) -> None:
             a.match(r"one: down out of order of .* true")
 
 
-def test_a_child_that_panics_before_spawn_link_returns(pair: Pair) -> None:
+def test_child_panic_before_spawn_link_returns_is_not_lost(pair: Pair) -> None:
     a, b = pair
     a.agent("mortal")
     a.tell("one", "trap")
@@ -110,7 +110,7 @@ def test_a_child_that_panics_before_spawn_link_returns(pair: Pair) -> None:
     a.match(r"one: down failed at once of .* true")
 
 
-def test_a_parent_that_panics(pair: Pair) -> None:
+def test_parent_panic_propagates_to_the_remote_child(pair: Pair) -> None:
     a, b = pair
     a.agent("mortal")
     a.tell("mortal", "child", b.name)
@@ -120,7 +120,7 @@ def test_a_parent_that_panics(pair: Pair) -> None:
     b.match(r"two: down the parent fails of .* true")
 
 
-def test_the_node_of_a_child_is_killed(pair: Pair) -> None:
+def test_parent_receives_noconnection_when_the_child_node_is_killed(pair: Pair) -> None:
     a, b = pair
     a.agent("mortal")
     a.tell("one", "trap")
@@ -137,7 +137,7 @@ def test_the_node_of_a_child_is_killed(pair: Pair) -> None:
     a.expect(f"one: nodedown {b.name}")
 
 
-def test_links(pair: Pair) -> None:
+def test_normal_exit_is_delivered_over_a_remote_link(pair: Pair) -> None:
     a, b = pair
     a.tell("one", "trap")
     a.expect("one: trapped before: false")
@@ -150,8 +150,8 @@ def test_links(pair: Pair) -> None:
     a.expect(f"one: exit normal from {pid}")
 
 
-@pytest.mark.parametrize("how", [signal.SIGTERM, signal.SIGKILL], ids=["in order", "by force"])
-def test_links_end_with_their_node(pair: Pair, how: signal.Signals) -> None:
+@pytest.mark.parametrize("how", [signal.SIGTERM, signal.SIGKILL], ids=["SIGTERM", "SIGKILL"])
+def test_links_break_when_the_remote_node_exits(pair: Pair, how: signal.Signals) -> None:
     a, b = pair
     a.agent("watcher")
     a.monitor("watcher", "one", a, "one")
@@ -177,7 +177,9 @@ def test_links_end_with_their_node(pair: Pair, how: signal.Signals) -> None:
     ],
     ids=["normal", "panic", "kill", "custom", "lost", "stopped"],
 )
-def test_monitors(pair: Pair, end: Callable[[Member], None], reason: str) -> None:
+def test_remote_monitor_reports_the_exit_reason(
+    pair: Pair, end: Callable[[Member], None], reason: str
+) -> None:
     a, b = pair
     pid = a.call("pid", "two")
     a.monitor("one", "two", b, "two")
@@ -185,7 +187,7 @@ def test_monitors(pair: Pair, end: Callable[[Member], None], reason: str) -> Non
     a.expect(f"one: down {reason} of {pid} true")
 
 
-def test_demonitor(pair: Pair) -> None:
+def test_demonitor_suppresses_the_down_message(pair: Pair) -> None:
     a, b = pair
     a.tell("one", "monitor", "", "two")
     a.tell("one", "demonitor")
@@ -197,7 +199,7 @@ def test_demonitor(pair: Pair) -> None:
     assert a.unseen() == []
 
 
-def test_exit_signals_of_programs(pair: Pair) -> None:
+def test_process_exit_signals_a_remote_process(pair: Pair) -> None:
     a, b = pair
     a.monitor("one", "two", b, "two")
     b.tell("two", "trap")

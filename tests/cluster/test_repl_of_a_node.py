@@ -1,4 +1,4 @@
-"""`meshc repl --node`: inputs run on the node, if that allows it, and it writes them down."""
+"""`meshc repl --node`: a node that allows remote REPL sessions evaluates and logs each input."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def ask(text: str, directory: Path, port: int, cookie: str) -> subprocess.Comple
     )
 
 
-def test_inputs_run_there_and_are_written_down(tmp_path: Path) -> None:
+def test_inputs_are_evaluated_and_logged_on_the_node(tmp_path: Path) -> None:
     with reserved_ports(1) as (port,):
         program = shop(tmp_path, port, MESH_REPL="allow")
         text = 'Node.self()\nlet n = Prices.price(5)\nn + 1\nprintln("hi")\n:ps\n1 / 0\n'
@@ -71,7 +71,7 @@ def test_inputs_run_there_and_are_written_down(tmp_path: Path) -> None:
         assert "opened by" in log and log.rstrip().endswith("closed")
 
 
-def test_connecting_from_a_session(tmp_path: Path) -> None:
+def test_connect_command_switches_between_local_and_remote_sessions(tmp_path: Path) -> None:
     with reserved_ports(1) as (port,):
         program = shop(tmp_path, port, MESH_REPL="allow")
         node = f"shop@127.0.0.1:{port}"
@@ -116,7 +116,7 @@ n
         assert ": closed\n" in log
 
 
-def test_who_may_not(tmp_path: Path) -> None:
+def test_session_requires_mesh_repl_allow_and_the_cookie(tmp_path: Path) -> None:
     with reserved_ports(1) as (port,):
         program = shop(tmp_path, port)
         done = ask("1\n", tmp_path, port, COOKIE)

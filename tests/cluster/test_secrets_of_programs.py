@@ -1,4 +1,4 @@
-"""The cookie of a running program is in nothing that it says of itself."""
+"""The cookie never appears in a program's output or log."""
 
 from __future__ import annotations
 
@@ -31,7 +31,9 @@ end
 """
 
 
-def test_reports_of_failures_and_of_processes(program: Callable[..., Program]) -> None:
+def test_cookie_is_absent_from_crash_reports_and_process_info(
+    program: Callable[..., Program],
+) -> None:
     a = program(
         "secret",
         TEXT,
@@ -50,11 +52,11 @@ def test_reports_of_failures_and_of_processes(program: Callable[..., Program]) -
     assert COOKIE not in output + errors
 
 
-def test_what_both_sides_say_of_a_wrong_cookie(member: type[Member]) -> None:
+def test_cookie_mismatch_logs_neither_cookie(member: type[Member]) -> None:
     a, b = member("a", cookie=COOKIE), member("b", cookie=COOKIE[::-1])
     assert a.call("connect", b.name) == "-3"
     assert b.call("connect", a.name) == "-3"
     for node in (a, b):
         node.error("cookie mismatch")
-        said = "\n".join(node.output + node.errors)
-        assert COOKIE not in said and COOKIE[::-1] not in said
+        printed = "\n".join(node.output + node.errors)
+        assert COOKIE not in printed and COOKIE[::-1] not in printed

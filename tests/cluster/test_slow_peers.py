@@ -1,5 +1,8 @@
-"""A peer that reads nothing holds up who sends to it, and nobody else; one that is only slower than
-all that wants to send to it is not lost."""
+"""Backpressure between nodes.
+
+A peer that stops reading blocks only the processes that send to it. A peer that is merely slower
+than its senders stays connected.
+"""
 
 from __future__ import annotations
 
@@ -11,18 +14,18 @@ from tests.cluster.mesh_programs import Program
 Run = Callable[..., Program]
 
 
-def test_only_the_process_that_floods_is_suspended(run: Run) -> None:
+def test_backpressure_suspends_only_the_flooding_process(run: Run) -> None:
     victim, bystander = run("flood"), run("flood")
     name, other = victim.first_line(), bystander.first_line()
     sender = run("flood", "sender@127.0.0.1:0", name, other)
     sender.expect("0 0")
     victim.process.send_signal(signal.SIGSTOP)
     sender.write("flood")
-    # It is not busy: it waits.
+    # The flooding process is parked, not spinning.
     sender.write("what")
     while sender.match("what (.*)").group(1) != "waiting":
         sender.write("what")
-    # Meanwhile another process talks with another node.
+    # Another process can still exchange messages with a third node.
     for number in range(3):
         sender.write(f"hello {number}")
         sender.expect(f"hello {number}")
@@ -37,7 +40,7 @@ def test_only_the_process_that_floods_is_suspended(run: Run) -> None:
     assert victim.errors == bystander.errors == sender.errors == []
 
 
-def test_a_process_that_waits_for_a_peer_goes_on_when_the_peer_is_lost(run: Run) -> None:
+def test_blocked_sender_resumes_when_the_peer_is_lost(run: Run) -> None:
     victim, bystander = run("flood"), run("flood")
     name, other = victim.first_line(), bystander.first_line()
     sender = run("flood", "sender@127.0.0.1:0", name, other)
@@ -48,14 +51,14 @@ def test_a_process_that_waits_for_a_peer_goes_on_when_the_peer_is_lost(run: Run)
     while sender.match("what (.*)").group(1) != "waiting":
         sender.write("what")
     victim.process.kill()
-    # What it sends now goes nowhere.
+    # The remaining messages are dropped.
     sender.expect("flooded")
     sender.error(f"lost {name}")
     sender.write("hello")
     sender.expect("hello")
 
 
-def test_what_was_sent_before_a_node_leaves_arrives(run: Run) -> None:
+def test_messages_sent_before_node_stop_are_delivered(run: Run) -> None:
     victim, bystander = run("flood"), run("flood")
     name, other = victim.first_line(), bystander.first_line()
     sender = run("flood", "sender@127.0.0.1:0", name, other)
@@ -66,7 +69,7 @@ def test_what_was_sent_before_a_node_leaves_arrives(run: Run) -> None:
     assert victim.unseen() == []
 
 
-def test_who_has_too_much_to_say_at_once_waits(run: Run) -> None:
+def test_concurrent_large_requests_wait_for_buffer_space(run: Run) -> None:
     served = run("crowd")
     name = served.first_line()
     crowd = run("crowd", name)
@@ -79,7 +82,7 @@ def test_who_has_too_much_to_say_at_once_waits(run: Run) -> None:
     ):
         crowd.write(what)
         crowd.expect(f"all: {outcome}")
-    # The wait counts towards the time limit of a call.
+    # Time spent waiting for buffer space counts towards the call timeout.
     served.process.send_signal(signal.SIGSTOP)
     crowd.write("hurry")
     crowd.expect("all: Err(timeout)")

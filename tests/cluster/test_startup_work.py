@@ -1,4 +1,4 @@
-"""`@cluster` functions begin when `main` has returned, once in a cluster."""
+"""Startup work: `@cluster` functions run once per cluster, after `main` returns."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ fn main() do
 end
 """
 
-# Begins after the first one has begun, or has been found to be done.
+# `report` starts only after `index` has started or is known to be complete.
 SECOND = """
 @cluster pub fn report() do
   println("reporting")
@@ -37,7 +37,9 @@ end
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="needs several loopback addresses")
-def test_the_second_node_finds_the_work_done(program: Callable[..., Program], port: int) -> None:
+def test_second_node_does_not_repeat_completed_startup_work(
+    program: Callable[..., Program], port: int
+) -> None:
     settings: dict[str, Any] = {
         "MESH_CLUSTER_COOKIE": COOKIE,
         "MESH_DISCOVERY_SEED": "localhost",
@@ -72,7 +74,9 @@ end
 """
 
 
-def test_a_server_counts_as_the_end_of_main(program: Callable[..., Program], port: int) -> None:
+def test_startup_work_also_runs_when_main_blocks_in_http_serve(
+    program: Callable[..., Program], port: int
+) -> None:
     node = program(
         "server",
         SERVER,

@@ -1,4 +1,4 @@
-"""Whatever strangers do to the port of a node, its program and its cluster do not notice."""
+"""Unauthenticated traffic on a node's port affects neither the program nor the cluster."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def address_of(node: Member) -> tuple[str, int]:
 
 
 def resident(node: Member) -> int:
-    """Bytes of memory in use."""
+    """Return the node's resident memory, in bytes."""
     lines = Path(f"/proc/{node.process.pid}/status").read_text().splitlines()
     (line,) = [line for line in lines if line.startswith("VmRSS:")]
     return int(line.split()[1]) * 1024
@@ -49,7 +49,7 @@ def send(stream: socket.socket, data: bytes) -> None:
         return
 
 
-def test_crowds_of_strangers(member: type[Member]) -> None:
+def test_node_survives_hundreds_of_garbage_connections(member: type[Member]) -> None:
     a, b, late = member("a"), member("b"), member("late")
     assert a.call("connect", b.name) == "0"
     a.watch(b)
@@ -60,7 +60,7 @@ def test_crowds_of_strangers(member: type[Member]) -> None:
             send(stream, GARBAGE[i % len(GARBAGE)])
         for data in INSIDE_TLS * 5:
             send(opened.enter_context(in_tls(a)), data)
-        # More silent ones than may shake hands at a time, and a member gets in.
+        # A member can connect even when idle connections exceed the handshake limit.
         for _ in range(80):
             opened.enter_context(socket.create_connection(address_of(a), 10))
         assert late.call("connect", a.name) == "0"
@@ -71,7 +71,7 @@ def test_crowds_of_strangers(member: type[Member]) -> None:
     assert "Traceback" not in "\n".join(a.errors)
 
 
-def test_a_flood_of_wrong_cookies_is_not_a_flood_of_lines(member: type[Member]) -> None:
+def test_cookie_mismatch_logging_is_rate_limited(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     assert a.name
     with ExitStack() as opened:

@@ -1,4 +1,4 @@
-"""Timers whose messages go to other nodes."""
+"""Timers that send messages to remote processes."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
-from tests.cluster.mesh_programs import PATIENCE, Program
+from tests.cluster.mesh_programs import TIMEOUT, Program
 from tests.support import forking
 
 RECEIVER = """
@@ -51,16 +51,18 @@ end
 """
 
 
-def test_a_timer_ends_with_its_receiver(program: Callable[..., Program], tmp_path: Path) -> None:
+def test_periodic_timer_is_cancelled_when_its_remote_receiver_exits(
+    program: Callable[..., Program], tmp_path: Path
+) -> None:
     receiver = program("receiver", RECEIVER)
     path = tmp_path / "sender.mpl"
     path.write_text(SENDER)
-    # It keeps the program alive until then.
+    # An active timer would prevent the program from exiting.
     ran = forking.run(
         [sys.executable, "-m", "meshc", "run", "--halt", path, "--", receiver.first_line()],
         capture_output=True,
         text=True,
-        timeout=PATIENCE,
+        timeout=TIMEOUT,
         check=False,
     )
     assert ran.stdout == "cannot send a function to another node\nnormal\n"

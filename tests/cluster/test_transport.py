@@ -1,4 +1,4 @@
-"""Connections over real loopback TLS, both ends in this process."""
+"""The transport layer, tested over real loopback TLS with both nodes in this process."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ from meshrt.values import Some
 from tests.cluster.connected_nodes import TWO, Node, connect, nodes, run, run_with_mock_clock
 
 
-def test_both_ends_know_each_other() -> None:
+def test_handshake_exchanges_peer_info() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             dialled = await connect(a, b, nursery)
@@ -78,11 +78,11 @@ def test_ten_thousand_messages_each_way_arrive_in_order() -> None:
     run(test)
 
 
-def test_a_lone_message_leaves_at_once_and_a_burst_in_one_write() -> None:
+def test_first_message_is_written_immediately_and_a_burst_is_batched() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
-            # The writer has nothing to do then.
+            # Wait until the writer task is idle.
             await trio.testing.wait_all_tasks_blocked()
             writes: list[int] = []
             stream: Any = connection._stream
@@ -102,7 +102,7 @@ def test_a_lone_message_leaves_at_once_and_a_burst_in_one_write() -> None:
     run(test)
 
 
-def test_a_lone_message_of_a_turn_of_the_dispatcher_wakes_nobody() -> None:
+def test_first_message_of_a_scheduler_turn_does_not_wake_the_writer() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -117,7 +117,7 @@ def test_a_lone_message_of_a_turn_of_the_dispatcher_wakes_nobody() -> None:
             connection.send(Send(3, 7, "not alone"))
             assert connection.queued_bytes > 0
             assert not connection._writer_parked
-            # Of this one pieces are left.
+            # Next, send a message that is too large for a single immediate write.
             await b.owner.until(lambda: len(b.owner.messages) == 4)
             await trio.testing.wait_all_tasks_blocked()
             scheduler.turn += 1
@@ -130,7 +130,7 @@ def test_a_lone_message_of_a_turn_of_the_dispatcher_wakes_nobody() -> None:
     run(test)
 
 
-def test_what_is_queued_can_be_pushed() -> None:
+def test_push_writes_queued_messages_immediately() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await dial(a.wire, b.name)
@@ -148,7 +148,7 @@ def test_what_is_queued_can_be_pushed() -> None:
             connection.push()
             assert connection.queued_bytes == 0
             assert connection.sent_bytes > before
-            # The system takes nothing: it comes first when the system does.
+            # The socket accepts no data. The order must be preserved once it accepts data again.
             stream: Any = connection._stream
             send_now, stream.send_now = stream.send_now, lambda data: 0
             for number in range(4, 7):
@@ -168,7 +168,7 @@ def test_what_is_queued_can_be_pushed() -> None:
     run(test)
 
 
-def test_what_the_system_does_not_take_at_once_comes_before_the_rest() -> None:
+def test_order_is_preserved_when_an_immediate_write_would_block() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -185,7 +185,7 @@ def test_what_the_system_does_not_take_at_once_comes_before_the_rest() -> None:
     run(test)
 
 
-def test_a_ping_passes_between_the_pieces_of_a_long_message() -> None:
+def test_ping_is_sent_between_the_fragments_of_a_large_message() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -200,7 +200,7 @@ def test_a_ping_passes_between_the_pieces_of_a_long_message() -> None:
     run(test)
 
 
-def test_messages_of_others_pass_between_the_pieces_of_a_long_one() -> None:
+def test_other_senders_interleave_with_the_fragments_of_a_large_message() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -218,7 +218,7 @@ def test_messages_of_others_pass_between_the_pieces_of_a_long_one() -> None:
     run(test)
 
 
-def test_a_message_too_large_or_unsendable_leaves_the_connection_alone() -> None:
+def test_oversized_or_unsendable_message_does_not_affect_the_connection() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -233,7 +233,7 @@ def test_a_message_too_large_or_unsendable_leaves_the_connection_alone() -> None
     run(test)
 
 
-def test_an_unknown_type_drops_that_message_only() -> None:
+def test_unknown_type_drops_only_that_message() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -257,7 +257,7 @@ def test_an_unknown_type_drops_that_message_only() -> None:
 
 
 @pytest.mark.parametrize("end", [TlsConnection.close, TlsConnection.abort])
-def test_the_outbox_is_closed_with_its_connection(end: Callable[[TlsConnection], None]) -> None:
+def test_outbox_is_closed_with_its_connection(end: Callable[[TlsConnection], None]) -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -276,7 +276,7 @@ def test_the_outbox_is_closed_with_its_connection(end: Callable[[TlsConnection],
     run(test)
 
 
-def test_closing_flushes_and_both_ends_hear_of_it_once() -> None:
+def test_close_flushes_and_notifies_both_owners_once() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -294,7 +294,7 @@ def test_closing_flushes_and_both_ends_hear_of_it_once() -> None:
     run(test)
 
 
-def test_what_was_sent_before_closing_survives_a_peer_that_is_sending() -> None:
+def test_messages_sent_before_close_arrive_while_the_peer_is_still_sending() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -319,7 +319,7 @@ def test_what_was_sent_before_closing_survives_a_peer_that_is_sending() -> None:
     run(test)
 
 
-def test_aborting_ends_at_once() -> None:
+def test_abort_closes_the_connection_immediately() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -330,7 +330,7 @@ def test_aborting_ends_at_once() -> None:
     run(test)
 
 
-def test_a_peer_that_stops_reading_fills_the_queue_and_is_lost() -> None:
+def test_peer_that_stops_reading_causes_a_write_timeout() -> None:
     async def test() -> None:
         async with nodes("a@127.0.0.1:0", write_timeout=0.3) as ((a,), nursery):
 
@@ -340,7 +340,7 @@ def test_a_peer_that_stops_reading_fills_the_queue_and_is_lost() -> None:
             b = Node("b@127.0.0.1:0")
             nursery.start_soon(b.listener.serve, b.wire, b.decide, never_read)
             connection = await connect(a, b, nursery)
-            # How much the system takes before that is its own affair.
+            # Loop, because the size of the socket buffers depends on the OS.
             while not connection.closed:
                 while not connection.full:
                     connection.send(Send(1, 7, "x" * 100_000))
@@ -352,7 +352,7 @@ def test_a_peer_that_stops_reading_fills_the_queue_and_is_lost() -> None:
     run(test)
 
 
-def test_drained_returns_when_the_queue_is_low_again() -> None:
+def test_drained_returns_at_the_low_water_mark() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -366,7 +366,7 @@ def test_drained_returns_when_the_queue_is_low_again() -> None:
     run(test)
 
 
-def test_no_number_of_names_cuts_a_connection() -> None:
+def test_large_registry_sync_does_not_close_the_connection() -> None:
     pid = PidTriple("a@h:1", 7, 1)
     entry = Entry("n" * MAX_NAME_LENGTH, pid, "a@h:1", "a@h:1", 1, 1)
     piece = RegistrySync((entry,) * 1024, False)
@@ -386,7 +386,7 @@ def test_no_number_of_names_cuts_a_connection() -> None:
     run(test)
 
 
-def test_times_of_the_last_bytes() -> None:
+def test_last_sent_and_last_received_are_updated() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             b.owner.on_messages = lambda connection, messages: connection.send(Pong(1))
@@ -413,7 +413,7 @@ def failure(a: Node, name: NodeName, **options: Any) -> Callable[[], Awaitable[D
     return attempt
 
 
-def test_a_wrong_cookie_is_refused_on_both_sides() -> None:
+def test_wrong_cookie_fails_on_both_sides() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), _nursery):
             a.wire = replace(a.wire, identity=replace(a.wire.identity, cookie="wrong"))
@@ -426,7 +426,7 @@ def test_a_wrong_cookie_is_refused_on_both_sides() -> None:
     run(test)
 
 
-def test_nobody_listens() -> None:
+def test_dial_fails_if_the_port_is_closed() -> None:
     async def test() -> None:
         async with nodes("a@127.0.0.1:0") as ((a,), _nursery):
             with socket.socket() as unused:
@@ -439,7 +439,7 @@ def test_nobody_listens() -> None:
     run(test)
 
 
-def test_another_node_than_the_one_dialled() -> None:
+def test_dial_fails_if_the_peer_has_a_different_name() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), _nursery):
             name = parse(f"c@127.0.0.1:{b.name.port}")
@@ -452,7 +452,7 @@ def test_another_node_than_the_one_dialled() -> None:
     run(test)
 
 
-def test_the_listener_refuses() -> None:
+def test_dial_reports_a_rejection_by_the_listener() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), _nursery):
             b.rejection = (Rejection.ALREADY_CONNECTING, b.name.text)
@@ -464,7 +464,7 @@ def test_the_listener_refuses() -> None:
     run(test)
 
 
-def test_a_server_that_says_nothing_is_given_up_at_the_deadline() -> None:
+def test_dial_times_out_on_an_unresponsive_server() -> None:
     async def test(clock: trio.testing.MockClock) -> None:
         async def expire_during_handshake(silent: trio.SocketListener) -> None:
             async with await silent.accept() as stream:
@@ -495,7 +495,7 @@ def test_binding_a_port_in_use_fails() -> None:
             sock.close()
 
 
-def test_localhost_is_reached() -> None:
+def test_node_can_be_reached_at_localhost() -> None:
     async def test() -> None:
         async with nodes("a@localhost:0", "b@localhost:0") as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -505,7 +505,7 @@ def test_localhost_is_reached() -> None:
     run(test)
 
 
-# ------------------------------------------------------------------------- strangers
+# ------------------------------------------------------------ unauthenticated peers
 
 
 async def raw_tcp(node: Node) -> trio.SocketStream:
@@ -522,7 +522,7 @@ async def read_to_end(stream: Any) -> bytes:
     return received
 
 
-async def still_serves(node: Node, a: Node, nursery: trio.Nursery) -> None:
+async def assert_still_accepts(node: Node, a: Node, nursery: trio.Nursery) -> None:
     connection = await connect(a, node, nursery)
     seen = len(node.owner.messages)
     connection.send(Ping(77))
@@ -548,7 +548,7 @@ def test_garbage_instead_of_tls_is_dropped(garbage: bytes) -> None:
             except trio.BrokenResourceError:
                 pass
             await read_to_end(stream)
-            await still_serves(b, a, nursery)
+            await assert_still_accepts(b, a, nursery)
             assert b.lines == []
 
     run(test)
@@ -570,15 +570,15 @@ def test_garbage_inside_tls_is_dropped(garbage: bytes) -> None:
             stream = trio.SSLStream(await raw_tcp(b), client_context(), server_hostname="x")
             await stream.send_all(garbage)
             answer = await read_to_end(stream)
-            assert answer == b"" or answer[4] == 4  # a REFUSE, for another version
-            await still_serves(b, a, nursery)
+            assert answer == b"" or answer[4] == 4  # REFUSE: wrong protocol version
+            await assert_still_accepts(b, a, nursery)
             assert not any("Traceback" in line for line in b.lines)
             assert len(b.lines) <= 1
 
     run(test)
 
 
-def test_silent_clients_are_dropped_at_the_deadline() -> None:
+def test_idle_clients_are_dropped_at_the_handshake_deadline() -> None:
     async def test(clock: trio.testing.MockClock) -> None:
         async with nodes(*TWO, deadline=0.2) as ((a, b), nursery):
             silent = await raw_tcp(b)
@@ -590,12 +590,12 @@ def test_silent_clients_are_dropped_at_the_deadline() -> None:
             assert await read_to_end(halfway) == b""
             assert clock.current_time() == 0.2
             assert b.listener.unauthenticated_count == 0
-            await still_serves(b, a, nursery)
+            await assert_still_accepts(b, a, nursery)
 
     run_with_mock_clock(test)
 
 
-def test_the_longest_stranger_makes_room() -> None:
+def test_oldest_pending_handshake_is_evicted_at_the_limit() -> None:
     async def test() -> None:
         async with nodes(*TWO, deadline=3600.0) as ((a, b), nursery):
             strangers = []
@@ -603,7 +603,7 @@ def test_the_longest_stranger_makes_room() -> None:
                 strangers.append(await raw_tcp(b))
                 while b.listener.unauthenticated_count < count:
                     await trio.lowlevel.checkpoint()
-            await still_serves(b, a, nursery)
+            await assert_still_accepts(b, a, nursery)
             assert await read_to_end(strangers[0]) == b""
             assert b.listener.unauthenticated_count == MAX_PENDING_HANDSHAKES - 1
             with trio.move_on_after(0.05) as scope:
@@ -623,7 +623,7 @@ def test_the_longest_stranger_makes_room() -> None:
         (b"\x01\x00\x00\x00\x05\xdd\xff\xff\xff\xff", "malformed data"),
     ],
 )
-def test_a_member_that_breaks_the_protocol_is_disconnected(hostile: bytes, reason: str) -> None:
+def test_protocol_violation_disconnects_the_member(hostile: bytes, reason: str) -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             connection = await connect(a, b, nursery)
@@ -631,12 +631,12 @@ def test_a_member_that_breaks_the_protocol_is_disconnected(hostile: bytes, reaso
             await b.owner.until(lambda: bool(b.owner.lost))
             assert b.owner.lost[0].startswith(f"protocol error: {reason}")
             await a.owner.until(lambda: bool(a.owner.lost))
-            await still_serves(b, a, nursery)
+            await assert_still_accepts(b, a, nursery)
 
     run(test)
 
 
-def test_a_relay_between_two_tls_sessions_is_rejected() -> None:
+def test_man_in_the_middle_relay_is_rejected() -> None:
     async def test() -> None:
         async with nodes(*TWO, deadline=3600.0) as ((a, b), nursery):
             relay = await trio.open_tcp_listeners(0, host="127.0.0.1")
@@ -662,18 +662,18 @@ def test_a_relay_between_two_tls_sessions_is_rejected() -> None:
                     inner.start_soon(pump, back, front, seen)
 
             nursery.start_soon(trio.serve_listeners, relay_one, relay)
-            # The victim believes the relay's address to be b's.
+            # The victim mistakes the relay's address for that of `b`.
             name = replace(b.name, port=port)
             error = await failure(a, name)()
             assert error.rejection is None
-            assert len(seen) >= 3  # HELLO, CHALLENGE and the first proof did pass
+            assert len(seen) >= 3  # HELLO, CHALLENGE and the first proof were relayed
             assert not b.connections
             assert [line for line in b.lines if "cookie mismatch" in line]
 
     run(test)
 
 
-def test_tls_1_2_is_not_spoken() -> None:
+def test_tls_1_2_is_rejected() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((_a, b), _nursery):
             context = client_context()

@@ -1,4 +1,4 @@
-# The node that the other programs connect to and spawn on.
+# The node that the other programs connect to and spawn actors on.
 
 actor worker() do
   receive do

@@ -1,4 +1,4 @@
-# A node that joins the one at port 4000 and waits until that knows the one at port 4001.
+# A node that connects to port 4000 and waits until it also sees the node at port 4001.
 
 fn worker_among(nodes :: List<String>) -> Bool do
   List.contains(nodes, "worker@localhost:4001")

@@ -1,4 +1,4 @@
-# The node that owns the name which whereis.mpl looks up.
+# The node that registers the global name that whereis.mpl looks up.
 
 fn main() do
   Node.start("db@localhost:4001", "my_cookie")

@@ -1,4 +1,4 @@
-# A node that joins the one at port 4000 and tells who owns the names there.
+# A node that connects to port 4000 and prints the owners of two global names.
 
 fn main() do
   Node.start("observer@localhost:4001", "my_cookie")

@@ -1,4 +1,4 @@
-# A node with another cookie, which nobody may join.
+# A node with a different cookie, so all connections to it fail.
 
 fn main() do
   Node.start("worker@localhost:4001", "another cookie")

@@ -1,4 +1,4 @@
-# The program of monitor.mpl with its watcher actor at work.
+# A variant of monitor.mpl that spawns the watcher actor.
 
 actor watcher() do
   Node.monitor("worker@localhost:4001")

@@ -1,4 +1,4 @@
-# Lets an actor of the worker compute without end, and sees whether the worker still answers.
+# Spawns an infinite loop on the worker node, and checks that the worker still responds.
 
 actor spinner() do
   ()

@@ -1,4 +1,4 @@
-# A third node, which knows the worker only through the watcher.
+# A third node, which learns about the worker only from the watcher.
 
 fn wait_for_worker() do
   if List.length(Node.list()) == 2 do

@@ -1,4 +1,4 @@
-# A node that is linked to the worker at port 4001, watches it, and tells what it hears.
+# A node that links to and monitors the worker at port 4001, and prints the resulting events.
 
 actor sleeper() do
   receive do

@@ -1,4 +1,4 @@
-# A node that owns a global name and runs what it is asked to.
+# A node that owns a global name and hosts the actors that other nodes spawn on it.
 
 actor sleeper() do
   receive do

@@ -1,4 +1,4 @@
-# A node from the environment, which tells of a peer.
+# A node configured by environment variables. It prints the nodeup and nodedown events of a peer.
 actor watcher() do
   receive do
     (:nodeup, name) -> println("up ${name}")

@@ -1,4 +1,4 @@
-# Two builds of one program: types of fields are replaced for the other side.
+# Version skew: the test changes the field types in the copy that the other node runs.
 struct Price do
   item :: String
   cents :: Int

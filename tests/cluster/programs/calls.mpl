@@ -1,4 +1,4 @@
-# A node calls functions of another. The node without arguments has them.
+# Remote function calls. Without arguments, this program is the server.
 struct Account do
   owner :: String
   cents :: Int
@@ -26,7 +26,7 @@ fn waits() -> Int do
   1
 end
 
-# Computes for ever.
+# Loops forever.
 fn spins(n :: Int) -> Int = spins(n + 1)
 
 fn keeps(x) = x
@@ -39,7 +39,7 @@ else
   doubled(text ++ text, n - 1)
 end
 
-# Replaced for the other side.
+# The test replaces these two functions in the server's copy.
 fn only_here() -> Int = 1
 
 fn differing() -> Int = 1
@@ -101,7 +101,7 @@ fn unsendable(other :: String) -> String do
   end
 end
 
-# A type that does not show what cannot be sent.
+# A type that hides an unsendable function from the type checker.
 type Box do
   Full(Fun() -> Int)
   Empty

@@ -1,7 +1,7 @@
-# A node with clustered work, which does what its standard input tells it, one command a line.
+# A node with clustered work, controlled through stdin with one command per line.
 #
-# Its arguments are its name, the nodes to connect to, and a directory. Work whose payload is `wait` waits
-# until there is a file `go` in that directory, and for ever if there was none when it began.
+# Arguments: the node name, the nodes to connect to, and a directory. Work with the payload `wait`
+# blocks for an hour unless that directory already contains a file named `go`.
 
 @cluster(3) pub fn resize(payload :: String) do
   println("resizing ${payload}")
@@ -24,7 +24,7 @@ pub fn hello(request :: Request) -> Response do
   end
 end
 
-# Answers only at the node where the request came in, or when there is a file `go`.
+# Blocks unless it runs on the node that received the request or the file `go` exists.
 fn hold_up(node :: String) -> Response do
   if node != Node.self() && !File.exists("${directory()}/go") do
     send(Global.whereis("printer"), "waiting at ${Node.self()}")
@@ -33,7 +33,7 @@ fn hold_up(node :: String) -> Response do
   HTTP.response(200, "waited at ${Node.self()}")
 end
 
-# As `hold_up`, but it goes on a while after the file has come.
+# Like `hold_up`, but polls for the file `go` and responds 200 ms after it appears.
 fn linger(node :: String) -> Response do
   if node != Node.self() do
     send(Global.whereis("printer"), "waiting at ${Node.self()}")

@@ -1,4 +1,4 @@
-# What is the same far and near. The node without arguments is the far one.
+# Location transparency edge cases. Without arguments, this program is the remote node.
 actor hub() do
   receive do
     ("call back", pid, text) -> send(pid, text)
@@ -34,7 +34,7 @@ actor failing() do
   panic("it fails")
 end
 
-# Counts what comes before the end of the one that sends it.
+# Counts the messages that arrive before their sender's DOWN message.
 actor counter(other :: String, n :: Int) do
   if n == 0 do
     let far = Node.spawn(other, counting, self())
@@ -53,7 +53,7 @@ fn bury(far :: Pid, words :: String) do
   ()
 end
 
-# Links itself with, and watches, a process that has ended there.
+# Links to, and then monitors, a remote process that has already exited.
 actor mourner(far :: Pid) do
   Process.trap_exit(true)
   link(far)
@@ -74,7 +74,7 @@ actor parent(node :: String) do
   end
 end
 
-# Its type does not show what cannot be sent.
+# A type that hides an unsendable function from the type checker.
 type Box do
   Full(Fun() -> Int)
 end
@@ -89,7 +89,7 @@ fn main() do
     (:nodedown, name) -> println("down ${name}")
     (:nodeup, name) -> println("up ${name}")
   end
-  # Not connected: it is down at once, after all that came before.
+  # The node is disconnected now, so this queues a nodedown immediately, after earlier messages.
   watch_again(Env.args())
   receive do
     (:nodedown, name) -> println("down ${name}")

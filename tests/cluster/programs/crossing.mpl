@@ -1,5 +1,5 @@
-# Pairs of actors on two nodes: one links itself while the other links and unlinks, and in the end both
-# say whether they are linked. The node without arguments has those that link.
+# Link/unlink races. In each pair of actors, one links while the other links and unlinks. Both must
+# then agree on whether they are linked. The node without arguments hosts the actors that only link.
 actor linking() do
   receive do
     ("link", other) -> link_to(other)
@@ -17,7 +17,7 @@ fn linked() -> Bool do
   Map.get(Process.info(Process.self()), "links") != ""
 end
 
-# Goes on until it hears of the link: so that has crossed the last of the unlinks.
+# Loops until the other actor reports its link, so that the link races with the last unlink.
 actor wavering(other :: Pid, judge :: Pid) do
   let heard = receive do
     linked -> linked

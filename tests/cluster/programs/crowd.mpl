@@ -1,5 +1,5 @@
-# Many processes of one node have much to say to another at the same time.
-# Without arguments: the other one.
+# Many processes on one node send large payloads to another node concurrently.
+# Without arguments, this program is the receiving node.
 fn size(text :: String) -> Int = String.length(text)
 
 fn echo(text :: String) -> String = text
@@ -10,7 +10,7 @@ else
   doubled(text ++ text, n - 1)
 end
 
-# Ends with a long text when all that want to hear of it are there.
+# Panics with a long message once all watchers are monitoring it.
 actor doomed(missing :: Int) do
   if missing == 0 do
     panic(doubled("0123456789abcdef", 12))
@@ -33,7 +33,7 @@ actor caller(other :: String, text :: String, ms :: Int, boss :: Pid<String>) do
   send(boss, "${Node.call_within(ms, other, size, text)}")
 end
 
-# Its question and the answer fill the connection in both directions.
+# The request and the reply fill the connection's buffers in both directions.
 actor echoer(other :: String, boss :: Pid<String>) do
   let text = doubled("01234567", 18)
   case Node.call(other, echo, text) do

@@ -1,5 +1,5 @@
-# A node floods another, which may be stopped meanwhile, and goes on with everything else.
-# Without arguments: the flooded node, or the third one.
+# Backpressure: a node floods a peer that may be suspended, while its other processes keep running.
+# Without arguments, this program is the flooded node or the bystander.
 actor sink(expected :: Int) do
   let next = receive do
     (-1, _, customer) -> finish(expected, customer)
@@ -107,7 +107,7 @@ fn pass_on(target :: Pid, other :: Pid, customer :: Pid, busy :: Pid, text :: St
   obey(target, other, customer, busy)
 end
 
-# What was sent before a node leaves still arrives.
+# Messages sent before `Node.stop` must still be delivered.
 fn leave(target :: Pid, customer :: Pid) do
   flood(target, 0, 5000, "y", customer)
   send(target, (-1, "y", customer))

@@ -1,4 +1,4 @@
-# A node that a hand-made member does its worst to.
+# The target node for attacks by a malicious cluster member.
 actor guard(tag :: String) do
   receive do
     ("say", text) -> println("${tag}: ${text}")
@@ -9,7 +9,7 @@ end
 
 fn guard_names() -> String = "not public"
 
-# Waits for a number, and believes it to be one.
+# Assumes that every message is an Int.
 actor adder(sum :: Int) do
   receive do
     n -> adder(sum + n)

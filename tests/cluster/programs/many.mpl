@@ -1,6 +1,6 @@
-# Thousands of actors do the same at once: each registers a name of its own, or starts a linked actor
-# on another node. Arguments: `names` or `links`, the other node, how many. Without arguments: the
-# other node.
+# Thousands of actors concurrently register a global name each, or spawn a linked remote actor each.
+# Arguments: `names` or `links`, the name of the other node, and the number of actors.
+# Without arguments, this program is the other node.
 actor named(customer :: Pid, n :: Int) do
   send(customer, Global.register("name ${n}", Process.self()))
   receive do

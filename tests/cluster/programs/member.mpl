@@ -1,8 +1,8 @@
-# A node that does what its standard input tells it, one command a line.
+# A node controlled through stdin, with one command per line.
 #
-# A command begins with the name of an agent (an actor of this node) or with the word `main`,
-# then come a verb, a text, and the name of a process, local or global: what is not needed may
-# be left out. Agents print what happens to them, `main` what calls return.
+# A command has the form `who|verb|text|target`. `who` is `main` or an agent (a local actor),
+# and `target` is the local or global name of a process. The last two fields are optional.
+# Agents print the events that they receive, and `main` prints the results of its calls.
 
 actor agent(tag :: String, ref :: Int) do
   let next = receive do
@@ -28,7 +28,7 @@ fn note(line :: String, ref :: Int) -> Int do
   ref
 end
 
-# Computes for ever.
+# Loops forever.
 actor spinner(n :: Int) do
   spinner(n + 1)
 end
@@ -74,7 +74,7 @@ actor failing() do
   panic("failed at once")
 end
 
-# Programs that differ: `only_here` and `differing` are replaced for the other side.
+# To simulate version skew, a test replaces `only_here` and `differing` in the other node's copy.
 actor only_here() do
   ()
 end

@@ -1,5 +1,5 @@
-# What one process sends to another, or asks of it, arrives in the order in which it was sent. The
-# node without arguments has the store.
+# Messages, calls and replies from one process to another arrive in the order they were sent.
+# Without arguments, this program hosts the store.
 service Store do
   fn init() -> String do
     ""

@@ -1,5 +1,5 @@
-# Three nodes that pass pids on: what a pid means does not depend on where it has been.
-# Whoever gets one shows it to whoever asks.
+# Three nodes forward pids to each other. A pid refers to the same process on every node.
+# A keeper stores one pid and returns it on request.
 actor keeper(kept :: Pid) do
   receive do
     ("keep", pid) -> keeper(pid)
@@ -47,7 +47,7 @@ fn second(part :: String, first :: String) do
   println("connected ${Node.connect(first)}")
 end
 
-# Its pid goes to the keeper of the first, from there to that of the second, and comes home.
+# Sends a local pid to the keeper on the first node, which returns it, and on to the second node.
 fn third(part :: String, first :: String, next :: String) do
   Node.start("${part}@127.0.0.1:0", "cookie")
   println("connected ${Node.connect(first)} ${Node.connect(next)}")
@@ -58,7 +58,7 @@ fn third(part :: String, first :: String, next :: String) do
   println("relay ${relay == me}")
 end
 
-# Runs on the first node: hands a pid of the third one to the second.
+# Runs on the first node, and forwards a pid of the third node to the second.
 actor forwarder(pid :: Pid, next :: String) do
   let there = Global.whereis("keeper b")
   send(there, ("keep", pid))

@@ -1,5 +1,5 @@
-# Calls of a service on another node that cannot be made, or whose reply cannot be sent. The node
-# without arguments has the service; the other one another idea of `Item` and `Crate`.
+# Remote service calls whose request is rejected or whose reply cannot be sent. Without arguments,
+# this program hosts the service. The test changes `Item` and `Crate` in the client's copy.
 struct Item do
   weight :: Int
 end

@@ -1,4 +1,4 @@
-# A supervisor whose child runs on another node. The node without arguments runs it.
+# A supervisor with a remote child. Without arguments, this program hosts the child.
 actor child() do
   println("child ${Global.register("child", Process.self())}")
   receive do

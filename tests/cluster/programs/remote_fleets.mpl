@@ -1,5 +1,5 @@
-# Supervisors that a node starts on another by calling a function there. The node without arguments
-# has them.
+# Supervisors that are started on another node through `Node.call`.
+# Without arguments, this program hosts the supervisors.
 actor worker(name :: String) do
   Process.register(name, self())
   println("${name} runs")

@@ -1,5 +1,5 @@
-# Messages in a row, in whose middle is one of a type that only one program has, and at whose end
-# is one that cannot be sent. The node without arguments receives.
+# A batch of messages. One in the middle has a type that the receiver does not define, and one near
+# the end cannot be sent. Without arguments, this program is the receiver.
 struct Here do
   n :: Int
 end

@@ -1,5 +1,5 @@
-# A service and a supervisor on one node, called from another. The node without arguments has
-# them.
+# Remote calls to a service and a supervisor.
+# Without arguments, this program is the server.
 struct Account do
   owner :: String
   cents :: Int

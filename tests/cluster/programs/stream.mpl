@@ -1,4 +1,4 @@
-# Many messages, long ones, and such as cannot be sent; the node without arguments receives.
+# Sends many messages, large ones and unsendable ones. The node without arguments is the receiver.
 actor counter(expected :: Int, total :: Int, boss :: Pid) do
   receive do
     n -> if n == expected do

@@ -1,5 +1,5 @@
-# Values of every kind, sent to an echo on another node. Without arguments this is the node with
-# the echo, and prints its name; the other one gets that name.
+# Round-trips values of every type through a remote echo actor. Without arguments, this program
+# hosts the echo actor and prints its node name, which the client takes as its argument.
 struct Point do
   x :: Int
   y :: Float
@@ -24,7 +24,7 @@ actor echo() do
   echo()
 end
 
-# Sends a value to the echo on the other node and compares what comes back.
+# Sends a value to the remote echo actor and compares the reply with it.
 actor check_int(to :: Pid, value :: Int) do
   send(to, (self(), value))
   receive do

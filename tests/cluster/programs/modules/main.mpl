@@ -1,5 +1,5 @@
-# A node starts functions and actors of a module that is not the entry of its program. The node
-# without arguments has them.
+# Remote calls and spawns of functions and actors that are defined outside the entry module.
+# Without arguments, this program is the server.
 import Jobs
 import Parts.Steps
 from Jobs import twice, worker
