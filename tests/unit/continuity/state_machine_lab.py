@@ -1,4 +1,4 @@
-"""Ledgers that talk over a network which a test, or a seed, decides about."""
+"""Test harness for `WorkState`: several nodes on a network that a test or a seed controls."""
 
 from __future__ import annotations
 
@@ -17,28 +17,31 @@ WORKS = ("work", "answer")
 
 
 class Lab:
-    """Nodes with a ledger each. Nothing arrives, and no work ends, before it is asked for."""
+    """A set of nodes, each with a `WorkState` (its ledger).
+
+    Messages are delivered, and work finishes, only when the test requests it.
+    """
 
     def __init__(self, names: Iterable[str], *, seed: int = 0) -> None:
         self.random = Random(seed)
         self.ledgers: dict[str, WorkState] = {}
-        # What each node has yet to hear of each other one, by sender and receiver.
+        # Undelivered messages, keyed by (sender, receiver).
         self.links: dict[tuple[str, str], deque[Any]] = defaultdict(deque)
         self.connected: set[tuple[str, str]] = set()
         self.cut_off: set[str] = set()
         self.running: dict[str, list[Record]] = defaultdict(list)
-        # By attempt and member, how often it was begun; by ticket, what was delivered.
-        self.begun: Counter[tuple[str, str]] = Counter()
+        # `started` counts starts per (attempt, member). `delivered` holds the results per ticket.
+        self.started: Counter[tuple[str, str]] = Counter()
         self.delivered: dict[str, list[Deliver]] = defaultdict(list)
         self.tickets: dict[str, str] = {}
         self._runs = 0
         for name in names:
             self.start(name)
 
-    # ----------------------------------------------------------------------- what happens
+    # ----------------------------------------------------------------------------- events
 
     def start(self, name: str, works: Iterable[str] = WORKS) -> None:
-        """A node starts, and is connected with those of its part of the network."""
+        """Start a node, and connect it to the nodes on its side of any partition."""
         self._runs += 1
         self.ledgers[name] = WorkState(f"{name}#{self._runs}", works)
         for other in list(self.ledgers):
@@ -46,14 +49,14 @@ class Lab:
                 self.connect(name, other)
 
     def connect(self, one: str, other: str) -> None:
-        """Two nodes have a connection. Each hears of it in its own time, as of all else."""
+        """Connect two nodes. Each side's notification is queued like a message."""
         if (one, other) not in self.connected:
             for pair in ((one, other), (other, one)):
                 self.connected.add(pair)
                 self.links[pair].append(JOINED)
 
     def disconnect(self, one: str, other: str) -> None:
-        """Their connection is lost, with the last part of what was under way."""
+        """Disconnect two nodes, dropping a random suffix of the messages in flight."""
         if (one, other) in self.connected:
             for pair in ((one, other), (other, one)):
                 self.connected.remove(pair)
@@ -63,7 +66,7 @@ class Lab:
                 link.append(LEFT)
 
     def crash(self, name: str) -> None:
-        """A node is gone."""
+        """Remove a node, together with its running work and its incoming messages."""
         del self.ledgers[name]
         self.running.pop(name, None)
         for other in list(self.ledgers):
@@ -73,7 +76,7 @@ class Lab:
                 link.clear()
 
     def split(self, names: Iterable[str]) -> None:
-        """The network falls into two parts."""
+        """Partition the network into `names` and all other nodes."""
         self.heal()
         self.cut_off = set(names)
         for one in self.ledgers:
@@ -82,13 +85,13 @@ class Lab:
                     self.disconnect(one, other)
 
     def heal(self) -> None:
-        """The network is whole again."""
+        """Heal the partition, and reconnect all nodes."""
         self.cut_off = set()
         for one, other in combinations(self.ledgers, 2):
             self.connect(one, other)
 
     def deliver(self, sender: str, receiver: str) -> None:
-        """The next thing that `receiver` hears of `sender`."""
+        """Deliver the next message or connection event from `sender` to `receiver`."""
         message = self.links[sender, receiver].popleft()
         ledger = self.ledgers[receiver]
         if message is JOINED:
@@ -99,34 +102,34 @@ class Lab:
             self.apply_effects(receiver, ledger.received(message))
 
     def finish(self, name: str, *, error: str = "") -> None:
-        """A work that runs there, any of them, is over."""
+        """Finish a random work item that is running on the node."""
         running = self.running[name]
         record = running.pop(self.random.randrange(len(running)))
         result = () if error else (record.payload,)
         self.apply_effects(name, self.ledgers[name].finished(record, error, result))
 
-    # --------------------------------------------------------------------- what is asked for
+    # --------------------------------------------------------------------------- requests
 
     def submit(
         self, name: str, key: str, *, copies: int = 2, digest: str = "", work: str = "work"
     ) -> str:
-        """Submit work; the ticket."""
+        """Submit work on the node `name`, and return the ticket."""
         asked = self.ledgers[name].submit(key, digest, work, "payload", copies)
         return self.asked(name, asked)
 
     def request(self, name: str, key: str, *, copies: int = 2) -> str:
-        """Ask for an answer; the ticket."""
+        """Start a clustered request on the node `name`, and return the ticket."""
         asked = self.ledgers[name].request(key, "answer", key, copies)
         return self.asked(name, asked)
 
     def asked(self, name: str, ticket: tuple[str, Effects]) -> str:
-        """Somebody at `name` waits under this ticket."""
+        """Record that a caller on `name` waits for the ticket, apply the effects and return it."""
         self.tickets[ticket[0]] = name
         self.apply_effects(name, ticket[1])
         return ticket[0]
 
     def apply_effects(self, name: str, effects: Effects) -> None:
-        """Do what a ledger wants done, in any order."""
+        """Apply a ledger's effects in random order."""
         self.random.shuffle(effects)
         for effect in effects:
             match effect:
@@ -134,41 +137,41 @@ class Lab:
                     if (name, node) in self.connected:
                         self.links[name, node].append(message)
                 case Run(record):
-                    self.begun[record.attempt_id, self.ledgers[name].member] += 1
+                    self.started[record.attempt_id, self.ledgers[name].member] += 1
                     self.running[name].append(record)
                 case Deliver(ticket):
                     self.delivered[ticket].append(effect)
 
-    # ------------------------------------------------------------------------------ the end
+    # ------------------------------------------------------------------------- quiescence
 
-    def talk(self) -> None:
-        """Let all messages arrive."""
+    def deliver_all(self) -> None:
+        """Deliver messages in random order until none are in flight."""
         while busy := [link for link, messages in self.links.items() if messages]:
             self.deliver(*self.random.choice(busy))
 
     def rest(self) -> None:
-        """Let all messages arrive and all works end, and time pass."""
+        """Fire the timers, deliver all messages and finish all work."""
         self.review()
         for ticket, name in self.tickets.items():
             if name in self.ledgers:
                 self.apply_effects(name, self.ledgers[name].again(ticket))
-        self.talk()
+        self.deliver_all()
         while busy := [name for name, running in self.running.items() if running]:
             self.finish(self.random.choice(busy))
-            self.talk()
+            self.deliver_all()
 
     def review(self) -> None:
-        """Let time pass after a change of the nodes."""
-        self.talk()
+        """Run the delayed review that follows a membership change on every node."""
+        self.deliver_all()
         for name, ledger in self.ledgers.items():
             self.apply_effects(name, ledger.review())
-        self.talk()
+        self.deliver_all()
 
     def outcome(self, ticket: str) -> str:
-        """The one answer that came."""
+        """Return the ticket's outcome, which must have been delivered exactly once."""
         (delivered,) = self.delivered[ticket]
         return delivered.outcome
 
     def holders(self, key: str, copies: int) -> list[str]:
-        """Who has to have the record of a work."""
+        """Return the nodes that must store the record for `key`."""
         return ranked(key, self.ledgers)[:copies]

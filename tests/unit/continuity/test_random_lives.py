@@ -1,5 +1,7 @@
-"""Random lives of a cluster: whatever happens, everybody who waits gets one answer, and at the end
-all nodes agree."""
+"""Randomized tests of clustered work.
+
+Under any faults, each waiting caller receives exactly one result, and all nodes converge.
+"""
 
 from __future__ import annotations
 
@@ -16,8 +18,8 @@ NAMES = ("a", "b", "c", "d")
 KEYS = [f"key {number}" for number in range(6)]
 
 
-def live(lab: Lab, random: Random, steps: int, *, faults: bool) -> None:
-    """Submissions, messages, ends of works, and faults, in any order."""
+def run_random_steps(lab: Lab, random: Random, steps: int, *, faults: bool) -> None:
+    """Run a random sequence of submissions, deliveries, completions and optional faults."""
     for _ in range(steps):
         names = list(lab.ledgers)
         busy = [link for link, messages in lab.links.items() if messages]
@@ -29,7 +31,7 @@ def live(lab: Lab, random: Random, steps: int, *, faults: bool) -> None:
             lab.finish(random.choice(working), error=random.choice(["", "", "panic: no"]))
         elif event < 0.8:
             key = random.choice(KEYS)
-            # The number of copies belongs to the work, as with `@cluster(3)`.
+            # The replication factor is fixed for each key, as with `@cluster(3)`.
             lab.submit(random.choice(names), key, copies=1 + KEYS.index(key) % 3)
         elif event < 0.9:
             lab.request(
@@ -46,7 +48,7 @@ def live(lab: Lab, random: Random, steps: int, *, faults: bool) -> None:
 
 
 def fault(lab: Lab, random: Random) -> None:
-    """A node is lost or comes back, or the network falls apart or is whole again."""
+    """Inject a random crash, restart, partition or partition recovery."""
     names = list(lab.ledgers)
     gone = [name for name in NAMES if name not in names]
     kind = random.randrange(4)
@@ -61,12 +63,12 @@ def fault(lab: Lab, random: Random) -> None:
 
 
 def check(lab: Lab) -> None:
-    """What holds when a cluster has come to rest."""
-    assert max(lab.begun.values(), default=1) == 1, "an attempt was begun twice"
+    """Check the invariants of a quiescent cluster."""
+    assert max(lab.started.values(), default=1) == 1, "an attempt was started twice"
     for ticket, name in lab.tickets.items():
         alive = name in lab.ledgers and ticket.startswith(lab.ledgers[name].member + "/")
         got = len(lab.delivered[ticket])
-        assert got == 1 or (got == 0 and not alive), f"{got} answers for {ticket}"
+        assert got == 1 or (got == 0 and not alive), f"{got} results for {ticket}"
     for key in KEYS:
         records = {
             name: ledger.records["", key]
@@ -83,38 +85,38 @@ def check(lab: Lab) -> None:
 
 
 @pytest.mark.parametrize("seed", sampled(range(200), 4))
-def test_a_life_with_faults(seed: int) -> None:
+def test_invariants_hold_with_random_faults(seed: int) -> None:
     random = Random(seed)
     lab = Lab(NAMES[: random.randint(1, 4)], seed=seed)
-    live(lab, random, random.randint(5, 250), faults=True)
+    run_random_steps(lab, random, random.randint(5, 250), faults=True)
     lab.heal()
     lab.rest()
     check(lab)
 
 
 @pytest.mark.parametrize("seed", range(60))
-def test_without_faults_everything_is_done_once(seed: int) -> None:
+def test_each_submission_runs_once_without_faults(seed: int) -> None:
     random = Random(seed)
     lab = Lab(NAMES, seed=seed)
-    lab.talk()
-    live(lab, random, random.randint(5, 250), faults=False)
+    lab.deliver_all()
+    run_random_steps(lab, random, random.randint(5, 250), faults=False)
     lab.rest()
     check(lab)
-    # A work that has failed may be submitted again.
+    # Failed work can be resubmitted, so count runs per submission instead of per key.
     done = Counter(
         record.key for ledger in lab.ledgers.values() for record in ledger.records.values()
     )
     assert done.keys() >= set(KEYS) & {key for _, key in lab.ledgers["a"].records}
-    origins = Counter(attempt.partition("/")[2] for attempt, _ in lab.begun)
+    origins = Counter(attempt.partition("/")[2] for attempt, _ in lab.started)
     assert max(origins.values(), default=1) == 1
 
 
 @pytest.mark.parametrize("seed", range(60))
-def test_work_outlives_any_one_node(seed: int) -> None:
-    """One node is lost at any moment: nothing that was accepted is forgotten."""
+def test_work_survives_the_loss_of_any_one_node(seed: int) -> None:
+    """One node crashes at a random step, and all accepted work must still complete."""
     random = Random(seed)
     lab = Lab(NAMES, seed=seed)
-    lab.talk()
+    lab.deliver_all()
     tickets = {}
     for key in KEYS:
         tickets[lab.submit(random.choice(NAMES), key)] = key
@@ -143,11 +145,11 @@ def test_work_outlives_any_one_node(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(60))
-def test_work_that_ends_nodes(seed: int) -> None:
-    """One work, and one request, end every node that does them: no more than may try."""
+def test_poison_work_crashes_a_bounded_number_of_nodes(seed: int) -> None:
+    """Work that crashes every node that runs it is attempted at most `copies` times."""
     random = Random(seed)
     lab = Lab("abcdefgh", seed=seed)
-    lab.talk()
+    lab.deliver_all()
     copies = random.randint(1, 3)
     if random.random() < 0.5:
         lab.submit("a", "poison", copies=copies)

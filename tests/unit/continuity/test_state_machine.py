@@ -1,4 +1,4 @@
-"""What becomes of clustered work, one case at a time."""
+"""The state machine for clustered work, tested with scripted scenarios."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ NAMES = ("a", "b", "c")
 
 @pytest.fixture
 def lab() -> Lab:
-    """Three nodes that know one another."""
+    """Provide three connected nodes."""
     lab = Lab(NAMES)
-    lab.talk()
+    lab.deliver_all()
     return lab
 
 
-def test_a_key_is_one_work(lab: Lab) -> None:
+def test_submissions_with_the_same_key_run_once(lab: Lab) -> None:
     first, second = lab.submit("a", "key"), lab.submit("b", "key")
     other = lab.submit("c", "key", digest="other")
-    lab.talk()
+    lab.deliver_all()
     assert sorted(map(lab.outcome, (first, second))) in (
         ["accepted", "duplicate"],
         ["conflict", "conflict"],
@@ -34,88 +34,88 @@ def test_a_key_is_one_work(lab: Lab) -> None:
     assert sum(map(len, lab.running.values())) == 1
 
 
-def test_what_a_cut_off_node_says_does_not_count(lab: Lab) -> None:
+def test_result_from_a_partitioned_node_is_superseded(lab: Lab) -> None:
     keeper, second = lab.holders("key", 2)
     lab.submit(second, "key")
-    lab.talk()
+    lab.deliver_all()
     lab.split([keeper])
-    lab.talk()
+    lab.deliver_all()
     (late,), (current,) = lab.running[keeper], lab.running[second]
     assert (late.attempt, current.attempt) == (1, 2)
     lab.finish(keeper)
     lab.heal()
-    lab.talk()
+    lab.deliver_all()
     assert lab.ledgers[keeper].records["", "key"] == current
     lab.finish(second)
-    lab.talk()
+    lab.deliver_all()
     for holder in (keeper, second):
         assert lab.ledgers[holder].records["", "key"].attempt_id == current.attempt_id
         assert lab.ledgers[holder].records["", "key"].phase == COMPLETED
 
 
-def test_an_answer_from_before_a_loss_does_not_count(lab: Lab) -> None:
-    """Otherwise the program would have the work, and not know."""
+def test_reply_from_before_a_node_loss_is_ignored(lab: Lab) -> None:
+    """Otherwise the caller would own the work but receive `duplicate`, and never run it."""
     key = next(key for key in map(str, range(100)) if ranked(key, NAMES)[:2] == ["a", "b"])
     first = lab.submit("c", key, work="")
-    lab.talk()
+    lab.deliver_all()
     assert lab.outcome(first) == "accepted"
     lab.crash("c")
     second = lab.submit("b", key, work="")
     lab.deliver("b", "a")
-    assert lab.links["a", "b"], "`duplicate` is under way"
+    assert lab.links["a", "b"], "`duplicate` should be in flight"
     while lab.links["c", "b"]:
         lab.deliver("c", "b")
     while lab.links["c", "a"]:
         lab.deliver("c", "a")
-    lab.talk()
+    lab.deliver_all()
     record = lab.ledgers["a"].records["", key]
     assert (lab.outcome(second), record.origin) == ("accepted", second)
 
 
-def test_work_that_ends_its_node_does_not_end_them_all() -> None:
+def test_poison_work_is_rejected_after_three_attempts() -> None:
     lab = Lab("abcdef")
-    lab.talk()
+    lab.deliver_all()
     lab.submit("a", "key", copies=3)
-    lab.talk()
+    lab.deliver_all()
     for _ in range(3):
         (worker,) = [name for name, running in lab.running.items() if running]
         lab.crash(worker)
-        lab.talk()
+        lab.deliver_all()
     assert len(lab.ledgers) == 3
     assert not any(lab.running.values())
     record = lab.ledgers[lab.holders("key", 1)[0]].records["", "key"]
     assert (record.phase, record.error) == (REJECTED, NO_CONNECTION)
 
 
-def test_work_that_only_some_nodes_have() -> None:
+def test_work_runs_only_on_nodes_that_define_it() -> None:
     lab = Lab("ab")
     lab.start("c", ["special"])
-    lab.talk()
+    lab.deliver_all()
     ticket = lab.submit("a", "key", work="special")
     missing = lab.submit("a", "other key", work="nothing")
-    lab.talk()
+    lab.deliver_all()
     assert (lab.outcome(ticket), lab.outcome(missing)) == ("accepted", "rejected")
     assert [record.key for record in lab.running["c"]] == ["key"]
     (answer,) = lab.delivered[missing]
     assert answer.record is not None and answer.record.error == "no node defines nothing"
 
 
-def test_a_failure_is_no_loss(lab: Lab) -> None:
+def test_failed_work_is_not_retried_but_can_be_resubmitted(lab: Lab) -> None:
     ticket = lab.request("a", "request")
     lab.submit("a", "key")
-    lab.talk()
+    lab.deliver_all()
     while busy := [name for name, running in lab.running.items() if running]:
         lab.finish(busy[0], error="panic: no")
-        lab.talk()
+        lab.deliver_all()
     assert lab.outcome(ticket) == "rejected"
     again = lab.submit("a", "key")
-    lab.talk()
+    lab.deliver_all()
     assert lab.outcome(again) == "accepted"
     (worker,) = [name for name, running in lab.running.items() if running]
     assert lab.running[worker][0].attempt == 2
 
 
-def test_what_is_remembered() -> None:
+def test_old_requests_are_evicted_but_startup_work_is_retained() -> None:
     ledger = WorkState("a#1", ["work"])
 
     def do(effects: list[object]) -> None:
@@ -132,7 +132,7 @@ def test_what_is_remembered() -> None:
     assert not ledger._attempts.keys() & {"request"} and len(ledger._attempts) <= 1
 
 
-def test_given_up(lab: Lab) -> None:
+def test_timed_out_request_delivers_no_late_result(lab: Lab) -> None:
     ticket = lab.request("a", "request")
     lab.ledgers["a"].give_up(ticket, "request")
     assert lab.ledgers["a"].records["a", "request"].error == "timeout"
@@ -150,7 +150,7 @@ PLAIN = st.recursive(
     st.tuples(st.sampled_from(["copy", "run", "ask", "answer", "hello"]), PLAIN, PLAIN, PLAIN)
     | PLAIN
 )
-def test_nonsense_from_others_does_no_harm(message: object) -> None:
+def test_malformed_messages_do_not_corrupt_the_state(message: object) -> None:
     ledger = WorkState("a#1", ["work"])
     ledger.received(message)
     ticket, effects = ledger.submit("key", "", "work", "", 1)
@@ -158,26 +158,26 @@ def test_nonsense_from_others_does_no_harm(message: object) -> None:
 
 
 @given(st.sets(st.text(max_size=5), min_size=2), st.text())
-def test_a_lost_node_moves_no_other(nodes: set[str], key: str) -> None:
+def test_removing_a_node_preserves_the_ranking_of_the_others(nodes: set[str], key: str) -> None:
     order = ranked(key, nodes)
     for node in nodes:
         assert ranked(key, nodes - {node}) == [other for other in order if other != node]
 
 
-def test_work_is_spread() -> None:
+def test_keys_are_distributed_evenly() -> None:
     first = [ranked(f"key {number}", NAMES)[0] for number in range(300)]
     assert all(60 < first.count(name) < 140 for name in NAMES)
 
 
-def test_records_in_any_order(lab: Lab) -> None:
-    """The later record holds, whichever comes last."""
+def test_stale_record_does_not_replace_a_newer_one(lab: Lab) -> None:
+    """The newer record wins, regardless of the order of arrival."""
     lab.submit("a", "key")
-    lab.talk()
+    lab.deliver_all()
     keeper = lab.ledgers[lab.holders("key", 1)[0]]
     (worker,) = [name for name, running in lab.running.items() if running]
     early = keeper.records["", "key"]
     assert early.phase == SUBMITTED
     lab.finish(worker)
-    lab.talk()
+    lab.deliver_all()
     assert keeper._learn(early, ()) == []
     assert keeper.records["", "key"].phase == COMPLETED

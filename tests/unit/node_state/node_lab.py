@@ -1,4 +1,4 @@
-"""One node's state with hand-made peers: tests say what peers do and see what the node does."""
+"""Test harness for one node's `Cluster` state: tests act as the peers and inspect the effects."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ SETTINGS = Settings(
 
 
 class FakeConnection:
-    """A connection to a peer, without a network."""
+    """A connection to a peer that performs no I/O."""
 
     def __init__(self, name: str, creation: int, now: float, *, dialled: bool = False) -> None:
         self.peer = PeerInfo(name, creation, dialled=dialled)
@@ -34,7 +34,7 @@ class FakeConnection:
         self.last_received = self.last_sent = now
 
     def send(self, message: Message) -> None:
-        raise AssertionError("the state half sends by effects")
+        raise AssertionError("the state machine must send through effects")
 
     def push(self) -> None:
         return
@@ -50,7 +50,7 @@ class FakeConnection:
 
 
 class Mailbox:
-    """What messages for a process do: they are `delivered`, with its number."""
+    """A fake process that appends `(number, message)` to `delivered` for each message."""
 
     def __init__(self, number: int, delivered: list[tuple[int, Any]]) -> None:
         self._number = number
@@ -65,7 +65,13 @@ class Mailbox:
 
 
 class Lab:
-    """The node `m@h`, its clock `now`, the numbers of its processes, and what they got."""
+    """The node `m@h` under test.
+
+    Attributes:
+        now: The virtual time, in seconds.
+        alive: The numbers of the live local processes.
+        delivered: The messages that these processes have received.
+    """
 
     def __init__(self, settings: Settings = SETTINGS) -> None:
         self.now = 1000.0
@@ -80,7 +86,7 @@ class Lab:
         return PidTriple(NAME, CREATION, number)
 
     def names(self) -> dict[str, PidTriple]:
-        """All global names."""
+        """Return all global names."""
         return dict(self.cluster.some_names(sys.maxsize)[0])
 
     def find(self, number: int) -> Mailbox | None:
@@ -92,13 +98,13 @@ class Lab:
     # ------------------------------------------------------------------------- effects
 
     def flush(self) -> None:
-        """They wait for `take`."""
+        """Do nothing. Effects stay queued until the test calls `take`."""
 
     def push(self) -> None:
         return
 
     def take(self) -> list[do.Effect]:
-        """The effects since the last time, in order."""
+        """Drain the queued effects, and return them in order."""
         effects = self.cluster.take_effects()
         for effect in effects:
             if isinstance(effect, do.Close):
@@ -106,11 +112,11 @@ class Lab:
         return effects
 
     def every(self, kind: type[E]) -> list[E]:
-        """The effects of one kind since the last time; the others are forgotten."""
+        """Drain the queued effects, and return those of the given class."""
         return [effect for effect in self.take() if isinstance(effect, kind)]
 
     def sent(self, kind: type[M], to: FakeConnection | None = None) -> list[M]:
-        """The messages of one kind sent since the last time; all else is forgotten."""
+        """Drain the queued effects, and return the sent messages of the given class."""
         return [
             effect.message
             for effect in self.every(do.Transmit)
@@ -118,7 +124,7 @@ class Lab:
         ]
 
     def results(self) -> dict[int, Any]:
-        """What calls have returned since the last time, by key; all else is forgotten."""
+        """Drain the queued effects, and return the results of completed calls by key."""
         return {effect.key: effect.value for effect in self.every(do.Resolve)}
 
     def key(self) -> int:
@@ -128,7 +134,7 @@ class Lab:
     # --------------------------------------------------------------------------- events
 
     def connection(self, name: str, creation: int = 1, *, dialled: bool = False) -> FakeConnection:
-        """A connection that has passed the handshake."""
+        """Add a connection that has completed the handshake, and return it."""
         if not dialled:
             assert self.cluster.admit(name, creation) is None
             assert self.cluster.confirm(name, creation, self.now) is None
@@ -139,24 +145,24 @@ class Lab:
     def peer(
         self, name: str, creation: int = 1, *entries: Entry, dialled: bool = False
     ) -> FakeConnection:
-        """A peer that is connected, with its global names."""
+        """Add a fully connected peer that owns the global names `entries`."""
         connection = self.connection(name, creation, dialled=dialled)
         self.hear(connection, RegistrySync(entries, True))
         self.take()
         return connection
 
     def hear(self, connection: FakeConnection, *messages: Message) -> None:
-        """Messages arrive."""
+        """Deliver messages from a peer."""
         connection.last_received = self.now
         receive(self, connection, [*messages])
 
     def lose(self, connection: FakeConnection, reason: str = "reset") -> None:
-        """The connection ends."""
+        """Simulate the loss of a connection."""
         connection.closed = True
         self.cluster.connection_lost(connection, reason, self.now)
 
     def connect(self, name: str) -> int:
-        """The program connects: the key of the call."""
+        """Simulate `Node.connect`, and return the key of the call."""
         key = self.key()
         self.cluster.connect(name, key, self.now)
         return key
@@ -167,11 +173,11 @@ class Lab:
         return key
 
     def refuses(self, name: str, creation: int = 1) -> Rejection | None:
-        """What a stranger who claims to be `name` is told."""
+        """Return why an unauthenticated peer that claims `name` is rejected, or None."""
         return self.cluster.admit(name, creation)
 
     def wait(self, seconds: float) -> None:
-        """Let time pass, with every deadline in it."""
+        """Advance the clock, firing every timer that becomes due."""
         end = self.now + seconds
         while (due := self.cluster.next_deadline(self.now)) is not None and due <= end:
             self.now = max(self.now, due)
@@ -180,5 +186,5 @@ class Lab:
 
 
 def entry(name: str, home: str, number: int = 1, *, registration: int = 1, time: int = 1) -> Entry:
-    """A registration as its home announces it; the creation of homes is 1."""
+    """Build a registry entry for a process on the node `home`, whose creation is 1."""
     return Entry(name, PidTriple(home, 1, number), home, home, registration, time)

@@ -1,4 +1,4 @@
-"""What a node does with messages from others: in which order, and in whose turn."""
+"""The order in which the node driver handles incoming messages and runs processes."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from meshrt.process.core.scheduler import scheduler
 
 
 class Line:
-    """A connection that says in a log what it is asked to do."""
+    """A fake connection that logs pongs and pushes."""
 
     queued_bytes = received_bytes = sent_bytes = 0
     closed = full = False
@@ -43,7 +43,7 @@ class Line:
 
 @pytest.fixture
 def log(monkeypatch: pytest.MonkeyPatch) -> list[object]:
-    """With a scheduler that tells when a turn begins and ends."""
+    """Provide an event log that also records when the scheduler would run processes."""
     log: list[object] = []
 
     def in_turn(action: Any, *arguments: Any) -> None:
@@ -55,7 +55,7 @@ def log(monkeypatch: pytest.MonkeyPatch) -> list[object]:
 
 
 def received(log: list[object], messages: list[Message]) -> None:
-    """A node with two peers gets messages from the first."""
+    """Create a node with two peers, and deliver `messages` from the first peer."""
 
     async def main() -> None:
         async with trio.open_nursery() as nursery:
@@ -71,7 +71,7 @@ def received(log: list[object], messages: list[Message]) -> None:
     trio.run(main)
 
 
-def test_what_a_message_of_the_cluster_causes_leaves_before_processes_step(
+def test_control_replies_are_flushed_before_processes_run(
     log: list[object],
 ) -> None:
     received(log, [Ping(3)])
@@ -80,7 +80,7 @@ def test_what_a_message_of_the_cluster_causes_leaves_before_processes_step(
     assert log[-1] == "processes step"
 
 
-def test_messages_to_processes_cause_nothing_but_steps(
+def test_process_messages_do_not_flush_connections(
     log: list[object], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     got: list[object] = []

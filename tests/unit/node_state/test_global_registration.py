@@ -1,4 +1,8 @@
-"""Global names: decided once, owned by the home of the process, gone with it."""
+"""The global name registration protocol.
+
+A vote decides each registration. The process's home node owns the entry, and removes it when the
+process exits.
+"""
 
 from __future__ import annotations
 
@@ -28,16 +32,16 @@ NORMAL = WireReason("normal", "normal")
 
 
 def grant(lab: Lab, peer: FakeConnection) -> RegisterRequest:
-    """The peer is asked for its vote, and gives it."""
+    """Grant the pending vote request on behalf of `peer`, and return the request."""
     (request,) = lab.sent(RegisterRequest, peer)
     lab.hear(peer, RegisterVote(request.ballot, True))
     return request
 
 
-# ------------------------------------------------------------------------- alone
+# ------------------------------------------------------------------- single node
 
 
-def test_alone_it_is_decided_at_once() -> None:
+def test_registration_is_immediate_without_peers() -> None:
     lab = Lab()
     first, second = lab.register("svc", 1), lab.register("svc", 2)
     assert lab.results() == {first: 0, second: 1}
@@ -46,20 +50,20 @@ def test_alone_it_is_decided_at_once() -> None:
 
 
 @pytest.mark.parametrize(("name", "number"), [("", 1), ("svc", 99)])
-def test_no_name_and_no_process(name: str, number: int) -> None:
+def test_empty_name_or_dead_process_is_rejected(name: str, number: int) -> None:
     lab = Lab()
     key = lab.register(name, number)
     assert lab.results() == {key: 1}
 
 
-def test_the_process_of_an_earlier_incarnation() -> None:
+def test_pid_from_an_earlier_incarnation_is_rejected() -> None:
     lab = Lab()
     key = lab.key()
     lab.cluster.register("svc", PidTriple(NAME, CREATION - 1, 1), key, lab.now)
     assert lab.results() == {key: 1}
 
 
-def test_names_end_with_their_process() -> None:
+def test_names_are_removed_when_their_process_exits() -> None:
     lab = Lab()
     lab.register("one", 1)
     lab.register("two", 1)
@@ -69,7 +73,7 @@ def test_names_end_with_their_process() -> None:
     assert lab.names() == {"other": lab.own(2)}
 
 
-def test_unregistering() -> None:
+def test_unregister_frees_the_name() -> None:
     lab = Lab()
     lab.register("svc", 1)
     lab.take()
@@ -81,7 +85,7 @@ def test_unregistering() -> None:
     assert lab.results() == {again: 0}
 
 
-def test_names_before_the_start_belong_to_the_node_then() -> None:
+def test_names_registered_before_start_adopt_the_new_node_name() -> None:
     lab = Lab()
     lab.cluster.stop("test", lab.now)
     key = lab.key()
@@ -97,11 +101,11 @@ def test_names_before_the_start_belong_to_the_node_then() -> None:
 # -------------------------------------------------------------------- registering
 
 
-def test_all_are_asked_and_all_know_when_it_returns() -> None:
+def test_register_returns_after_all_peers_vote_and_acknowledge() -> None:
     lab = Lab()
     low, high = lab.peer(LOW), lab.peer(HIGH)
     key = lab.register("svc", 1)
-    # First the node with the lowest name, where rivals queue; then the others.
+    # The node with the lowest name votes first, and queues competing requests. The others follow.
     (request,) = lab.sent(RegisterRequest)
     assert request.wait
     lab.hear(low, RegisterVote(request.ballot, True))
@@ -117,20 +121,20 @@ def test_all_are_asked_and_all_know_when_it_returns() -> None:
     assert lab.results() == {key: 0}
 
 
-def test_a_name_that_everybody_knows_is_taken_at_once() -> None:
+def test_registering_a_known_name_fails_immediately() -> None:
     lab = Lab()
     lab.peer(LOW, 1, entry("svc", LOW))
     key = lab.register("svc", 1)
     assert lab.results() == {key: 1}
 
 
-def test_a_vote_against_it_by_the_holder() -> None:
+def test_registration_aborts_when_the_owner_votes_against_it() -> None:
     lab = Lab()
     low, high = lab.peer(LOW), lab.peer(HIGH)
     key = lab.register("svc", 1)
     request = grant(lab, low)
     (asked,) = lab.sent(RegisterRequest, high)
-    # The other's registration arrives before its vote: nodes are asked after it committed.
+    # The peer committed its own registration before it voted, so the commit arrives first.
     lab.hear(high, RegisterCommit(9, entry("svc", HIGH)))
     lab.hear(high, RegisterVote(asked.ballot, False, entry("svc", HIGH)))
     effects = lab.take()
@@ -140,7 +144,7 @@ def test_a_vote_against_it_by_the_holder() -> None:
     assert lab.cluster.whereis("svc") == PidTriple(HIGH, 1, 1)
 
 
-def test_a_lock_held_by_another_attempt_makes_it_try_again() -> None:
+def test_registration_retries_when_another_attempt_holds_the_lock() -> None:
     lab = Lab()
     low, high = lab.peer(LOW), lab.peer(HIGH)
     key = lab.register("svc", 1)
@@ -157,7 +161,7 @@ def test_a_lock_held_by_another_attempt_makes_it_try_again() -> None:
     assert lab.results() == {key: 0}
 
 
-def test_a_late_vote_of_an_earlier_attempt_does_not_count() -> None:
+def test_late_vote_for_an_earlier_attempt_is_ignored() -> None:
     lab = Lab()
     low, high, third = lab.peer(LOW), lab.peer(HIGH), lab.peer("t@h")
     lab.register("svc", 1)
@@ -166,7 +170,7 @@ def test_a_late_vote_of_an_earlier_attempt_does_not_count() -> None:
     lab.take()
     lab.wait(1.0)
     second = grant(lab, low)
-    # `third` said yes to the first attempt, and was told to forget it.
+    # `third` granted the first attempt, which has since been aborted.
     lab.hear(third, RegisterVote(first.ballot, True))
     lab.hear(high, RegisterVote(second.ballot, True))
     assert lab.sent(RegisterCommit) == []
@@ -174,7 +178,7 @@ def test_a_late_vote_of_an_earlier_attempt_does_not_count() -> None:
     assert len(lab.sent(RegisterCommit)) == 3
 
 
-def test_a_node_that_is_lost_has_no_vote() -> None:
+def test_vote_of_a_lost_node_is_not_required() -> None:
     lab = Lab()
     low, high = lab.peer(LOW), lab.peer(HIGH)
     key = lab.register("svc", 1)
@@ -186,7 +190,7 @@ def test_a_node_that_is_lost_has_no_vote() -> None:
     assert request.entry.pid == lab.own(1)
 
 
-def test_a_node_that_does_not_answer_bounds_the_wait() -> None:
+def test_registration_times_out_without_a_majority() -> None:
     lab = Lab()
     peer = lab.peer(LOW)
     peer.last_received = 1e9
@@ -199,7 +203,7 @@ def test_a_node_that_does_not_answer_bounds_the_wait() -> None:
     assert do.Report(text) in effects
 
 
-def test_most_do_not_wait_for_one_that_is_silent() -> None:
+def test_majority_does_not_wait_for_an_unresponsive_peer() -> None:
     lab = Lab()
     silent, high = lab.peer(LOW), lab.peer(HIGH)
     key = lab.register("svc", 1)
@@ -207,7 +211,7 @@ def test_most_do_not_wait_for_one_that_is_silent() -> None:
     for _ in range(3):
         lab.wait(0.9)
         high.last_received = lab.now
-    # It is asked first, and then the next one instead of it.
+    # The request went to the unresponsive peer first, and then fell back to the next peer.
     grant(lab, high)
     commits = [e for e in lab.every(do.Transmit) if isinstance(e.message, RegisterCommit)]
     assert {commit.connection for commit in commits} == {silent, high}
@@ -216,14 +220,14 @@ def test_most_do_not_wait_for_one_that_is_silent() -> None:
     assert lab.results() == {key: 0}
 
 
-def test_a_node_that_joins_meanwhile_learns_of_it_too() -> None:
+def test_node_that_joins_during_a_vote_is_included() -> None:
     lab = Lab()
     low = lab.peer(LOW)
     key = lab.register("svc", 1)
     (request,) = lab.sent(RegisterRequest)
     high = lab.peer(HIGH)
     lab.hear(low, RegisterVote(request.ballot, True))
-    # It was not a member when the attempt began to ask, so it is asked in the second round.
+    # `high` joined after the attempt started, so it votes in the second phase.
     (asked,) = lab.sent(RegisterRequest, high)
     lab.hear(high, RegisterVote(asked.ballot, True))
     assert len(lab.sent(RegisterCommit)) == 2
@@ -232,7 +236,7 @@ def test_a_node_that_joins_meanwhile_learns_of_it_too() -> None:
     assert lab.results() == {key: 0}
 
 
-def test_a_process_that_ends_while_its_name_is_voted_on() -> None:
+def test_registration_aborts_if_the_process_exits_during_the_vote() -> None:
     lab = Lab()
     low = lab.peer(LOW)
     key = lab.register("svc", 1)
@@ -246,7 +250,7 @@ def test_a_process_that_ends_while_its_name_is_voted_on() -> None:
     assert lab.take() == []
 
 
-def test_ballots_that_end_while_another_of_their_process_does() -> None:
+def test_ballots_can_be_removed_during_iteration() -> None:
     ballots = Ballots()
     for number in (1, 2, 3):
         ballots.add(Ballot(number, entry("svc", NAME), lambda _code: None, 0.0))
@@ -265,12 +269,12 @@ def test_ballots_that_end_while_another_of_their_process_does() -> None:
 
 
 def ask(lab: Lab, peer: FakeConnection, ballot: int, *, wait: bool = True) -> list[RegisterVote]:
-    """The peer asks for this node's vote on `svc`: what it is told, if anything."""
+    """Request this node's vote on `svc` on behalf of `peer`, and return any votes sent back."""
     lab.hear(peer, RegisterRequest(ballot, entry("svc", peer.peer.name), wait))
     return lab.sent(RegisterVote, peer)
 
 
-def test_one_attempt_at_a_time_has_the_vote() -> None:
+def test_vote_is_granted_to_one_attempt_at_a_time() -> None:
     lab = Lab()
     y, z = lab.peer("y@h"), lab.peer("z@h")
     assert ask(lab, y, 1) == [RegisterVote(1, True)]
@@ -280,7 +284,7 @@ def test_one_attempt_at_a_time_has_the_vote() -> None:
     assert lab.sent(RegisterVote, z) == [RegisterVote(2, True)]
 
 
-def test_who_waits_learns_that_the_name_is_taken() -> None:
+def test_queued_request_is_denied_once_the_name_is_taken() -> None:
     lab = Lab()
     y, z = lab.peer("y@h"), lab.peer("z@h")
     ask(lab, y, 1)
@@ -292,7 +296,7 @@ def test_who_waits_learns_that_the_name_is_taken() -> None:
     assert ask(lab, z, 3) == [RegisterVote(3, False, entry("svc", "y@h"))]
 
 
-def test_a_lost_node_leaves_no_lock() -> None:
+def test_locks_of_a_lost_node_are_released() -> None:
     lab = Lab()
     y, z = lab.peer("y@h"), lab.peer("z@h")
     ask(lab, y, 1)
@@ -307,8 +311,8 @@ def test_a_lost_node_leaves_no_lock() -> None:
     assert key not in lab.results()
 
 
-def test_rivals_at_home_and_elsewhere() -> None:
-    """This node sorts lowest, so both meet at its lock."""
+def test_local_attempt_queues_after_a_remote_attempt() -> None:
+    """This node has the lowest name, so both attempts contend for its lock."""
     lab = Lab()
     z = lab.peer("z@h")
     assert ask(lab, z, 1) == [RegisterVote(1, True)]
@@ -321,15 +325,15 @@ def test_rivals_at_home_and_elsewhere() -> None:
 # ----------------------------------------------------------------------- replicas
 
 
-def test_only_the_home_adds_and_removes() -> None:
+def test_only_the_home_node_can_add_or_remove_an_entry() -> None:
     lab = Lab()
     y, z = lab.peer("y@h"), lab.peer("z@h", 1, entry("svc", "z@h", registration=4))
     assert lab.cluster.whereis("svc") == PidTriple("z@h", 1, 1)
-    # A third node has no say, whatever its snapshot was.
+    # A third node cannot change another node's entries.
     lab.hear(y, RegisterCommit(1, entry("other", "z@h")))
     lab.hear(y, Unregister(0, "svc", 4))
     assert list(lab.names()) == ["svc"]
-    # A stale removal does not hit a newer registration.
+    # A stale removal does not affect a newer registration.
     lab.hear(z, RegisterCommit(2, entry("svc", "z@h", registration=5)), Unregister(0, "svc", 4))
     assert list(lab.names()) == ["svc"]
     lab.hear(z, Unregister(9, "svc", 5))
@@ -337,25 +341,25 @@ def test_only_the_home_adds_and_removes() -> None:
     assert lab.names() == {}
 
 
-def test_an_entry_of_another_incarnation_is_not_believed() -> None:
+def test_entry_from_another_incarnation_is_ignored() -> None:
     lab = Lab()
     lab.peer("z@h", 2, entry("svc", "z@h"))
     assert lab.names() == {}
 
 
-def test_a_snapshot_never_resurrects() -> None:
+def test_snapshot_does_not_resurrect_names_of_a_lost_node() -> None:
     lab = Lab()
     z = lab.peer("z@h", 1, entry("svc", "z@h"))
     lab.lose(z)
     assert lab.names() == {}
-    # Others still had the name; what they tell on connecting is only of their own processes.
+    # Another peer may still have the entry, but a snapshot counts only for the sender's processes.
     lab.peer("y@h", 1, entry("svc", "z@h"))
     assert lab.names() == {}
     lab.peer("z@h", 1)
     assert lab.names() == {}
 
 
-def test_a_lost_node_takes_its_names_along_without_a_broadcast() -> None:
+def test_names_of_a_lost_node_are_removed_without_a_broadcast() -> None:
     lab = Lab()
     lab.peer("y@h", 1, entry("mine", "y@h"))
     z = lab.peer("z@h", 1, entry("svc", "z@h"))
@@ -364,7 +368,7 @@ def test_a_lost_node_takes_its_names_along_without_a_broadcast() -> None:
     assert lab.sent(Unregister) == []
 
 
-def test_a_long_table_comes_in_pieces() -> None:
+def test_large_snapshot_is_sent_in_chunks() -> None:
     lab = Lab()
     for i in range(2500):
         lab.register(f"name {i}", 1)
@@ -381,7 +385,7 @@ def test_a_long_table_comes_in_pieces() -> None:
 # ---------------------------------------------------------------------- conflicts
 
 
-def test_the_younger_registration_gives_way_on_merging() -> None:
+def test_newer_local_registration_loses_on_merge() -> None:
     lab = Lab()
     lab.register("svc", 1)
     lab.take()
@@ -395,19 +399,19 @@ def test_the_younger_registration_gives_way_on_merging() -> None:
     assert lab.cluster.whereis("svc") == PidTriple(HIGH, 1, 1)
 
 
-def test_the_older_registration_stays_on_merging() -> None:
+def test_older_local_registration_wins_on_merge() -> None:
     lab = Lab()
     lab.register("svc", 1)
     lab.take()
     late = entry("svc", HIGH, registration=8, time=2**62)
     young = lab.peer(HIGH, 1, late)
     assert lab.cluster.whereis("svc") == lab.own(1)
-    # The other home takes its own back, which changes nothing here.
+    # The other node withdraws its losing entry, which does not affect the winner.
     lab.hear(young, Unregister(0, "svc", 8))
     assert lab.cluster.whereis("svc") == lab.own(1)
 
 
-def test_third_nodes_see_one_of_the_two_and_all_the_same() -> None:
+def test_conflict_resolution_does_not_depend_on_arrival_order() -> None:
     for homes in (("y@h", "z@h"), ("z@h", "y@h")):
         lab = Lab()
         for home in homes:
@@ -415,10 +419,10 @@ def test_third_nodes_see_one_of_the_two_and_all_the_same() -> None:
         assert lab.cluster.whereis("svc") == PidTriple("y@h", 1, 1)
 
 
-# --------------------------------------------------------------------- at the home
+# ------------------------------------------------------ forwarding to the home node
 
 
-def test_registering_the_process_of_another_node() -> None:
+def test_registering_a_remote_pid_is_forwarded_to_its_home_node() -> None:
     lab = Lab()
     z = lab.peer("z@h")
     key = lab.key()
@@ -433,7 +437,7 @@ def test_registering_the_process_of_another_node() -> None:
         assert lab.results() == {key: 1}
 
 
-def test_asking_a_home_that_is_lost_or_silent() -> None:
+def test_forwarded_request_is_undecided_if_the_home_node_is_lost_or_unresponsive() -> None:
     lab = Lab()
     z = lab.peer("z@h", 1, entry("taken", "z@h"))
     z.last_received = 1e9
@@ -454,7 +458,7 @@ def home_reply(lab: Lab, peer: FakeConnection, request: Message) -> list[HomeRep
     return lab.sent(HomeReply, peer)
 
 
-def test_being_the_home() -> None:
+def test_home_node_handles_forwarded_requests() -> None:
     lab = Lab()
     z = lab.peer("z@h")
     assert home_reply(lab, z, RegisterAtHome(1, "svc", 99)) == [HomeReply(1, 1)]
@@ -466,7 +470,7 @@ def test_being_the_home() -> None:
     lab.hear(z, Registered(request.ballot))
     assert lab.sent(HomeReply) == [HomeReply(3, 0)]
     assert home_reply(lab, z, RegisterAtHome(4, "svc", 2)) == [HomeReply(4, 1)]
-    # Taking it back: only this registration.
+    # Unregistering requires the matching registration number.
     number = request.entry.registration
     assert home_reply(lab, z, UnregisterAtHome(5, "svc", number + 1)) == [HomeReply(5, 1)]
     lab.hear(z, UnregisterAtHome(6, "svc", number))

@@ -1,4 +1,4 @@
-"""Who is alive, by a clock that the tests turn."""
+"""Heartbeats and failure detection, under a virtual clock."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def reports(lab: Lab) -> list[str]:
 
 
 def run(lab: Lab, connection: FakeConnection, seconds: float, *, answers: bool) -> int:
-    """Let time pass; pings leave at once, and are answered or not. How many there were."""
+    """Advance the clock, and return the number of pings sent. Reply to them if `answers` is set."""
     pings = 0
     end = lab.now + seconds
     while (due := lab.cluster.next_deadline(lab.now)) is not None and due <= end:
@@ -36,7 +36,7 @@ def run(lab: Lab, connection: FakeConnection, seconds: float, *, answers: bool) 
     return pings
 
 
-def test_a_silent_line_carries_four_pings_in_a_tick_time() -> None:
+def test_idle_connection_is_pinged_four_times_per_tick_time() -> None:
     lab = Lab()
     connection = lab.peer(PEER, dialled=True)
     pings = run(lab, connection, 10 * T, answers=True)
@@ -44,7 +44,7 @@ def test_a_silent_line_carries_four_pings_in_a_tick_time() -> None:
     assert lab.cluster.nodes() == [PEER]
 
 
-def test_who_was_dialled_leaves_the_pings_to_the_other_as_long_as_those_come() -> None:
+def test_accepting_side_pings_only_when_the_dialling_side_stops() -> None:
     lab = Lab()
     connection = lab.peer(PEER)
     for _ in range(40):
@@ -56,19 +56,19 @@ def test_who_was_dialled_leaves_the_pings_to_the_other_as_long_as_those_come() -
     assert lab.cluster.nodes() == [PEER]
 
 
-def test_peers_are_looked_after_together() -> None:
+def test_heartbeats_to_all_peers_share_timer_wakeups() -> None:
     lab = Lab()
     count = 40
     for number in range(count):
-        # None has the rhythm of another.
+        # Stagger the connections, so that each heartbeat has a different phase.
         lab.wait(T / 4 / count)
         lab.peer(f"p{number}@h", dialled=True)
-    looks = pings = 0
+    wakeups = pings = 0
     end = lab.now + 10 * T
     while (due := lab.cluster.next_deadline(lab.now)) is not None and due <= end:
         lab.now = max(due, lab.now)
         lab.cluster.tick(lab.now)
-        looks += 1
+        wakeups += 1
         for ping in lab.every(do.Transmit):
             connection: Any = ping.connection
             pings += 1
@@ -76,10 +76,10 @@ def test_peers_are_looked_after_together() -> None:
             lab.hear(connection, Pong(0))
     assert len(lab.cluster.nodes()) == count
     assert 38 * count <= pings <= 42 * count
-    assert looks <= 2 * 40 + 2
+    assert wakeups <= 2 * 40 + 2
 
 
-def test_who_talks_does_not_ping() -> None:
+def test_busy_connection_needs_no_pings() -> None:
     lab = Lab()
     connection = lab.peer(PEER)
     for _ in range(100):
@@ -89,14 +89,14 @@ def test_who_talks_does_not_ping() -> None:
     assert lab.sent(Ping) == []
 
 
-def test_a_ping_is_answered() -> None:
+def test_ping_triggers_a_pong() -> None:
     lab = Lab()
     connection = lab.peer(PEER)
     lab.hear(connection, Ping(42))
     assert lab.sent(Pong) == [Pong(42)]
 
 
-def test_silence_for_the_tick_time_is_a_loss() -> None:
+def test_unresponsive_peer_is_lost_after_the_tick_time() -> None:
     lab = Lab()
     connection = lab.peer(PEER)
     lab.cluster.monitor_node(1, PEER)
@@ -107,17 +107,17 @@ def test_silence_for_the_tick_time_is_a_loss() -> None:
     assert connection.closed
 
 
-def test_any_byte_is_a_sign_of_life() -> None:
+def test_any_received_data_resets_the_heartbeat_timeout() -> None:
     lab = Lab()
     connection = lab.peer(PEER)
     for _ in range(30):
         run(lab, connection, T / 2, answers=False)
-        # A part of a long message, for example: no message is complete.
+        # Data arrives without completing a message, such as a fragment of a large one.
         connection.last_received = lab.now
     assert lab.cluster.nodes() == [PEER]
 
 
-def test_a_peer_that_takes_nothing_while_the_queue_is_full_is_lost() -> None:
+def test_peer_is_lost_if_its_send_queue_stays_full() -> None:
     lab = Lab()
     connection = lab.peer(PEER)
     connection.full = True
@@ -130,15 +130,15 @@ def test_a_peer_that_takes_nothing_while_the_queue_is_full_is_lost() -> None:
     assert [text for text in reports(lab) if "write timeout" in text]
 
 
-def test_a_node_that_was_held_up_blames_nobody() -> None:
+def test_local_pause_does_not_time_out_peers() -> None:
     lab = Lab()
     connection = lab.peer(PEER, dialled=True)
     run(lab, connection, 2 * T, answers=True)
-    # Stopped for long; when it goes on, its clock is looked at before its sockets.
+    # After a long suspension, the node's timers fire before it reads its sockets.
     lab.now += 5 * T
     lab.cluster.tick(lab.now)
     assert lab.cluster.nodes() == [PEER]
-    # The peer answers, but if it is silent from now on, it is lost.
+    # Failure detection still works after the pause.
     run(lab, connection, T / 2, answers=True)
     assert lab.cluster.nodes() == [PEER]
     began = lab.now
@@ -147,7 +147,7 @@ def test_a_node_that_was_held_up_blames_nobody() -> None:
     assert lab.now - began >= T
 
 
-def test_a_session_that_begins_late_is_looked_after_too() -> None:
+def test_session_opened_later_also_times_out() -> None:
     lab = Lab()
     first = lab.peer(PEER)
     run(lab, first, 3 * T + 0.1, answers=True)

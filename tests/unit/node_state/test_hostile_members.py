@@ -1,5 +1,8 @@
-"""A member that means harm, or is broken: what it says takes no more of this node than it
-must. (It has the cookie, so it may run every public function; this is about the rest.)"""
+"""Resource limits that protect a node from a malicious or faulty member.
+
+A member knows the cookie, so it may run any public function. These tests cover the other ways in
+which it could exhaust the node's resources.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +36,7 @@ NO_ROUTER: Any = None
 LONG = "x" * (MAX_NAME_LENGTH + 1)
 
 
-def test_names_have_the_same_limit_wherever_they_come_from() -> None:
+def test_name_length_limit_applies_to_every_message_type() -> None:
     lab = Lab()
     z = lab.peer("z@h")
     lab.hear(z, RegisterAtHome(1, LONG, 1))
@@ -43,12 +46,12 @@ def test_names_have_the_same_limit_wherever_they_come_from() -> None:
     assert lab.names() == {}
     lab.hear(z, RegisterRequest(4, entry(LONG, "z@h"), True))
     assert lab.sent(RegisterVote, z) == [RegisterVote(4, False)]
-    # What is within the limit fits into a snapshot with a thousand others.
+    # A name at the limit is accepted, since a snapshot chunk of 1,024 such names fits in a message.
     lab.hear(z, RegisterCommit(5, entry("x" * MAX_NAME_LENGTH, "z@h")))
     assert len(lab.names()) == 1
 
 
-def test_locks_have_a_limit(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_locks_and_wait_queues_are_limited(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(name_locks, "MAX_LOCKS", 3)
     monkeypatch.setattr(name_locks, "MAX_WAITING", 2)
     table = NameLocks()
@@ -60,7 +63,7 @@ def test_locks_have_a_limit(monkeypatch: pytest.MonkeyPatch) -> None:
         False,
     ]
     assert [table.acquire("n0", ("y@h", i), wait=True) for i in range(3)] == [None, None, False]
-    # Who asks again keeps its one place.
+    # A repeated request does not take a second position in the queue.
     assert table.acquire("n0", ("y@h", 0), wait=True) is None
     assert table.release("n0", ("z@h", 0)) == ("y@h", 0)
     assert table.release("n0", ("y@h", 0)) == ("y@h", 1)
@@ -68,7 +71,7 @@ def test_locks_have_a_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     assert table.acquire("n9", ("y@h", 9), wait=True) is True
 
 
-def test_only_node_names_are_remembered_as_lost() -> None:
+def test_invalid_node_names_in_lost_peer_messages_are_ignored() -> None:
     lab = Lab()
     z = lab.peer("z@h")
     lab.hear(z, LostPeer("x" * 100_000, 0), LostPeer("no name", 0), LostPeer("real@h", 0))
@@ -82,14 +85,14 @@ def dials(lab: Lab) -> list[do.Dial]:
     return lab.every(do.Dial)
 
 
-def test_a_long_list_of_peers_does_not_use_up_the_sockets() -> None:
+def test_concurrent_dials_from_a_peer_list_are_limited() -> None:
     lab = Lab()
     peer = lab.peer("p@h")
     lab.hear(peer, PeerList(tuple(f"n{i}@h" for i in range(MAX_DIALS + 30))))
     first = dials(lab)
     assert len(first) == MAX_DIALS
     assert dials(lab) == []
-    # The program's own wishes do not wait for the mesh's.
+    # An explicit `Node.connect` is exempt from the limit on automatic dials.
     lab.connect("mine@h")
     assert [dial.name for dial in dials(lab)] == ["mine@h"]
     for dial in first[:10]:
@@ -97,7 +100,7 @@ def test_a_long_list_of_peers_does_not_use_up_the_sockets() -> None:
     following = dials(lab)
     assert len(following) == 10
     assert not {dial.name for dial in following} & {dial.name for dial in first}
-    # Those that have become peers make room too.
+    # Successful dials also free their slots.
     for dial in first[10:20]:
         connection = FakeConnection(dial.name, 1, lab.now, dialled=True)
         lab.cluster.connection_up(connection, lab.now)
@@ -105,7 +108,7 @@ def test_a_long_list_of_peers_does_not_use_up_the_sockets() -> None:
     assert len(dials(lab)) == 10
 
 
-def test_dials_that_wait_for_their_turn_are_made_in_the_end() -> None:
+def test_queued_dials_are_eventually_started() -> None:
     lab = Lab()
     names = {f"n{i}@h" for i in range(3 * MAX_DIALS)}
     lab.hear(lab.peer("p@h"), PeerList(tuple(sorted(names))))
@@ -117,7 +120,7 @@ def test_dials_that_wait_for_their_turn_are_made_in_the_end() -> None:
     assert seen == names
 
 
-def test_pings_of_a_peer_that_takes_no_answers_pile_up_nothing() -> None:
+def test_pongs_are_not_queued_while_the_send_queue_is_full() -> None:
     lab = Lab()
     peer = lab.peer("p@h")
     peer.full = True
@@ -128,18 +131,18 @@ def test_pings_of_a_peer_that_takes_no_answers_pile_up_nothing() -> None:
     assert lab.sent(Pong) == [Pong(7)]
 
 
-def test_exit_reasons_have_a_limit() -> None:
+def test_incoming_exit_reasons_are_truncated_and_validated() -> None:
     reason: Any = reason_from_wire(WireReason("error", "x" * 1_000_000), NO_ROUTER)
     assert len(reason.text) == MAX_REASON_LENGTH
     assert reason_from_wire(WireReason("made up", "x"), NO_ROUTER).kind == "error"
 
 
-def test_the_text_of_an_exit_always_fits() -> None:
+def test_outgoing_exit_reasons_are_truncated_and_sanitized() -> None:
     assert text_to_wire("an end") == "an end"
     assert text_to_wire("grüße") == "grüße"
     assert text_to_wire("half \ud800") == "half ?"
     long = "x" * (MAX_REASON_LENGTH + 1)
     cut = text_to_wire(long)
     assert cut == "x" * (MAX_REASON_LENGTH - 1) + "…"
-    # One for all who hear of it.
+    # The truncated string is cached, so that all recipients share it.
     assert text_to_wire(long) is cut

@@ -1,4 +1,4 @@
-"""The link protocol, in every order in which things can happen between two processes."""
+"""Exhaustive model check of the link protocol between two processes."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ PAIR = (1, 1)
 
 
 class End(NamedTuple):
-    """What one end knows, what is under way to the other, and how often its program still acts."""
+    """One side's state: its link, its messages in flight, and its number of remaining actions."""
 
     linked: bool
     unlinking: int | None
     unlinks: int
-    under_way: tuple[tuple[str, int], ...]
+    in_flight: tuple[tuple[str, int], ...]
     acts: int
 
 
@@ -30,11 +30,11 @@ def restored(end: End) -> SessionLinks:
 
 def saved(links: SessionLinks, end: End, *said: tuple[str, int]) -> End:
     unlinking = links.unlinking.get(PAIR)
-    return End(PAIR in links.linked, unlinking, links._unlinks, end.under_way + said, end.acts)
+    return End(PAIR in links.linked, unlinking, links._unlinks, end.in_flight + said, end.acts)
 
 
 def after_an_act(end: End) -> Iterator[End]:
-    """The program links or unlinks, if that means anything."""
+    """Yield the state after a link and after an unlink, skipping any that would be a no-op."""
     end = end._replace(acts=end.acts - 1)
     links = restored(end)
     if links.add_link(*PAIR):
@@ -45,7 +45,7 @@ def after_an_act(end: End) -> Iterator[End]:
         yield saved(links, end, ("unlink", id_))
 
 
-def after_hearing(end: End, what: str, id_: int) -> End:
+def after_receiving(end: End, what: str, id_: int) -> End:
     links = restored(end)
     if what == "unlink":
         links.drop_link(*PAIR)
@@ -58,23 +58,23 @@ def after_hearing(end: End, what: str, id_: int) -> End:
 
 
 def after_a_step(end: End, other: End) -> Iterator[tuple[End, End]]:
-    """Whatever `end` may do next."""
+    """Yield every state that is reachable by one step of `end`."""
     if end.acts:
         for acted in after_an_act(end):
             yield acted, other
-    if other.under_way:
-        first, *rest = other.under_way
-        yield after_hearing(end, *first), other._replace(under_way=tuple(rest))
+    if other.in_flight:
+        first, *rest = other.in_flight
+        yield after_receiving(end, *first), other._replace(in_flight=tuple(rest))
 
 
-def test_both_ends_agree_whatever_they_do_at_the_same_time() -> None:
-    """Each links and unlinks three times, and all that is said may be under way for any time."""
+def test_both_sides_agree_in_every_interleaving() -> None:
+    """Each side links or unlinks up to three times, and messages may be delayed arbitrarily."""
     begin = End(False, None, 0, (), 3)
     seen, open_ = {(begin, begin)}, [(begin, begin)]
     outcomes = set()
     while open_:
         one, other = open_.pop()
-        if not one.under_way and not other.under_way:
+        if not one.in_flight and not other.in_flight:
             assert one.linked == other.linked
             assert one.unlinking is other.unlinking is None
             outcomes.add(one.linked)

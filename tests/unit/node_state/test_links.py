@@ -48,7 +48,7 @@ def heard(lab: Lab, peer: FakeConnection, *messages: Message) -> list[do.Effect]
 # --------------------------------------------------------------------------- links
 
 
-def test_linking_tells_the_peer_once(lab: Lab, peer: FakeConnection) -> None:
+def test_repeated_link_or_unlink_notifies_the_peer_once(lab: Lab, peer: FakeConnection) -> None:
     lab.cluster.links.link(1, REMOTE)
     lab.cluster.links.link(1, REMOTE)
     assert lab.take() == [do.Transmit(peer, Link(lab.own(1), REMOTE))]
@@ -57,15 +57,15 @@ def test_linking_tells_the_peer_once(lab: Lab, peer: FakeConnection) -> None:
     assert lab.take() == [do.Transmit(peer, Unlink(lab.own(1), REMOTE, 1))]
 
 
-def test_being_linked(lab: Lab, peer: FakeConnection) -> None:
+def test_incoming_link_and_unlink_are_applied(lab: Lab, peer: FakeConnection) -> None:
     assert heard(lab, peer, Link(REMOTE, lab.own(1))) == [do.AddLink(1, REMOTE)]
     answer = do.Transmit(peer, Unlinked(lab.own(1), REMOTE, 5))
     assert heard(lab, peer, Unlink(REMOTE, lab.own(1), 5)) == [answer, do.DropLink(1, REMOTE)]
-    # It no longer counts that the process ends.
+    # After the unlink, an exit signal over the link is ignored.
     assert heard(lab, peer, Exit(REMOTE, lab.own(1), CRASH, True)) == []
 
 
-def test_what_was_said_before_an_unlink_was_heard_does_not_count(
+def test_signals_are_ignored_until_an_unlink_is_acknowledged(
     lab: Lab, peer: FakeConnection
 ) -> None:
     links = lab.cluster.links
@@ -74,41 +74,41 @@ def test_what_was_said_before_an_unlink_was_heard_does_not_count(
     lab.take()
     assert heard(lab, peer, Link(REMOTE, lab.own(1)), Exit(REMOTE, lab.own(1), CRASH, True)) == []
     assert heard(lab, peer, Unlinked(REMOTE, lab.own(1), 1)) == []
-    # What it says after that is news.
+    # After the acknowledgement, a link request takes effect again.
     assert heard(lab, peer, Link(REMOTE, lab.own(1))) == [do.AddLink(1, REMOTE)]
 
 
-def test_a_new_link_after_an_unlink_counts_at_once(lab: Lab, peer: FakeConnection) -> None:
+def test_relink_after_unlink_takes_effect_immediately(lab: Lab, peer: FakeConnection) -> None:
     links = lab.cluster.links
     for _ in range(2):
         links.link(1, REMOTE)
         links.unlink(1, REMOTE)
     links.link(1, REMOTE)
     assert lab.sent(Link) == [Link(lab.own(1), REMOTE)] * 3
-    # The answers to the unlinks of before end nothing.
+    # Acknowledgements of the earlier unlinks do not remove the new link.
     answers = [Unlinked(REMOTE, lab.own(1), number) for number in (1, 2)]
     assert heard(lab, peer, answers[0]) == []
     signal = Exit(REMOTE, lab.own(1), CRASH, True)
     assert heard(lab, peer, answers[1], signal) == [do.SignalExit(1, REMOTE, CRASH, True)]
 
 
-def test_both_unlink_at_once(lab: Lab, peer: FakeConnection) -> None:
+def test_simultaneous_unlinks_are_acknowledged(lab: Lab, peer: FakeConnection) -> None:
     links = lab.cluster.links
     links.link(1, REMOTE)
     links.unlink(1, REMOTE)
     lab.take()
     answer = do.Transmit(peer, Unlinked(lab.own(1), REMOTE, 9))
     assert heard(lab, peer, Unlink(REMOTE, lab.own(1), 9)) == [answer]
-    # It has not heard of the unlink of this end yet.
+    # The peer has not acknowledged the local unlink yet, so its link request is ignored.
     assert heard(lab, peer, Link(REMOTE, lab.own(1))) == []
 
 
-def test_an_unlink_is_answered_for_a_process_that_has_ended(lab: Lab, peer: FakeConnection) -> None:
+def test_unlink_from_a_dead_process_is_acknowledged(lab: Lab, peer: FakeConnection) -> None:
     answer = do.Transmit(peer, Unlinked(lab.own(99), REMOTE, 2))
     assert heard(lab, peer, Unlink(REMOTE, lab.own(99), 2)) == [answer]
 
 
-def test_a_link_with_a_process_that_has_ended(lab: Lab, peer: FakeConnection) -> None:
+def test_incoming_link_to_a_dead_process_returns_noproc(lab: Lab, peer: FakeConnection) -> None:
     answer = do.Transmit(peer, Exit(lab.own(99), REMOTE, NOPROC, True))
     assert heard(lab, peer, Link(REMOTE, lab.own(99))) == [answer]
     before = PidTriple(NAME, CREATION - 1, 1)
@@ -116,7 +116,7 @@ def test_a_link_with_a_process_that_has_ended(lab: Lab, peer: FakeConnection) ->
     assert heard(lab, peer, Link(REMOTE, before)) == [answer]
 
 
-def test_linking_where_nobody_is_connected(lab: Lab) -> None:
+def test_link_to_a_disconnected_node_signals_an_exit(lab: Lab) -> None:
     lab.cluster.links.link(1, PidTriple("x@h", 1, 5))
     assert lab.take() == [do.SignalExit(1, PidTriple("x@h", 1, 5), NOCONNECTION, True)]
     before = PidTriple(NAME, CREATION - 1, 5)
@@ -124,7 +124,7 @@ def test_linking_where_nobody_is_connected(lab: Lab) -> None:
     assert lab.take() == [do.SignalExit(1, before, NOPROC, True)]
 
 
-def test_a_linked_process_ends_there(lab: Lab, peer: FakeConnection) -> None:
+def test_remote_exit_is_signalled_once(lab: Lab, peer: FakeConnection) -> None:
     lab.cluster.links.link(1, REMOTE)
     lab.take()
     signal = Exit(REMOTE, lab.own(1), CRASH, True)
@@ -134,14 +134,14 @@ def test_a_linked_process_ends_there(lab: Lab, peer: FakeConnection) -> None:
     assert not [e for e in lab.take() if isinstance(e, do.SignalExit)]
 
 
-def test_a_linked_process_ends_here(lab: Lab, peer: FakeConnection) -> None:
+def test_local_exit_is_sent_once(lab: Lab, peer: FakeConnection) -> None:
     heard(lab, peer, Link(REMOTE, lab.own(1)))
     lab.cluster.links.exit(1, REMOTE, CRASH, True)
     lab.cluster.links.exit(1, REMOTE, CRASH, True)
     assert lab.take() == [do.Transmit(peer, Exit(lab.own(1), REMOTE, CRASH, True))]
 
 
-def test_exit_signals_without_a_link(lab: Lab, peer: FakeConnection) -> None:
+def test_explicit_exit_signal_needs_no_link(lab: Lab, peer: FakeConnection) -> None:
     lab.cluster.links.exit(1, REMOTE, CRASH, False)
     assert lab.take() == [do.Transmit(peer, Exit(lab.own(1), REMOTE, CRASH, False))]
     signal = Exit(REMOTE, lab.own(1), CRASH, False)
@@ -151,7 +151,7 @@ def test_exit_signals_without_a_link(lab: Lab, peer: FakeConnection) -> None:
 # ------------------------------------------------------------------------ monitors
 
 
-def test_watching(lab: Lab, peer: FakeConnection) -> None:
+def test_monitor_delivers_one_down_message(lab: Lab, peer: FakeConnection) -> None:
     lab.cluster.links.monitor(1, 7, REMOTE)
     assert lab.take() == [do.Transmit(peer, Monitor(lab.own(1), REMOTE, 7))]
     down = MonitorExit(REMOTE, lab.own(1), 7, CRASH)
@@ -159,7 +159,7 @@ def test_watching(lab: Lab, peer: FakeConnection) -> None:
     assert heard(lab, peer, down) == []
 
 
-def test_a_late_notice_of_what_is_no_longer_watched(lab: Lab, peer: FakeConnection) -> None:
+def test_down_message_after_demonitor_is_ignored(lab: Lab, peer: FakeConnection) -> None:
     lab.cluster.links.monitor(1, 7, REMOTE)
     lab.take()
     lab.cluster.links.demonitor(1, 7, REMOTE)
@@ -169,7 +169,7 @@ def test_a_late_notice_of_what_is_no_longer_watched(lab: Lab, peer: FakeConnecti
     assert lab.take() == []
 
 
-def test_watching_where_nobody_is_connected(lab: Lab) -> None:
+def test_monitor_on_a_disconnected_node_fires_immediately(lab: Lab) -> None:
     stranger = PidTriple("x@h", 1, 5)
     lab.cluster.links.monitor(1, 7, stranger)
     assert lab.take() == [do.SignalDown(1, 7, stranger, NOCONNECTION)]
@@ -178,7 +178,7 @@ def test_watching_where_nobody_is_connected(lab: Lab) -> None:
     assert lab.take() == [do.SignalDown(1, 8, before, NOPROC)]
 
 
-def test_being_watched(lab: Lab, peer: FakeConnection) -> None:
+def test_incoming_monitor_and_demonitor_are_applied(lab: Lab, peer: FakeConnection) -> None:
     assert heard(lab, peer, Monitor(REMOTE, lab.own(1), 3)) == [do.AddMonitor(1, 3, REMOTE)]
     lab.cluster.links.down(1, 3, REMOTE, CRASH)
     lab.cluster.links.down(1, 3, REMOTE, CRASH)
@@ -190,7 +190,9 @@ def test_being_watched(lab: Lab, peer: FakeConnection) -> None:
     assert heard(lab, peer, Monitor(REMOTE, lab.own(99), 5)) == [gone]
 
 
-def test_a_reference_stands_for_one_process(lab: Lab, peer: FakeConnection) -> None:
+def test_monitor_reference_is_bound_to_one_pair_of_processes(
+    lab: Lab, peer: FakeConnection
+) -> None:
     heard(lab, peer, Monitor(REMOTE, lab.own(1), 3))
     assert heard(lab, peer, Monitor(REMOTE, lab.own(2), 3)) == []
     assert heard(lab, peer, Demonitor(REMOTE, lab.own(2), 3)) == [do.DropMonitor(1, 3, REMOTE)]
@@ -203,8 +205,8 @@ def test_a_reference_stands_for_one_process(lab: Lab, peer: FakeConnection) -> N
     assert heard(lab, peer, MonitorExit(REMOTE, lab.own(1), 7, CRASH)) == [down]
 
 
-def test_nobody_speaks_for_others(lab: Lab, peer: FakeConnection) -> None:
-    """A peer may only send what concerns its own processes."""
+def test_signals_with_forged_senders_are_ignored(lab: Lab, peer: FakeConnection) -> None:
+    """A peer may send signals only on behalf of its own processes."""
     for other in (PidTriple("x@h", 1, 50), PidTriple(PEER, 2, 50), lab.own(2)):
         target: Any = lab.own(1)
         messages = (
@@ -216,7 +218,7 @@ def test_nobody_speaks_for_others(lab: Lab, peer: FakeConnection) -> None:
         assert heard(lab, peer, *messages) == []
 
 
-def test_messages_for_another_incarnation_are_lost(lab: Lab, peer: FakeConnection) -> None:
+def test_messages_for_another_incarnation_are_dropped(lab: Lab, peer: FakeConnection) -> None:
     lab.hear(peer, Send(1, CREATION - 1, "old"), Send(1, CREATION, "new"))
     assert lab.delivered == [(1, "new")]
     old = SendMany(CREATION - 1, (1, 2), ("old", "old"))
@@ -224,11 +226,11 @@ def test_messages_for_another_incarnation_are_lost(lab: Lab, peer: FakeConnectio
     assert lab.delivered[1:] == [(2, 1), (1, 2), (1, 3)]
 
 
-# ------------------------------------------------------------------------ the loss
+# ----------------------------------------------------------------------- node loss
 
 
-def test_the_order_of_what_a_loss_causes(lab: Lab) -> None:
-    """Names are gone and the node is off the list; then signals and DOWNs; then nodedown."""
+def test_node_loss_effects_are_ordered(lab: Lab) -> None:
+    """The node and its names are removed first. Exit signals, DOWNs and nodedown then follow."""
     peer = lab.peer(PEER, 1, entry("svc", PEER))
     lab.cluster.links.link(2, REMOTE)
     lab.hear(peer, Link(PidTriple(PEER, 1, 51), lab.own(1)))
@@ -249,7 +251,7 @@ def test_the_order_of_what_a_loss_causes(lab: Lab) -> None:
     ]
 
 
-def test_nothing_carries_over_to_the_next_session(lab: Lab, peer: FakeConnection) -> None:
+def test_links_and_monitors_do_not_survive_a_reconnect(lab: Lab, peer: FakeConnection) -> None:
     lab.cluster.links.link(1, REMOTE)
     lab.cluster.links.monitor(1, 7, REMOTE)
     lab.lose(peer)
@@ -269,12 +271,12 @@ def kinds(lab: Lab) -> list[tuple[int, str]]:
     return [(effect.number, effect.kind) for effect in lab.every(do.Notify)]
 
 
-def test_a_node_that_is_not_connected_is_down_at_once(lab: Lab) -> None:
+def test_monitoring_a_disconnected_node_sends_nodedown_immediately(lab: Lab) -> None:
     lab.cluster.monitor_node(1, PEER)
     assert kinds(lab) == [(1, "nodedown")]
 
 
-def test_ups_and_downs(lab: Lab, peer: FakeConnection) -> None:
+def test_each_subscriber_receives_one_event_per_transition(lab: Lab, peer: FakeConnection) -> None:
     lab.cluster.monitor_node(1, PEER)
     lab.cluster.monitor_node(1, PEER)
     lab.cluster.monitor_node(2, PEER)
@@ -293,6 +295,6 @@ def test_ups_and_downs(lab: Lab, peer: FakeConnection) -> None:
     assert kinds(lab) == []
 
 
-def test_this_node_is_up(lab: Lab) -> None:
+def test_monitoring_the_local_node_sends_no_nodedown(lab: Lab) -> None:
     lab.cluster.monitor_node(1, NAME)
     assert kinds(lab) == []

@@ -1,4 +1,4 @@
-"""Full mesh, healing, and groups that stay disjoint."""
+"""Cluster membership: forming a full mesh, reconnecting, and preventing overlapping partitions."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ GRACE = SETTINGS.ticktime / 4
 
 
 def dialled(lab: Lab) -> list[str]:
-    """The nodes dialled since the last time; every dial fails at once."""
+    """Fail all pending dials, and return the names of the nodes that were dialled."""
     dials = lab.every(do.Dial)
     for dial in dials:
         lab.cluster.dial_did_fail(dial.name, dial.attempt, Outcome.NO_ANSWER, "refused", lab.now)
@@ -33,7 +33,9 @@ def dialled(lab: Lab) -> list[str]:
 
 
 def keep_alive(lab: Lab, seconds: float, *peers: FakeConnection) -> list[str]:
-    """Let time pass with all peers answering; the nodes that were told goodbye."""
+    """Advance the clock while `peers` stay responsive. Return the nodes that were sent
+    `Goodbye`.
+    """
     left = []
     end = lab.now + seconds
     while lab.now < end:
@@ -47,16 +49,16 @@ def keep_alive(lab: Lab, seconds: float, *peers: FakeConnection) -> list[str]:
     return left
 
 
-# ------------------------------------------------------------------------ the mesh
+# ----------------------------------------------------------------------- full mesh
 
 
-def test_peers_are_told_of_each_other() -> None:
+def test_new_peer_receives_the_peer_list() -> None:
     lab = Lab()
     assert lab.sent(PeerList, lab.connection("a@h")) == [PeerList(())]
     assert lab.sent(PeerList, lab.connection("b@h")) == [PeerList(("a@h",))]
 
 
-def test_who_is_missing_is_dialled() -> None:
+def test_unknown_nodes_in_a_peer_list_are_dialled() -> None:
     lab = Lab()
     lab.peer("known@h")
     peer = lab.peer("p@h")
@@ -65,7 +67,7 @@ def test_who_is_missing_is_dialled() -> None:
     assert [dial.name for dial in lab.every(do.Dial)] == ["new@h"]
 
 
-def test_a_long_list_is_cut() -> None:
+def test_long_peer_list_is_truncated() -> None:
     lab = Lab()
     peer = lab.peer("p@h")
     lab.hear(peer, PeerList(tuple(f"n{i}@h" for i in range(2048))))
@@ -77,7 +79,7 @@ def test_a_long_list_is_cut() -> None:
     assert len(found) == len(set(found)) == MAX_PEERS
 
 
-def test_dials_are_repeated_with_growing_pauses_for_a_time() -> None:
+def test_dials_are_retried_with_backoff_until_a_deadline() -> None:
     lab = Lab()
     peer = lab.peer("p@h")
     lab.hear(peer, PeerList(("new@h",)))
@@ -93,10 +95,10 @@ def test_dials_are_repeated_with_growing_pauses_for_a_time() -> None:
     assert times[-1] <= 1000.0 + GIVE_UP_AFTER + MAX_PAUSE
 
 
-# ------------------------------------------------------------------------- healing
+# -------------------------------------------------------------------- reconnection
 
 
-def test_who_may_come_back_is_dialled_again_and_who_does_not_want_us_is_not() -> None:
+def test_lost_and_stopped_nodes_are_redialled_but_disconnected_ones_are_not() -> None:
     lab = Lab()
     lab.lose(lab.peer("y1@h"))
     lab.hear(lab.peer("y2@h"), Goodbye("stop", True))
@@ -111,7 +113,7 @@ def test_who_may_come_back_is_dialled_again_and_who_does_not_want_us_is_not() ->
     assert "y3@h" not in times
 
 
-def test_others_hear_of_the_return_of_a_stopped_node() -> None:
+def test_return_of_a_stopped_node_is_announced() -> None:
     lab = Lab()
     peer = lab.peer("p@h")
     lab.hear(lab.peer("z@h", 7), Goodbye("stop", True))
@@ -120,7 +122,7 @@ def test_others_hear_of_the_return_of_a_stopped_node() -> None:
     assert lab.sent(PeerList, peer) == [PeerList(("z@h",))]
 
 
-def test_healing_can_be_switched_off() -> None:
+def test_reconnection_can_be_disabled() -> None:
     lab = Lab(replace(SETTINGS, heal=False))
     lab.lose(lab.peer("z@h"))
     lab.take()
@@ -128,7 +130,7 @@ def test_healing_can_be_switched_off() -> None:
     assert lab.every(do.Dial) == []
 
 
-def test_disconnecting_ends_the_healing() -> None:
+def test_disconnect_cancels_reconnection() -> None:
     lab = Lab()
     lab.lose(lab.peer("z@h"))
     assert not lab.cluster.disconnect("z@h", lab.now)
@@ -137,7 +139,7 @@ def test_disconnecting_ends_the_healing() -> None:
     assert lab.every(do.Dial) == []
 
 
-def test_others_do_not_bring_disconnected_nodes_together() -> None:
+def test_peer_list_does_not_undo_an_explicit_disconnect() -> None:
     lab = Lab()
     peer, left = lab.peer("p@h"), lab.peer("y@h")
     lab.peer("z@h")
@@ -147,7 +149,7 @@ def test_others_do_not_bring_disconnected_nodes_together() -> None:
     lab.hear(peer, PeerList(("y@h", "z@h")))
     lab.wait(1.0)
     assert lab.every(do.Dial) == []
-    # A program may, or the node itself when it is started again.
+    # An explicit connect, or a restart of the other node, lifts the restriction.
     lab.connect("z@h")
     assert [dial.name for dial in lab.every(do.Dial)] == ["z@h"]
     lab.lose(lab.peer("z@h", 2, dialled=True))
@@ -156,7 +158,7 @@ def test_others_do_not_bring_disconnected_nodes_together() -> None:
     assert [dial.name for dial in lab.every(do.Dial)] == ["z@h"]
 
 
-def test_others_hear_of_a_loss_and_of_the_return() -> None:
+def test_loss_and_return_of_a_peer_are_announced() -> None:
     lab = Lab()
     peer = lab.peer("p@h")
     lost = lab.peer("z@h", 7)
@@ -172,25 +174,25 @@ def test_others_hear_of_a_loss_and_of_the_return() -> None:
 
 
 def broken(lab: Lab) -> tuple[FakeConnection, FakeConnection]:
-    """Two peers, of which the first says that it has lost the second."""
+    """Add two peers, and have the first report that it has lost the second."""
     low, high = lab.peer("a@h"), lab.peer("b@h")
     lab.hear(low, LostPeer("b@h", 1))
     return low, high
 
 
-def test_the_higher_end_of_a_broken_connection_is_dropped() -> None:
+def test_higher_named_side_of_a_broken_connection_is_dropped() -> None:
     lab = Lab()
     low, high = broken(lab)
     assert lab.sent(Ping, high)
     left = keep_alive(lab, 2 * GRACE, low, high)
     assert left == ["b@h"]
     assert lab.cluster.nodes() == ["a@h"]
-    # As long as the lower one stays, the other is not dialled.
+    # The dropped node is not redialled while the lower-named node is connected.
     keep_alive(lab, 50.0, low)
     assert lab.every(do.Dial) == []
 
 
-def test_a_connection_that_comes_back_in_time_is_no_reason() -> None:
+def test_no_node_is_dropped_if_the_connection_recovers_in_the_grace_period() -> None:
     lab = Lab()
     low, high = broken(lab)
     keep_alive(lab, GRACE / 2, low, high)
@@ -198,30 +200,30 @@ def test_a_connection_that_comes_back_in_time_is_no_reason() -> None:
     assert keep_alive(lab, 5 * GRACE, low, high) == []
 
 
-def test_the_death_of_one_end_is_no_reason() -> None:
+def test_no_node_is_dropped_if_one_side_is_dead() -> None:
     lab = Lab()
     low, high = broken(lab)
-    # It is silent: perhaps it is dead, and then this node will lose it too.
+    # `high` is unresponsive. If it is dead, the heartbeat timeout will remove it here too.
     assert keep_alive(lab, SETTINGS.ticktime * 0.9, low) == []
     assert keep_alive(lab, SETTINGS.ticktime, low) == []
     assert high.closed
     assert lab.cluster.nodes() == ["a@h"]
 
 
-def test_the_loss_of_an_older_incarnation_is_no_reason() -> None:
+def test_loss_report_about_an_older_incarnation_is_ignored() -> None:
     lab = Lab()
     low, high = lab.peer("a@h"), lab.peer("b@h", 2)
     lab.hear(low, LostPeer("b@h", 1))
     assert keep_alive(lab, 5 * GRACE, low, high) == []
 
 
-def test_keeping_groups_disjoint_can_be_switched_off() -> None:
+def test_disjoint_groups_can_be_disabled() -> None:
     lab = Lab(replace(SETTINGS, disjoint=False))
     low, high = broken(lab)
     assert keep_alive(lab, 5 * GRACE, low, high) == []
 
 
-def test_the_others_are_told_who_was_dropped_and_for_whose_sake() -> None:
+def test_dropping_a_node_is_announced_to_the_other_peers() -> None:
     lab = Lab()
     low, high = broken(lab)
     third = lab.peer("c@h")
@@ -229,35 +231,35 @@ def test_the_others_are_told_who_was_dropped_and_for_whose_sake() -> None:
         lab.wait(GRACE / 2)
         for peer in (low, high, third):
             lab.hear(peer, Ping(1))
-    told = [effect for effect in lab.take() if isinstance(effect, do.Transmit)]
-    news = [(e.connection, e.message) for e in told if isinstance(e.message, LostPeer)]
-    # The other end may have found it by now; then the dropped node dials this one.
+    transmitted = [effect for effect in lab.take() if isinstance(effect, do.Transmit)]
+    news = [(e.connection, e.message) for e in transmitted if isinstance(e.message, LostPeer)]
+    # `low` receives `DROPPED`, because it may have reconnected to the dropped node by now.
     assert news == [(low, LostPeer("b@h", DROPPED)), (third, LostPeer("b@h", 1))]
     lab.connection("b@h")
     assert lab.sent(PeerList, low) == [PeerList(("b@h",))]
 
 
-def test_who_has_a_node_hears_that_this_one_cannot_reach_it() -> None:
+def test_late_joiner_is_notified_of_an_unreachable_node() -> None:
     lab = Lab()
     lab.lose(lab.peer("z@h"))
     lab.take()
-    told = []
+    transmitted = []
     for second in range(40):
         if second == 20:
-            # It comes after the loss was announced.
+            # This peer joins after the loss was announced.
             lab.hear(lab.peer("a@h"), PeerList(("z@h",)))
         lab.wait(1.0)
         dials = [effect for effect in lab.take() if isinstance(effect, do.Dial)]
         for dial in dials:
             failed = (dial.name, dial.attempt, Outcome.NO_ANSWER, "refused", lab.now)
             lab.cluster.dial_did_fail(*failed)
-            told += lab.sent(LostPeer)
+            transmitted += lab.sent(LostPeer)
         for peer in lab.cluster.sessions.all():
             lab.hear(peer.connection, Pong(0))  # type: ignore[arg-type]
-    assert told == [LostPeer("z@h", 0)]
+    assert transmitted == [LostPeer("z@h", 0)]
 
 
-def test_two_that_gave_up_a_third_for_each_other_find_it_again() -> None:
+def test_node_is_redialled_if_both_peers_dropped_it_for_each_other() -> None:
     lab = Lab()
     low, high = broken(lab)
     assert keep_alive(lab, 2 * GRACE, low, high) == ["b@h"]
@@ -266,7 +268,7 @@ def test_two_that_gave_up_a_third_for_each_other_find_it_again() -> None:
     assert [dial.name for dial in lab.every(do.Dial)] == ["b@h"]
 
 
-def test_whoever_lacks_a_dropped_node_tells_when_it_is_found() -> None:
+def test_connecting_to_a_node_is_announced_to_a_peer_that_lost_it() -> None:
     lab = Lab()
     peer = lab.peer("a@h")
     lab.hear(peer, LostPeer("b@h", 0))
@@ -275,7 +277,7 @@ def test_whoever_lacks_a_dropped_node_tells_when_it_is_found() -> None:
     assert lab.sent(PeerList, peer) == [PeerList(("b@h",))]
 
 
-def test_a_dropped_node_is_dialled_when_the_reason_is_gone() -> None:
+def test_dropped_node_is_redialled_when_the_conflicting_peer_leaves() -> None:
     lab = Lab()
     low, high = broken(lab)
     keep_alive(lab, 2 * GRACE, low, high)
@@ -286,7 +288,9 @@ def test_a_dropped_node_is_dialled_when_the_reason_is_gone() -> None:
 
 
 @pytest.mark.parametrize("reason_goes_first", [True, False])
-def test_a_dropped_node_is_not_forgotten_for_another_of_its_name(reason_goes_first: bool) -> None:
+def test_dropped_node_is_still_redialled_after_a_duplicate_joins_and_leaves(
+    reason_goes_first: bool,
+) -> None:
     lab = Lab()
     low, high = broken(lab)
     keep_alive(lab, 2 * GRACE, low, high)
@@ -298,8 +302,8 @@ def test_a_dropped_node_is_not_forgotten_for_another_of_its_name(reason_goes_fir
     assert [dial.name for dial in lab.every(do.Dial)] == ["b@h"]
 
 
-def test_whoever_is_at_odds_with_several_goes() -> None:
-    """Connections broken: a-c, b-c, c-d. One node less makes the rest whole."""
+def test_node_with_the_most_broken_connections_is_dropped() -> None:
+    """With a-c, b-c and c-d broken, dropping only c leaves a full mesh."""
     lab = Lab()
     peers = {name: lab.peer(f"{name}@h") for name in "abcd"}
     for one, other in ("ac", "bc", "cd"):
@@ -309,7 +313,7 @@ def test_whoever_is_at_odds_with_several_goes() -> None:
     assert lab.cluster.nodes() == ["a@h", "b@h", "d@h"]
 
 
-def test_a_node_that_cannot_be_reached_is_announced_to_those_who_told_of_it() -> None:
+def test_unreachable_node_is_reported_to_the_peer_that_listed_it() -> None:
     lab = Lab()
     peer = lab.peer("p@h")
     lab.hear(peer, PeerList(("new@h",)))
@@ -326,7 +330,7 @@ def test_a_node_that_cannot_be_reached_is_announced_to_those_who_told_of_it() ->
     assert announced == [LostPeer("new@h", 0)]
 
 
-def test_whoever_tells_of_a_lost_node_learns_that_it_is_lost_here() -> None:
+def test_peer_that_lists_a_lost_node_is_notified_of_the_loss() -> None:
     lab = Lab()
     lab.lose(lab.peer("z@h", 7))
     peer = lab.peer("p@h")
@@ -334,7 +338,7 @@ def test_whoever_tells_of_a_lost_node_learns_that_it_is_lost_here() -> None:
     assert lab.sent(LostPeer, peer) == [LostPeer("z@h", 0)]
 
 
-def test_a_node_that_could_not_be_reached_is_told_who_wants_it() -> None:
+def test_unreachable_node_receives_the_name_of_the_peer_that_dialled_it() -> None:
     lab = Lab()
     low, high = lab.peer("a@h"), lab.peer("b@h", 7)
     lab.hear(low, LostPeer("b@h", 0))
@@ -345,7 +349,7 @@ def test_a_node_that_could_not_be_reached_is_told_who_wants_it() -> None:
 # ------------------------------------------------------------------------ settings
 
 
-def test_settings_from_the_environment() -> None:
+def test_settings_are_read_from_environment_variables() -> None:
     assert Settings.from_environment({}) == Settings()
     assert Settings.from_environment({"MESH_NET_TICKTIME_MS": "1500"}).ticktime == 1.5
     assert Settings.from_environment({"MESH_NET_TICKTIME_MS": "1"}).ticktime == 0.05

@@ -1,4 +1,4 @@
-"""Locks on names, and the table of names."""
+"""Locks on global names, and the global name table."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.unit.node_state.node_lab import entry
 ONE, TWO, THREE = ("a@h", 1), ("b@h", 1), ("a@h", 2)
 
 
-def test_a_lock_passes_on_in_order() -> None:
+def test_lock_is_granted_in_fifo_order() -> None:
     locks = NameLocks()
     assert locks.acquire("x", ONE, wait=True) is True
     assert locks.acquire("x", ONE, wait=True) is True
@@ -28,7 +28,7 @@ def test_a_lock_passes_on_in_order() -> None:
     assert locks.acquire("x", TWO, wait=False) is True
 
 
-def test_what_a_node_has() -> None:
+def test_held_by_node_lists_queued_requests_before_held_locks() -> None:
     locks = NameLocks()
     locks.acquire("x", ONE, wait=True)
     locks.acquire("x", THREE, wait=True)
@@ -49,7 +49,7 @@ operations = st.lists(st.tuples(st.sampled_from(("add", "remove", "lose")), entr
 
 
 @given(operations)
-def test_the_table_is_what_the_homes_say(history: list[tuple[str, Entry]]) -> None:
+def test_name_table_matches_a_model(history: list[tuple[str, Entry]]) -> None:
     table = NameTable("a@h")
     stated: dict[tuple[str, str], Entry] = {}
     for what, item in history:

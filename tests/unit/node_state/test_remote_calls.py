@@ -1,4 +1,4 @@
-"""Calls of functions on other nodes, and what may go wrong meanwhile."""
+"""Remote function calls and their failure modes."""
 
 from __future__ import annotations
 
@@ -10,19 +10,19 @@ from tests.unit.node_state.node_lab import NAME, FakeConnection, Lab
 
 PEER = "p@h"
 FUNCTION = ("work", 1, "(Int)", "String")
-PATIENCE = 3.0
+TIMEOUT = 3.0
 
 
 def ask(lab: Lab, node: str = PEER) -> tuple[int, Call]:
-    """The program calls a function: the key of its call, and the request."""
+    """Simulate `Node.call`, and return the key of the call and the request message."""
     key = lab.key()
-    lab.cluster.call(key, node, 1, FUNCTION, (5,), PATIENCE, lab.now)
+    lab.cluster.call(key, node, 1, FUNCTION, (5,), TIMEOUT, lab.now)
     for effect in lab.take():
         if isinstance(effect, do.StartCall):
             return key, effect.call
         if isinstance(effect, do.Transmit) and isinstance(effect.message, Call):
             return key, effect.message
-    raise AssertionError("nothing was asked")
+    raise AssertionError("no request was sent")
 
 
 def failure(text: str) -> CallReply:
@@ -30,7 +30,7 @@ def failure(text: str) -> CallReply:
 
 
 @pytest.mark.parametrize("reply", [(True, "five", ""), (False, None, "panic: five")])
-def test_the_answer_is_what_the_call_returns(reply: tuple[bool, object, str]) -> None:
+def test_reply_resolves_the_call_once(reply: tuple[bool, object, str]) -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     key, request = ask(lab)
@@ -42,14 +42,14 @@ def test_the_answer_is_what_the_call_returns(reply: tuple[bool, object, str]) ->
     assert lab.take() == []
 
 
-def test_nobody_is_connected() -> None:
+def test_call_to_a_disconnected_node_returns_noconnection() -> None:
     lab = Lab()
     key = lab.key()
-    assert lab.cluster.call(key, PEER, 1, FUNCTION, (5,), PATIENCE, lab.now) is None
+    assert lab.cluster.call(key, PEER, 1, FUNCTION, (5,), TIMEOUT, lab.now) is None
     assert lab.results() == {key: failure("noconnection")}
 
 
-def test_the_loss_of_the_node_while_waiting() -> None:
+def test_node_loss_fails_a_pending_call() -> None:
     lab = Lab()
     peer, other = lab.peer(PEER), lab.peer("q@h")
     key, _ = ask(lab)
@@ -59,11 +59,11 @@ def test_the_loss_of_the_node_while_waiting() -> None:
     assert lab.results() == {key: failure("noconnection")}
 
 
-def test_an_answer_that_comes_too_late_is_dropped() -> None:
+def test_reply_after_the_timeout_is_dropped() -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     key, request = ask(lab)
-    lab.wait(PATIENCE - 0.5)
+    lab.wait(TIMEOUT - 0.5)
     assert lab.results() == {}
     lab.wait(0.5)
     assert lab.results() == {key: failure("timeout")}
@@ -71,7 +71,7 @@ def test_an_answer_that_comes_too_late_is_dropped() -> None:
     assert lab.take() == []
 
 
-def test_nobody_answers_for_others() -> None:
+def test_reply_from_a_different_peer_is_ignored() -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     other: FakeConnection = lab.peer("q@h")
@@ -83,10 +83,10 @@ def test_nobody_answers_for_others() -> None:
     assert lab.results() == {key: answer}
 
 
-def test_what_could_not_be_sent_is_not_waited_for() -> None:
+def test_withdrawn_call_is_never_resolved() -> None:
     lab = Lab()
     peer = lab.peer(PEER)
-    number = lab.cluster.call(lab.key(), PEER, 1, FUNCTION, (), PATIENCE, lab.now)
+    number = lab.cluster.call(lab.key(), PEER, 1, FUNCTION, (), TIMEOUT, lab.now)
     assert number is not None
     lab.cluster.withdraw_call(number)
     lab.take()
@@ -94,7 +94,7 @@ def test_what_could_not_be_sent_is_not_waited_for() -> None:
     assert lab.results() == {}
 
 
-def test_being_asked() -> None:
+def test_incoming_call_is_started_and_replied_to() -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     request = Call(3, 1, *FUNCTION, (5,))
@@ -105,18 +105,18 @@ def test_being_asked() -> None:
     assert lab.take() == [do.Transmit(peer, answer)]
 
 
-def test_a_call_to_this_node_needs_no_peer() -> None:
+def test_call_to_the_local_node_needs_no_connection() -> None:
     lab = Lab()
     key, request = ask(lab, NAME)
     answer = CallReply(request.request, True, "five", "")
     lab.cluster.call_ended(None, answer)
     assert lab.take() == [do.Resolve(key, answer)]
     key, _ = ask(lab, NAME)
-    lab.wait(PATIENCE)
+    lab.wait(TIMEOUT)
     assert lab.results() == {key: failure("timeout")}
 
 
-def test_a_call_to_this_node_ends_when_it_is_no_node_any_more() -> None:
+def test_call_to_the_local_node_fails_when_the_node_stops() -> None:
     lab = Lab()
     key, _ = ask(lab, NAME)
     lab.cluster.stop("test", lab.now)

@@ -1,4 +1,4 @@
-"""Requests for processes on other nodes, and what may go wrong meanwhile."""
+"""Remote spawn requests and their failure modes."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ CRASH = WireReason("error", "crash")
 
 
 def ask(lab: Lab, *, linked: bool) -> tuple[int, Spawn]:
-    """Process 1 wants a process on the peer: the key of the call, and the request."""
+    """Request a spawn on the peer for process 1. Return the key of the call and the request."""
     key = lab.key()
     lab.cluster.spawn(key, PEER, 1, linked, FUNCTION, (5,), lab.now)
     (request,) = lab.sent(Spawn)
@@ -26,7 +26,7 @@ def reply(lab: Lab, peer: FakeConnection, request: Spawn) -> list[do.Effect]:
     return lab.take()
 
 
-def test_success() -> None:
+def test_reply_resolves_the_spawn_once() -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     key, request = ask(lab, linked=False)
@@ -35,7 +35,7 @@ def test_success() -> None:
     assert reply(lab, peer, request) == []
 
 
-def test_a_link_is_there_before_anything_else_is_heard() -> None:
+def test_link_is_established_before_the_child_can_signal() -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     key, request = ask(lab, linked=True)
@@ -48,7 +48,7 @@ def test_a_link_is_there_before_anything_else_is_heard() -> None:
     ]
 
 
-def test_refusal() -> None:
+def test_rejected_spawn_is_logged_and_returns_no_pid() -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     key, request = ask(lab, linked=True)
@@ -59,14 +59,14 @@ def test_refusal() -> None:
     ]
 
 
-def test_nobody_is_connected() -> None:
+def test_spawn_on_a_disconnected_node_returns_no_pid() -> None:
     lab = Lab()
     key = lab.key()
     lab.cluster.spawn(key, PEER, 1, True, FUNCTION, (), lab.now)
     assert lab.results() == {key: None}
 
 
-def test_the_loss_of_the_node_while_waiting() -> None:
+def test_node_loss_fails_a_pending_spawn() -> None:
     for linked in (False, True):
         lab = Lab()
         peer = lab.peer(PEER)
@@ -78,7 +78,7 @@ def test_the_loss_of_the_node_while_waiting() -> None:
         assert [(s.number, s.reason) for s in signals] == [(1, NOCONNECTION)] * linked
 
 
-def test_a_requester_that_ends_takes_its_linked_child_along() -> None:
+def test_linked_child_is_signalled_if_the_requester_exits_before_the_reply() -> None:
     for linked in (False, True):
         lab = Lab()
         peer = lab.peer(PEER)
@@ -88,7 +88,7 @@ def test_a_requester_that_ends_takes_its_linked_child_along() -> None:
         assert reply(lab, peer, request) == [do.Transmit(peer, signal)] * linked
 
 
-def test_a_requester_that_waited_too_long_has_no_child() -> None:
+def test_linked_child_is_signalled_if_the_reply_arrives_after_the_timeout() -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     peer.last_received = 1e9
@@ -99,7 +99,7 @@ def test_a_requester_that_waited_too_long_has_no_child() -> None:
     assert reply(lab, peer, request) == [do.Transmit(peer, signal)]
 
 
-def test_what_could_not_be_sent_is_not_waited_for() -> None:
+def test_withdrawn_spawn_is_never_resolved() -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     key = lab.key()
@@ -111,7 +111,7 @@ def test_what_could_not_be_sent_is_not_waited_for() -> None:
     assert lab.results() == {}
 
 
-def test_being_asked() -> None:
+def test_incoming_spawn_starts_and_links_a_process() -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     request = Spawn(3, PidTriple(PEER, 1, 9), True, *FUNCTION, (5,))
@@ -120,12 +120,12 @@ def test_being_asked() -> None:
     lab.cluster.link_before_start(peer, request, 2)
     lab.cluster.process_started(peer, request, 2, "")
     assert lab.take() == [do.Transmit(peer, SpawnReply(3, True, 2, ""))]
-    # The requester ends before it has our answer.
+    # The requester exits before it receives the reply.
     lab.hear(peer, Exit(request.requester, lab.own(2), CRASH, True))
     assert lab.take() == [do.SignalExit(2, request.requester, CRASH, True)]
 
 
-def test_nobody_asks_for_somebody_elsewhere() -> None:
+def test_spawn_with_a_forged_requester_is_rejected() -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     for requester in (PidTriple("x@h", 1, 9), PidTriple(PEER, 2, 9), lab.own(1)):
@@ -135,7 +135,7 @@ def test_nobody_asks_for_somebody_elsewhere() -> None:
         ]
 
 
-def test_refusals_name_both_signatures() -> None:
+def test_signature_mismatch_error_shows_both_signatures() -> None:
     entry = object()
     functions = {
         ("worker", 1): (entry, "(Int)", "String"),
@@ -151,7 +151,7 @@ def test_refusals_name_both_signatures() -> None:
     assert find_function(functions, "other", 0, "()") == "undefined function other()"
 
 
-def test_the_result_counts_where_one_is_asked_for() -> None:
+def test_return_type_is_checked_when_the_request_specifies_one() -> None:
     entry = object()
     functions = {("work", 1): (entry, "(Int)", "String"), ("actor", 0): (entry, "()", "")}
     assert find_function(functions, "work", 1, "(Int)", "String") is entry

@@ -1,24 +1,24 @@
-"""Which addresses of a seed are dialled."""
+"""DNS discovery: selecting the addresses to dial."""
 
 from __future__ import annotations
 
 from meshrt.node.discovery import MAX_ADDRESSES, SKIP_LOOKUPS, Discovery
 
 
-def test_every_address_is_dialled_once_a_round_until_it_is_known() -> None:
+def test_unknown_addresses_are_dialled_once_per_lookup() -> None:
     discovery = Discovery()
     assert discovery.to_dial(["1", "2", "1"], []) == ["1", "2"]
     assert discovery.to_dial(["1", "2"], []) == ["1", "2"]
 
 
-def test_who_is_connected_is_not_dialled() -> None:
+def test_address_of_a_connected_node_is_not_dialled() -> None:
     discovery = Discovery()
     discovery.is_of("1", "a")
     assert discovery.to_dial(["1", "2"], ["a", "b"]) == ["2"]
     assert discovery.to_dial(["1", "2"], ["b"]) == ["1", "2"]
 
 
-def test_the_own_address_is_never_dialled_again() -> None:
+def test_own_address_is_not_redialled() -> None:
     discovery = Discovery()
     discovery.is_own("1")
     assert discovery.to_dial(["1", "2"], []) == ["2"]
@@ -26,14 +26,14 @@ def test_the_own_address_is_never_dialled_again() -> None:
     assert discovery.to_dial(["1"], []) == []
 
 
-def test_an_address_that_was_the_own_one_may_become_that_of_another() -> None:
+def test_own_address_is_forgotten_when_dns_stops_listing_it() -> None:
     discovery = Discovery()
     discovery.is_own("1")
     assert discovery.to_dial(["2"], []) == ["2"]
     assert discovery.to_dial(["1", "2"], []) == ["1", "2"]
 
 
-def test_one_that_is_connected_with_us_is_left_alone_until_somebody_is_lost() -> None:
+def test_already_connected_address_is_skipped_until_a_peer_is_lost() -> None:
     discovery = Discovery()
     discovery.is_connected("1", ["a", "b"])
     assert discovery.to_dial(["1"], ["a", "b"]) == []
@@ -41,19 +41,19 @@ def test_one_that_is_connected_with_us_is_left_alone_until_somebody_is_lost() ->
     assert discovery.to_dial(["1"], ["b", "c"]) == ["1"]
 
 
-def test_one_that_wrongly_believes_to_be_connected_with_us_is_asked_again() -> None:
+def test_already_connected_address_is_retried_after_several_lookups() -> None:
     discovery = Discovery()
     discovery.is_connected("1", ["a"])
     rounds = 0
     while discovery.to_dial(["1"], ["a"]) == []:
         rounds += 1
     assert rounds == SKIP_LOOKUPS
-    # Without any session it cannot be right.
+    # Without any session, the claim to be connected cannot be true.
     discovery.is_connected("2", [])
     assert discovery.to_dial(["2"], []) == ["2"]
 
 
-def test_an_address_that_comes_back_may_be_another_node() -> None:
+def test_address_is_redialled_when_it_reappears_in_dns() -> None:
     discovery = Discovery()
     discovery.is_of("1", "a")
     discovery.is_connected("2", ["a"])
@@ -61,12 +61,12 @@ def test_an_address_that_comes_back_may_be_another_node() -> None:
     assert discovery.to_dial(["1", "2"], ["a"]) == ["1", "2"]
 
 
-def test_a_seed_with_very_many_addresses_is_cut() -> None:
+def test_long_address_list_is_truncated() -> None:
     addresses = [str(number) for number in range(MAX_ADDRESSES + 10)]
     assert Discovery().to_dial(addresses, []) == addresses[:MAX_ADDRESSES]
 
 
-def test_only_news_is_said() -> None:
+def test_lookup_result_is_logged_only_when_it_changes() -> None:
     discovery = Discovery()
     assert discovery.status_change("s", 1, []) == "discovery: s has 1 address"
     assert discovery.status_change("s", 1, []) is None

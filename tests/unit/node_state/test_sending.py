@@ -1,5 +1,4 @@
-"""What the pid of a process elsewhere does with messages: into the outbox of the connection, or to
-whoever knows what to do."""
+"""Sending to a remote pid: the fast path through the outbox, and the slow path through `Sender`."""
 
 from __future__ import annotations
 
@@ -23,7 +22,7 @@ NAME, CREATION = "p@h", 9
 
 
 class Line:
-    """A connection that nobody writes before `arrived`."""
+    """A fake connection that buffers all messages until `arrived` decodes them."""
 
     def __init__(self) -> None:
         codec = MessageCodec(TermCodec(lambda value: None, lambda triple: triple))
@@ -53,7 +52,7 @@ class Line:
 
 
 class Host:
-    """A node with one session, or none; its own cluster."""
+    """A stub node with at most one session. It also serves as its own cluster and session."""
 
     def __init__(self, line: Line | None) -> None:
         self.connection = line
@@ -78,7 +77,7 @@ def remote(host: Any, number: int = 5) -> RemotePid:
 
 
 @pytest.mark.usefixtures("process")
-def test_only_the_first_and_one_in_an_outbox_go_all_the_way() -> None:
+def test_only_the_first_message_of_each_batch_takes_the_slow_path() -> None:
     line = Line()
     pid = remote(Host(line))
     values = [(number, "x") for number in range(1 + 3 * MAX_MESSAGES)]
@@ -89,7 +88,7 @@ def test_only_the_first_and_one_in_an_outbox_go_all_the_way() -> None:
 
 
 @pytest.mark.usefixtures("process")
-def test_so_it_is_with_messages_to_several_processes() -> None:
+def test_messages_to_several_processes_share_a_batch() -> None:
     line = Line()
     host = Host(line)
     pids = [remote(host, number) for number in (5, 6, 7)]
@@ -104,7 +103,7 @@ def test_so_it_is_with_messages_to_several_processes() -> None:
 
 
 @pytest.mark.usefixtures("process")
-def test_after_a_write_a_message_goes_all_the_way() -> None:
+def test_first_message_after_a_write_takes_the_slow_path() -> None:
     line = Line()
     pid = remote(Host(line))
     for value in range(4):
@@ -117,7 +116,7 @@ def test_after_a_write_a_message_goes_all_the_way() -> None:
 
 
 @pytest.mark.usefixtures("process")
-def test_equal_pids_and_others_share_the_line_in_order() -> None:
+def test_order_is_preserved_across_pid_objects() -> None:
     line = Line()
     host = Host(line)
     one, same, other = remote(host), remote(host), remote(host, 6)
@@ -128,7 +127,7 @@ def test_equal_pids_and_others_share_the_line_in_order() -> None:
 
 @pytest.mark.usefixtures("process")
 @pytest.mark.parametrize("size", [SMALL_TERM - 10, SMALL_TERM, 5_000, 100_000])
-def test_a_long_one_among_small_ones(size: int) -> None:
+def test_large_message_stays_in_order_among_small_ones(size: int) -> None:
     line = Line()
     pid = remote(Host(line))
     values = [1, 2, 3, "x" * size, 4, 5, 6]
@@ -138,7 +137,7 @@ def test_a_long_one_among_small_ones(size: int) -> None:
 
 
 @pytest.mark.usefixtures("process")
-def test_what_cannot_be_sent_fails_its_sender_at_once() -> None:
+def test_unsendable_value_panics_the_sender_immediately() -> None:
     line = Line()
     pid = remote(Host(line))
     for value in range(4):
@@ -155,7 +154,7 @@ def test_what_cannot_be_sent_fails_its_sender_at_once() -> None:
     assert line.arrived() == [0, 1, 2, 3, *["after it"] * 4]
 
 
-def test_what_a_timer_cannot_send_is_reported() -> None:
+def test_unsendable_value_from_a_timer_is_logged() -> None:
     line = Line()
     host = Host(line)
     pid = remote(host)
@@ -166,7 +165,7 @@ def test_what_a_timer_cannot_send_is_reported() -> None:
 
 
 @pytest.mark.usefixtures("process")
-def test_without_a_session_messages_are_lost() -> None:
+def test_messages_are_dropped_without_a_session() -> None:
     host = Host(None)
     pid = remote(host)
     pid.send(1)
@@ -174,29 +173,29 @@ def test_without_a_session_messages_are_lost() -> None:
     pid.send(2)
     pid.send(3)
     host.connection = None
-    # The connection closes its outbox when it ends.
+    # A real connection closes its outbox when it is closed.
     line.writer.close_outbox()
     pid.send(4)
     assert line.arrived() == [2, 3]
 
 
-def test_who_fills_the_connection_is_held_up_however_small_the_messages_are(process: Any) -> None:
+def test_backpressure_also_applies_to_small_messages(process: Any) -> None:
     line = Line()
     pid = remote(Host(line))
     for value in range(10):
         pid.send(value)
 
-    class HeldUp(Exception):
+    class Parked(Exception):
         pass
 
-    def hold_up(sender: object, connection: object) -> None:
-        raise HeldUp
+    def park(sender: object, connection: object) -> None:
+        raise Parked
 
     sender: Any = pid.router.send.__self__  # type: ignore[attr-defined]
-    sender._park = hold_up
+    sender._park = park
     line.full = True
     sent = 10
-    with pytest.raises(HeldUp):
+    with pytest.raises(Parked):
         for sent in range(10, 10 + 2 * MAX_MESSAGES):
             pid.send(sent)
     assert sent <= 10 + MAX_MESSAGES

@@ -1,4 +1,4 @@
-"""How two nodes come together and part."""
+"""The session state machine: connecting and disconnecting two nodes."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ LOWER, HIGHER = "a@h", "z@h"
 SYNCED = RegistrySync((), True)
 
 
-def test_connecting_returns_when_the_names_of_the_peer_are_known() -> None:
+def test_connect_returns_after_the_registry_sync() -> None:
     lab = Lab()
     key = lab.connect(HIGHER)
     (dial,) = lab.every(do.Dial)
@@ -53,7 +53,7 @@ def test_several_callers_share_one_dial() -> None:
 @pytest.mark.parametrize(
     ("outcome", "code"), [(Outcome.NO_ANSWER, NO_ANSWER), (Outcome.REFUSED, REFUSED)]
 )
-def test_dials_that_fail(outcome: Outcome, code: int) -> None:
+def test_failed_dial_returns_an_error_code_and_is_logged(outcome: Outcome, code: int) -> None:
     lab = Lab()
     key = lab.connect(HIGHER)
     (dial,) = lab.every(do.Dial)
@@ -64,18 +64,18 @@ def test_dials_that_fail(outcome: Outcome, code: int) -> None:
     assert lab.cluster.next_deadline(lab.now) is None
 
 
-def test_the_outcome_of_an_overtaken_dial_changes_nothing() -> None:
+def test_failure_of_a_superseded_dial_is_ignored() -> None:
     lab = Lab()
     first = lab.connect(LOWER)
     (dial,) = lab.every(do.Dial)
-    # The peer sorts lower, so its own dial is let in meanwhile.
+    # The peer has the lower name, so its concurrent dial is accepted.
     connection = lab.connection(LOWER)
     lab.cluster.dial_did_fail(LOWER, dial.attempt, Outcome.SUPERSEDED, "connecting", lab.now)
     lab.hear(connection, SYNCED)
     assert lab.results() == {first: CONNECTED}
 
 
-def test_without_a_node_there_is_no_connection() -> None:
+def test_connect_fails_if_the_node_is_not_started() -> None:
     lab = Lab()
     lab.cluster.stop("test", lab.now)
     lab.take()
@@ -83,7 +83,7 @@ def test_without_a_node_there_is_no_connection() -> None:
     assert lab.results() == {key: NOT_STARTED}
 
 
-def test_connecting_to_oneself() -> None:
+def test_connect_to_the_local_node_succeeds_without_a_session() -> None:
     lab = Lab()
     key = lab.connect(NAME)
     assert lab.results() == {key: CONNECTED}
@@ -91,7 +91,7 @@ def test_connecting_to_oneself() -> None:
     assert lab.refuses(NAME) is Rejection.OWN_NAME
 
 
-def test_of_simultaneous_dials_that_of_the_lower_name_wins() -> None:
+def test_lower_name_wins_simultaneous_dials() -> None:
     lab = Lab()
     lab.connect(HIGHER)
     lab.connect(LOWER)
@@ -99,7 +99,7 @@ def test_of_simultaneous_dials_that_of_the_lower_name_wins() -> None:
     assert lab.refuses(LOWER) is None
 
 
-def test_a_dial_that_gave_way_waits_for_that_of_the_peer() -> None:
+def test_losing_dial_waits_for_the_incoming_connection() -> None:
     lab = Lab()
     key = lab.connect(LOWER)
     (dial,) = lab.every(do.Dial)
@@ -110,7 +110,7 @@ def test_a_dial_that_gave_way_waits_for_that_of_the_peer() -> None:
     assert lab.results() == {key: CONNECTED}
 
 
-def test_a_dial_that_gave_way_is_repeated_and_given_up_in_the_end() -> None:
+def test_losing_dial_is_retried_until_the_connect_timeout() -> None:
     lab = Lab()
     key = lab.connect(LOWER)
     dials = 0
@@ -127,15 +127,15 @@ def test_a_dial_that_gave_way_is_repeated_and_given_up_in_the_end() -> None:
                 assert dials > 10
                 return
         lab.wait(0.3)
-    raise AssertionError("never given up")
+    raise AssertionError("the connect never timed out")
 
 
-def test_while_the_peer_is_let_in_it_is_not_dialled() -> None:
+def test_peer_is_not_dialled_while_its_handshake_completes() -> None:
     lab = Lab()
     assert lab.cluster.confirm(HIGHER, 1, lab.now) is None
     key = lab.connect(HIGHER)
     assert lab.every(do.Dial) == []
-    # Its connection was lost with the last message of the handshake.
+    # The incoming connection fails during the last handshake message, so this node dials.
     lab.wait(0.5)
     assert len(lab.every(do.Dial)) == 1
     connection = lab.connection(HIGHER, dialled=True)
@@ -143,7 +143,7 @@ def test_while_the_peer_is_let_in_it_is_not_dialled() -> None:
     assert lab.results() == {key: CONNECTED}
 
 
-def test_a_second_connection_of_the_same_incarnation_is_turned_away() -> None:
+def test_second_connection_from_the_same_incarnation_is_rejected() -> None:
     lab = Lab()
     first = lab.peer(HIGHER)
     assert lab.refuses(HIGHER) is Rejection.CONNECTED
@@ -156,7 +156,7 @@ def test_a_second_connection_of_the_same_incarnation_is_turned_away() -> None:
     assert lab.cluster.nodes() == [HIGHER]
 
 
-def test_a_dead_connection_is_no_obstacle() -> None:
+def test_closed_connection_does_not_block_a_new_one() -> None:
     lab = Lab()
     first = lab.peer(HIGHER)
     first.closed = True
@@ -164,7 +164,7 @@ def test_a_dead_connection_is_no_obstacle() -> None:
     assert lab.cluster.nodes() == []
 
 
-def test_another_incarnation_ends_the_session_of_a_silent_one_first() -> None:
+def test_new_incarnation_replaces_an_unresponsive_one() -> None:
     lab = Lab()
     old = lab.peer(HIGHER, 1)
     lab.cluster.monitor_node(1, HIGHER)
@@ -185,13 +185,13 @@ def test_another_incarnation_ends_the_session_of_a_silent_one_first() -> None:
     assert lab.cluster.nodes() == []
     lab.hear(new, SYNCED)
     assert [effect.kind for effect in lab.every(do.Notify)] == ["nodeup"]
-    # The old connection ends, and nobody cares.
+    # Losing the old connection has no further effect.
     lab.lose(old)
     assert lab.take() == []
     assert lab.cluster.nodes() == [HIGHER]
 
 
-def test_a_live_peer_keeps_its_place() -> None:
+def test_responsive_peer_is_not_replaced_by_a_duplicate() -> None:
     lab = Lab()
     first = lab.peer(HIGHER, 1)
     reports = []
@@ -205,14 +205,14 @@ def test_a_live_peer_keeps_its_place() -> None:
         reports += lab.every(do.Report)
     assert len(reports) == 1
     assert HIGHER in reports[0].text
-    # One that this node has dialled at the same time must go as well.
+    # An outgoing connection to the duplicate is closed too.
     second = FakeConnection(HIGHER, 2, lab.now, dialled=True)
     lab.cluster.connection_up(second, lab.now)
     assert [close.connection for close in lab.every(do.Close)] == [second]
     assert lab.cluster.nodes() == [HIGHER]
 
 
-def test_who_is_refused_for_its_name_says_so_once_and_tries_less_and_less_often() -> None:
+def test_node_rejected_as_a_duplicate_logs_once_and_backs_off() -> None:
     lab = Lab()
     for name in (LOWER, HIGHER):
         lab.lose(lab.peer(name))
@@ -226,7 +226,7 @@ def test_who_is_refused_for_its_name_says_so_once_and_tries_less_and_less_often(
                 lab.cluster.dial_did_fail(
                     effect.name, effect.attempt, Outcome.NAME_IN_USE, "your name", lab.now
                 )
-            # Nor do others have to hear that it cannot reach them.
+            # The node does not announce these failures to other peers.
             assert not isinstance(effect, do.Transmit)
             if isinstance(effect, do.Report):
                 reports.append(effect.text)
@@ -235,7 +235,7 @@ def test_who_is_refused_for_its_name_says_so_once_and_tries_less_and_less_often(
     assert 4 < len(times) < 20
 
 
-def test_the_end_of_a_session_before_it_is_ready() -> None:
+def test_connection_loss_before_the_sync_fails_connect_without_nodedown() -> None:
     lab = Lab()
     key = lab.connect(HIGHER)
     connection = lab.connection(HIGHER, dialled=True)
@@ -247,7 +247,7 @@ def test_the_end_of_a_session_before_it_is_ready() -> None:
     assert not [effect for effect in effects if isinstance(effect, do.Notify)]
 
 
-def test_a_peer_that_never_says_its_names() -> None:
+def test_connect_times_out_without_a_registry_sync() -> None:
     lab = Lab()
     key = lab.connect(HIGHER)
     lab.connection(HIGHER, dialled=True).last_received = 1e9
@@ -256,7 +256,7 @@ def test_a_peer_that_never_says_its_names() -> None:
     assert lab.results() == {key: REFUSED}
 
 
-def test_a_goodbye_ends_the_session_without_a_line() -> None:
+def test_goodbye_closes_the_session_without_logging() -> None:
     lab = Lab()
     connection = lab.peer(HIGHER)
     lab.cluster.monitor_node(1, HIGHER)
@@ -268,7 +268,7 @@ def test_a_goodbye_ends_the_session_without_a_line() -> None:
     assert lab.every(do.Dial) == []
 
 
-def test_stopping_answers_everybody_and_forgets_everything() -> None:
+def test_stop_resolves_pending_calls_and_resets_the_state() -> None:
     lab = Lab()
     connection = lab.peer(LOWER)
     waiting = lab.connect(HIGHER)
@@ -289,7 +289,7 @@ def test_stopping_answers_everybody_and_forgets_everything() -> None:
     assert results[spawning] is None
     assert registering in results
     assert lab.cluster.next_deadline(lab.now) in (None, lab.cluster._heartbeat_at)
-    # And it can be started again, under another name.
+    # The node can be restarted under a different name.
     lab.cluster.start("again@h", 5, lab.now)
     again = lab.connect(LOWER)
     assert len(lab.every(do.Dial)) == 1
@@ -298,12 +298,12 @@ def test_stopping_answers_everybody_and_forgets_everything() -> None:
     assert lab.results() == {again: CONNECTED}
 
 
-def test_a_discovered_node_is_as_good_as_a_dialled_one() -> None:
+def test_discovered_node_connects_like_a_dialled_one() -> None:
     lab = Lab()
     attempt = lab.cluster.meet(HIGHER, lab.now)
     assert attempt is not None
     assert lab.take() == []
-    # From now on it is a dial like any other.
+    # From here on, the attempt behaves like any other dial.
     assert lab.refuses(HIGHER) is Rejection.CONNECTING
     assert lab.cluster.meet(HIGHER, lab.now) is None
     key = lab.connect(HIGHER)
@@ -313,7 +313,7 @@ def test_a_discovered_node_is_as_good_as_a_dialled_one() -> None:
     assert lab.cluster.meet(HIGHER, lab.now) is None
 
 
-def test_a_discovered_node_that_does_not_let_us_in() -> None:
+def test_rejection_by_a_discovered_node_is_not_retried_or_logged() -> None:
     lab = Lab()
     attempt = lab.cluster.meet(HIGHER, lab.now)
     assert attempt is not None
@@ -323,13 +323,13 @@ def test_a_discovered_node_that_does_not_let_us_in() -> None:
     assert lab.cluster.meet(HIGHER, lab.now) not in (None, attempt)
 
 
-def test_whoever_claims_a_name_at_a_discovered_address_keeps_nobody_from_it() -> None:
+def test_impostor_at_a_discovered_address_does_not_block_connect() -> None:
     lab = Lab()
     attempt = lab.cluster.meet(HIGHER, lab.now)
     assert attempt is not None
     key = lab.connect(HIGHER)
     assert lab.take() == []
-    # It was somebody else: those who want the node get it at the address in its name.
+    # The host was an impostor, so the pending connect dials the address in the node name.
     lab.cluster.dial_did_fail(HIGHER, attempt, Outcome.REFUSED, "no proof", lab.now)
     lab.wait(RETRY_AFTER)
     (dial,) = lab.every(do.Dial)
@@ -339,7 +339,7 @@ def test_whoever_claims_a_name_at_a_discovered_address_keeps_nobody_from_it() ->
 
 
 @pytest.mark.parametrize("outcome", list(Outcome))
-def test_nobody_is_dialled_because_of_what_a_stranger_claims(outcome: Outcome) -> None:
+def test_unauthenticated_name_claim_triggers_no_dial(outcome: Outcome) -> None:
     lab = Lab()
     attempt = lab.cluster.meet(HIGHER, lab.now)
     assert attempt is not None
@@ -350,8 +350,8 @@ def test_nobody_is_dialled_because_of_what_a_stranger_claims(outcome: Outcome) -
     assert [type(effect) for effect in effects] == [do.Report] * (outcome is Outcome.NAME_IN_USE)
 
 
-def test_nodes_that_discover_each_other_at_once_get_one_connection() -> None:
-    """Whatever the order in which the messages of two handshakes cross."""
+def test_simultaneous_discovery_creates_one_connection() -> None:
+    """This holds for either interleaving of the two handshakes."""
     for both_meet_first in (False, True):
         lower, higher = Lab(), Lab()
         for lab, name in ((lower, LOWER), (higher, HIGHER)):
@@ -362,24 +362,24 @@ def test_nodes_that_discover_each_other_at_once_get_one_connection() -> None:
         assert higher.cluster.meet(LOWER, higher.now) is not None
         if both_meet_first:
             assert lower.cluster.meet(HIGHER, lower.now) is not None
-            # The proof of the higher one comes too late, that of the lower one counts.
+            # The higher-named node's proof arrives too late, so the lower-named node's dial wins.
             assert lower.cluster.confirm(HIGHER, 1, lower.now) is Rejection.CONNECTING
             assert higher.cluster.confirm(LOWER, 1, higher.now) is None
         else:
             assert lower.cluster.confirm(HIGHER, 1, lower.now) is None
-            # The challenge from the higher one comes too late.
+            # The higher-named node's challenge arrives too late.
             assert lower.cluster.meet(HIGHER, lower.now) is None
 
 
-def test_the_table_of_transitions_is_closed() -> None:
-    """Every state can be reached and left, and has an answer to being wanted."""
+def test_transition_table_is_complete() -> None:
+    """Every state can be entered and left, and handles the `WANTED` event."""
     reached = {after for after, _ in TRANSITIONS.values()} | {State.ABSENT}
     left = {state for (state, _), (after, _) in TRANSITIONS.items() if after is not state}
     assert reached == left == set(State)
     assert {state for state, event in TRANSITIONS if event is Event.WANTED} == set(State)
 
 
-def test_the_list_of_nodes_is_sorted() -> None:
+def test_node_list_is_sorted() -> None:
     lab = Lab()
     for name in (HIGHER, LOWER, "m2@h"):
         lab.peer(name)

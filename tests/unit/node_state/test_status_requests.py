@@ -1,4 +1,4 @@
-"""What a tool is told of a node, and when."""
+"""Status requests from CLI tools: the node pings its peers before it replies."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.unit.node_state.node_lab import FakeConnection, Lab
 
 
 def ask(lab: Lab) -> tuple[FakeConnection, dict[str, Ping]]:
-    """A tool asks: its connection, and what peers are sent."""
+    """Simulate a status request. Return the tool's connection and the ping sent to each peer."""
     tool = FakeConnection("tool@h:1", 1, lab.now)
     lab.cluster.request_status(tool, 7, lab.now)
     pings: dict[str, Ping] = {}
@@ -26,14 +26,14 @@ def ask(lab: Lab) -> tuple[FakeConnection, dict[str, Ping]]:
     return tool, pings
 
 
-def test_without_peers_the_answer_comes_at_once() -> None:
+def test_status_is_sent_immediately_without_peers() -> None:
     lab = Lab()
     tool = FakeConnection("tool@h:1", 1, lab.now)
     lab.cluster.request_status(tool, 7, lab.now)
     assert lab.take() == [do.SendStatus(tool, 7)]
 
 
-def test_the_answer_comes_when_all_peers_have_answered() -> None:
+def test_status_is_sent_when_all_peers_have_replied() -> None:
     lab = Lab()
     p, q = lab.peer("p@h"), lab.peer("q@h")
     tool, pings = ask(lab)
@@ -50,7 +50,7 @@ def test_the_answer_comes_when_all_peers_have_answered() -> None:
     assert trips == {"p@h": 0.25, "q@h": 0.5}
 
 
-def test_a_peer_that_does_not_answer_is_not_waited_for() -> None:
+def test_status_is_sent_after_the_ping_timeout() -> None:
     lab = Lab()
     p, q = lab.peer("p@h"), lab.peer("q@h")
     tool, pings = ask(lab)
@@ -58,7 +58,7 @@ def test_a_peer_that_does_not_answer_is_not_waited_for() -> None:
     lab.wait(PING_TIMEOUT)
     assert lab.every(do.SendStatus) == [do.SendStatus(tool, 7)]
     assert [session.round_trip for session in lab.cluster.sessions.all()] == [0.0, None]
-    # Its answer to the next question counts again, and the late one does not.
+    # The peer's pong for the next request counts, but its late pong for this one does not.
     tool, later = ask(lab)
     lab.hear(q, Pong(pings["q@h"].token))
     lab.hear(p, Pong(later["p@h"].token))
@@ -67,7 +67,7 @@ def test_a_peer_that_does_not_answer_is_not_waited_for() -> None:
     assert lab.take() == [do.SendStatus(tool, 7)]
 
 
-def test_a_peer_that_is_lost_is_not_waited_for() -> None:
+def test_status_does_not_wait_for_a_lost_peer() -> None:
     lab = Lab()
     peer = lab.peer("p@h")
     tool, _ = ask(lab)
@@ -75,24 +75,24 @@ def test_a_peer_that_is_lost_is_not_waited_for() -> None:
     assert lab.every(do.SendStatus) == [do.SendStatus(tool, 7)]
 
 
-def test_a_tool_that_asks_again_before_it_is_answered_is_sent_away() -> None:
-    """Each question is one to all peers, too."""
+def test_tool_is_disconnected_for_a_second_concurrent_request() -> None:
+    """Each request pings all peers, so a tool could otherwise amplify its traffic."""
 
     async def ask() -> None:
         lab = Lab()
         lab.peer("silent@h")
         host: Any = SimpleNamespace(cluster=lab.cluster, flush=lambda: None)
-        desk = AdminServer(host)
+        server = AdminServer(host)
         first, second = FakeConnection("t@h", 1, lab.now), FakeConnection("u@h", 1, lab.now)
-        desk.messages_received(first, [StatusRequest(1)])
-        desk.messages_received(second, [StatusRequest(1)])
+        server.messages_received(first, [StatusRequest(1)])
+        server.messages_received(second, [StatusRequest(1)])
         assert len(lab.sent(Ping)) == 2
-        desk.messages_received(first, [StatusRequest(2)])
+        server.messages_received(first, [StatusRequest(2)])
         assert lab.sent(Ping) == []
         assert (first.closed, second.closed) == (True, False)
-        # Nothing is kept of it.
-        desk.connection_lost(first, "")
-        desk.connection_lost(second, "")
-        assert desk._asked == set()
+        # No state remains after the tools disconnect.
+        server.connection_lost(first, "")
+        server.connection_lost(second, "")
+        assert server._asked == set()
 
     trio.run(ask)

@@ -1,4 +1,4 @@
-"""Requests of which many are under way at once."""
+"""Timeouts for many concurrent requests to one peer."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from meshrt.node.state.timeouts import Timeouts
 from tests.unit.node_state.node_lab import Lab
 
 
-def test_who_answers_one_after_the_other_is_not_late() -> None:
+def test_each_reply_extends_the_deadline_of_pending_requests() -> None:
     lab = Lab()
     lab.peer("a@h")
     session = lab.cluster.sessions.find("a@h")
@@ -17,10 +17,10 @@ def test_who_answers_one_after_the_other_is_not_late() -> None:
     assert timeouts.next_deadline() == 10.0
     timeouts.end(session, 2, 9.0)
     assert (timeouts.overdue(18.0), timeouts.next_deadline()) == ([], 19.0)
-    # Nobody waits any more, but there was no answer.
+    # A request that is cancelled without a reply does not extend the deadline.
     timeouts.end(session, 0)
     assert timeouts.overdue(19.0) == [1, 3]
     assert timeouts.next_deadline() is None
-    # The next one has all the time again.
+    # The next request starts with the full timeout.
     timeouts.begin(session, 5, 20.0)
     assert timeouts.next_deadline() == 30.0

@@ -1,4 +1,4 @@
-"""Messages through a writer and a reader of frames."""
+"""Helpers that pass messages from a `FrameWriter` to a `FrameReader`."""
 
 from __future__ import annotations
 
@@ -9,17 +9,17 @@ from meshrt.node.wire.terms import TermCodec
 
 
 def make_codec() -> MessageCodec:
-    """One that knows no pids."""
+    """Return a codec that does not recognize any value as a pid."""
     return MessageCodec(TermCodec(lambda value: None, lambda triple: triple))
 
 
 def never(name: str, message: Message) -> None:
-    """For a reader that meets nothing unknown."""
+    """Fail the test. Use this as the unknown-type callback when all types should be known."""
     raise AssertionError(name)
 
 
 def drain(writer: FrameWriter, reader: FrameReader) -> list[Message]:
-    """What the reader makes of all that the writer has."""
+    """Feed all of the writer's output to the reader, and return the decoded messages."""
     received: list[Message] = []
     while data := writer.next_write():
         assert len(data) <= 65_536
@@ -29,7 +29,7 @@ def drain(writer: FrameWriter, reader: FrameReader) -> list[Message]:
 
 
 def each(messages: list[Message]) -> list[Message]:
-    """With what was sent in a row one by one."""
+    """Return `messages` with each `SendMany` expanded into individual `Send` messages."""
     apart: list[Message] = []
     for message in messages:
         if isinstance(message, SendMany):

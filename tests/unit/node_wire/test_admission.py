@@ -61,7 +61,7 @@ def test_flood_exhausts_only_its_own_rate(member: str, attacker: Callable[[int],
     assert try_handshake(admission, member)
 
 
-def test_members_behind_one_address_keep_half_of_the_slots() -> None:
+def test_members_sharing_one_address_retain_half_of_the_slots() -> None:
     admission: Admission[object] = Admission()
     for number in FLOOD:
         admission.add(number, "10.0.0.2")

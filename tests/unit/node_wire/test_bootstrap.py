@@ -1,4 +1,4 @@
-"""What a node is told by its environment."""
+"""Node configuration from environment variables."""
 
 from __future__ import annotations
 
@@ -21,12 +21,12 @@ def named(**environment: str) -> str:
     return plan({**COOKIE, **environment}, "box").name
 
 
-def test_nothing_is_asked_for() -> None:
+def test_plan_is_empty_without_cluster_variables() -> None:
     assert plan({}, "box") == Plan()
     assert plan({"MESH_NODE_NAME": " ", "PATH": "/bin", **FLY}, "box") == Plan()
 
 
-def test_the_name_is_the_explicit_one_that_of_the_provider_or_that_of_the_machine() -> None:
+def test_node_name_comes_from_variable_then_fly_then_hostname() -> None:
     assert named() == "box@box:4370"
     assert named(MESH_NODE_HOST="10.0.0.5") == "box@10.0.0.5:4370"
     assert named(MESH_NODE_HOST="fd00::1") == "box@[fd00::1]:4370"
@@ -36,12 +36,12 @@ def test_the_name_is_the_explicit_one_that_of_the_provider_or_that_of_the_machin
     assert named(**FLY, MESH_NODE_NAME="a@h:4370") == "a@h:4370"
 
 
-def test_all_that_is_asked_for() -> None:
+def test_complete_configuration_is_read() -> None:
     environment = {**COOKIE, "MESH_CLUSTER_PORT": "5000", "MESH_NODE_NAME": "a@h:5000"}
     assert plan(environment, "box") == Plan("a@h:5000", "c", "peers.local", 5000)
 
 
-def test_the_cookie_from_a_file(tmp_path: Path) -> None:
+def test_cookie_is_read_from_a_private_file(tmp_path: Path) -> None:
     path = tmp_path / "cookie"
     path.write_text("of the file\n")
     path.chmod(0o600)
@@ -69,12 +69,14 @@ def test_the_cookie_from_a_file(tmp_path: Path) -> None:
         ({**COOKIE, "MESH_CLUSTER_PORT": "x"}, "not a number"),
     ],
 )
-def test_half_of_a_configuration_is_an_error(environment: dict[str, str], why: str) -> None:
+def test_incomplete_or_invalid_configuration_is_an_error(
+    environment: dict[str, str], why: str
+) -> None:
     with pytest.raises(BadEnvironment, match=why):
         plan(environment, "box")
 
 
-def test_the_interval() -> None:
+def test_discovery_interval_defaults_to_5_seconds() -> None:
     assert discovery_interval({}) == 5.0
     assert discovery_interval({"MESH_DISCOVERY_INTERVAL_MS": "200"}) == 0.2
     for nonsense in ("0", "-1", "x", ""):

@@ -1,4 +1,4 @@
-"""When it is worth while to poll for what a peer sends, and when not."""
+"""The adaptive policy that decides when a connection busy-polls for incoming data."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ def in_conversation() -> Polling:
 
 
 def rest(polling: Polling, now: float) -> float:
-    """How long it rests from `now` on, by looking every millisecond."""
+    """Return the length of the backoff that starts at `now`, in seconds, to within 1 ms."""
     began = now
     while polling.end(now) <= now:
         now += 0.001
@@ -27,19 +27,19 @@ def miss(polling: Polling, now: float, times: int = MISSES) -> None:
         polling.record_miss(now)
 
 
-def test_it_lasts_a_fraction_of_a_millisecond() -> None:
+def test_polling_lasts_less_than_a_millisecond() -> None:
     assert 0 < LONGEST < 0.001
     assert in_conversation().end(7.0) == 7.0 + LONGEST
 
 
-def test_a_peer_that_answers_in_time_is_looked_out_for_always() -> None:
+def test_polling_continues_while_it_succeeds() -> None:
     polling = in_conversation()
     for now in range(1000):
         assert polling.end(now) > now
         polling.record_hit()
 
 
-def test_after_some_misses_there_is_a_rest_that_grows() -> None:
+def test_repeated_misses_cause_a_growing_backoff() -> None:
     polling = in_conversation()
     rests = []
     now = 100.0
@@ -50,11 +50,11 @@ def test_after_some_misses_there_is_a_rest_that_grows() -> None:
     assert 0.005 < rests[0] < 0.02
     assert all(later >= earlier for earlier, later in pairwise(rests))
     assert rests[-1] == rests[-2]
-    # Three times in a second at the most: a thousandth of a processor.
+    # At the maximum backoff, about three polls per second use 0.1% of a CPU.
     assert 0.9 < rests[-1] < 1.1
 
 
-def test_answers_in_time_make_misses_good() -> None:
+def test_successes_offset_misses() -> None:
     polling = in_conversation()
     for _ in range(100):
         miss(polling, 1.0, MISSES - 1)
@@ -63,7 +63,7 @@ def test_answers_in_time_make_misses_good() -> None:
     assert polling.end(1.0) > 1.0
 
 
-def test_answers_in_time_shorten_the_rest_little_by_little() -> None:
+def test_successes_shorten_the_backoff_gradually() -> None:
     polling = in_conversation()
     now = 100.0
     for _ in range(8):
@@ -79,7 +79,7 @@ def test_answers_in_time_shorten_the_rest_little_by_little() -> None:
     assert rest(polling, now) < 0.02
 
 
-def test_there_is_none_for_who_speaks_now_and_then() -> None:
+def test_polling_is_disabled_for_infrequent_messages() -> None:
     polling = Polling()
     assert polling.end(7.0) == 7.0
     for wait, worth in ((15.0, False), (RAPID_GAP / 2, True), (RAPID_GAP, False), (0.0, True)):

@@ -1,4 +1,4 @@
-"""Certificates of an authority: who gets through TLS, and which files do not serve."""
+"""Mutual TLS with a certificate authority: peer verification and invalid certificate files."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ from meshrt.node.wire.self_signed import Credentials, client_context, hash_of, m
 from tests.support.certificates import TestAuthority
 
 
-def shake_hands(server: ssl.SSLContext, client: ssl.SSLContext) -> ssl.SSLObject:
-    """The client's end, when both have agreed. Raises SSLError."""
+def tls_handshake(server: ssl.SSLContext, client: ssl.SSLContext) -> ssl.SSLObject:
+    """Run a TLS handshake in memory, and return the client side. Raise `SSLError` on failure."""
     to_client, to_server = ssl.MemoryBIO(), ssl.MemoryBIO()
     near = client.wrap_bio(to_client, to_server, server_hostname="mesh-node")
     far = server.wrap_bio(to_server, to_client, server_side=True)
@@ -37,30 +37,32 @@ def of(environment: dict[str, str]) -> Authority:
     return found
 
 
-def test_members_get_through(ours: TestAuthority) -> None:
+def test_certificates_from_the_same_ca_are_accepted(ours: TestAuthority) -> None:
     a, b = of(ours.environment("a")), of(ours.environment("b"))
     credentials: Credentials = a.credentials()
-    near = shake_hands(credentials.server_context, b.client_context())
+    near = tls_handshake(credentials.server_context, b.client_context())
     assert near.version() == "TLSv1.3"
     der = near.getpeercert(binary_form=True)
     assert der is not None
     assert hash_of(der) == credentials.certificate_hash
 
 
-def test_strangers_do_not(ours: TestAuthority, tmp_path: Path) -> None:
+def test_missing_or_untrusted_certificates_are_rejected(
+    ours: TestAuthority, tmp_path: Path
+) -> None:
     a = of(ours.environment("a"))
     other = of(TestAuthority(tmp_path / "other", "other").environment("b"))
     server = a.credentials().server_context
     for client in (client_context(), other.client_context()):
         with pytest.raises(ssl.SSLError):
-            shake_hands(server, client)
-    # Nor does a node let itself be received by one.
+            tls_handshake(server, client)
+    # The client also rejects an untrusted server.
     for stranger in (make_credentials(), other.credentials()):
         with pytest.raises(ssl.SSLError):
-            shake_hands(stranger.server_context, a.client_context())
+            tls_handshake(stranger.server_context, a.client_context())
 
 
-def test_certificates_that_follow_do_not_count(ours: TestAuthority) -> None:
+def test_hash_covers_only_the_first_certificate_of_a_chain(ours: TestAuthority) -> None:
     environment = ours.environment("a")
     path = Path(environment["MESH_TLS_CERT"])
     own = hash_of(ssl.PEM_cert_to_DER_cert(path.read_text()))
@@ -68,7 +70,7 @@ def test_certificates_that_follow_do_not_count(ours: TestAuthority) -> None:
     assert of(environment).credentials().certificate_hash == own
 
 
-def test_all_or_none(ours: TestAuthority) -> None:
+def test_tls_variables_must_be_set_together(ours: TestAuthority) -> None:
     assert authority_from({}) is None
     environment = ours.environment("a")
     for name in environment:
@@ -87,7 +89,7 @@ def test_all_or_none(ours: TestAuthority) -> None:
         ("MESH_TLS_KEY", None, "MESH_TLS_KEY: .*: No such file"),
     ],
 )
-def test_files_that_do_not_serve(
+def test_missing_or_invalid_files_are_reported(
     ours: TestAuthority, name: str, content: bytes | None, why: str
 ) -> None:
     environment = ours.environment("a")
@@ -101,7 +103,7 @@ def test_files_that_do_not_serve(
             use(of(environment))
 
 
-def test_a_key_that_is_open_to_others_or_has_a_password(ours: TestAuthority) -> None:
+def test_group_readable_or_encrypted_key_is_rejected(ours: TestAuthority) -> None:
     environment = ours.environment("a")
     Path(environment["MESH_TLS_KEY"]).chmod(0o640)
     with pytest.raises(BadCertificate, match="is accessible to other users"):
@@ -110,7 +112,7 @@ def test_a_key_that_is_open_to_others_or_has_a_password(ours: TestAuthority) -> 
         of(ours.environment("b", password=b"x")).credentials()
 
 
-def test_a_key_of_another_certificate(ours: TestAuthority) -> None:
+def test_key_must_match_the_certificate(ours: TestAuthority) -> None:
     a, b = ours.environment("a"), ours.environment("b")
     with pytest.raises(BadCertificate, match="MESH_TLS_CERT"):
         of({**a, "MESH_TLS_KEY": b["MESH_TLS_KEY"]}).credentials()

@@ -1,4 +1,4 @@
-"""The cookie from the environment, and from files that only their owner can read."""
+"""Reading the cookie from an environment variable or a private file, and keeping it secret."""
 
 from __future__ import annotations
 
@@ -25,19 +25,19 @@ def file(tmp_path: Path) -> Path:
 
 
 @pytest.mark.parametrize("mode", [0o600, 0o400, 0o700])
-def test_a_file_of_the_owner(file: Path, mode: int) -> None:
+def test_owner_only_file_is_accepted(file: Path, mode: int) -> None:
     file.chmod(mode)
     assert read_cookie(str(file)) == "a secret of the cluster"
 
 
 @pytest.mark.parametrize("mode", [0o640, 0o604, 0o660, 0o601, 0o644])
-def test_a_file_that_is_open_to_others(file: Path, mode: int) -> None:
+def test_file_accessible_to_others_is_rejected(file: Path, mode: int) -> None:
     file.chmod(mode)
     with pytest.raises(NoCookie, match=f"to other users .mode {mode:o}.; use chmod 600"):
         read_cookie(str(file))
 
 
-def test_what_a_link_leads_to_counts(file: Path, tmp_path: Path) -> None:
+def test_permissions_of_the_symlink_target_are_checked(file: Path, tmp_path: Path) -> None:
     link = tmp_path / "link"
     link.symlink_to(file)
     assert read_cookie(str(link)) == "a secret of the cluster"
@@ -50,13 +50,13 @@ def test_what_a_link_leads_to_counts(file: Path, tmp_path: Path) -> None:
     ("content", "why"),
     [(b"", "is empty"), (b" \n", "is empty"), (b"\xff", "not UTF-8"), (b"x" * 4097, "longer")],
 )
-def test_what_is_no_cookie(file: Path, content: bytes, why: str) -> None:
+def test_invalid_file_content_is_rejected(file: Path, content: bytes, why: str) -> None:
     file.write_bytes(content)
     with pytest.raises(NoCookie, match=why):
         read_cookie(str(file))
 
 
-def test_what_is_no_file(tmp_path: Path) -> None:
+def test_path_must_be_a_regular_file(tmp_path: Path) -> None:
     with pytest.raises(NoCookie, match="No such file"):
         read_cookie(str(tmp_path / "none"))
     with pytest.raises(NoCookie, match="cannot read"):
@@ -69,7 +69,7 @@ def test_what_is_no_file(tmp_path: Path) -> None:
         read_cookie(str(pipe))
 
 
-def test_the_environment(file: Path) -> None:
+def test_cookie_comes_from_exactly_one_environment_variable(file: Path) -> None:
     assert cookie_from({}) is None
     assert cookie_from({"MESH_CLUSTER_COOKIE": " "}) is None
     assert cookie_from({"MESH_CLUSTER_COOKIE": " c "}) == " c "
@@ -78,8 +78,8 @@ def test_the_environment(file: Path) -> None:
         cookie_from({"MESH_CLUSTER_COOKIE": "c", "MESH_CLUSTER_COOKIE_FILE": str(file)})
 
 
-def test_the_cookie_is_in_no_text_form() -> None:
-    """What may end up in a log, a report of a defect or a debugger's window."""
+def test_cookie_is_absent_from_repr_and_str() -> None:
+    """These strings can appear in logs, bug reports and debuggers."""
     cookie = "hunter2hunter2"
     identity = Identity("a@h", 1, cookie)
     environment = {"MESH_CLUSTER_COOKIE": cookie, "MESH_DISCOVERY_SEED": "seed"}
@@ -96,9 +96,9 @@ def test_the_cookie_is_in_no_text_form() -> None:
     assert cookie not in str(caught.value)
 
 
-def test_a_cookie_that_is_no_text_is_not_quoted() -> None:
+def test_error_for_invalid_unicode_does_not_reveal_the_cookie() -> None:
     with pytest.raises(ValueError, match="the cookie is not valid Unicode") as caught:
         Identity("a@h", 1, "secret\udc80")
     assert "secret" not in str(caught.value)
-    # The encoder's own error, which knows the whole text, is not kept with it.
+    # The `UnicodeEncodeError` contains the entire cookie, so it must not be chained.
     assert caught.value.__context__ is None

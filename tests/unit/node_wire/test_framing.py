@@ -1,4 +1,4 @@
-"""Messages ↔ bytes: the catalogue, sharing of frames, pieces, and streams cut anywhere."""
+"""Message serialization and framing: validation, batching, fragmentation and partial reads."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ SAMPLES: dict[Any, Any] = {
 
 
 def sample_of(annotation: str) -> Any:
-    """A value for a field, from the annotation as `messages` spells it."""
+    """Return a sample value for a field, given its type annotation in `messages`."""
     by_name = {
         "U32": "u32", "U64": "u64", "I64": "i64", "Term": "term", "bool": bool, "str": str,
         "PidTriple": PidTriple, "WireReason": WireReason, "Entry": Entry, "Entry | None": Entry,
@@ -75,7 +75,7 @@ def sample_of(annotation: str) -> Any:
 
 def sample_message(cls: Any) -> Message:
     if cls is SendMany:
-        # Its fields depend on each other.
+        # The fields of `SendMany` must be consistent with each other.
         return SendMany(2**32 - 1, (2**63 - 1, 2, 1, 0, 7, 1), (SAMPLES["term"], 2, (3,)))
     message: Message = cls(*[sample_of(str(field.type)) for field in dataclasses.fields(cls)])
     return message
@@ -98,7 +98,7 @@ def test_every_message_round_trips(cls: type[Message]) -> None:
     assert hash(back) == hash(message)
 
 
-def test_optional_fields() -> None:
+def test_optional_fields_round_trip() -> None:
     messages = [
         RegisterVote(1, True, None),
         RegisterVote(1, False, ENTRY),
@@ -107,7 +107,7 @@ def test_optional_fields() -> None:
     assert transfer(*messages) == messages
 
 
-def test_empty_sequences() -> None:
+def test_empty_sequences_round_trip() -> None:
     messages = [
         PeerList(()),
         RegistrySync((), True),
@@ -117,7 +117,7 @@ def test_empty_sequences() -> None:
 
 
 @pytest.mark.parametrize("cls", MESSAGES.values(), ids=lambda cls: cls.__name__)
-def test_fields_are_checked(cls: type[Message]) -> None:
+def test_field_count_and_types_are_validated(cls: type[Message]) -> None:
     codec = make_codec()
     whole = msgpack.unpackb(codec.encode(sample_message(cls)), use_list=False, strict_map_key=False)
     assert whole[0] == cls.tag
@@ -135,17 +135,17 @@ def test_fields_are_checked(cls: type[Message]) -> None:
 @pytest.mark.parametrize(
     "fields", [(), 1, None, "abc", (0x7F,), ("x",), (True,), ((1,), 2), [0xF0, 1]]
 )
-def test_not_a_message(fields: Any) -> None:
+def test_value_without_a_valid_tag_is_rejected(fields: Any) -> None:
     with pytest.raises(ProtocolError):
         message_of(fields)
 
 
-def test_creation_of_send_is_32_bits() -> None:
+def test_creation_in_send_is_limited_to_32_bits() -> None:
     with pytest.raises(ProtocolError):
         message_of((Send.tag, 1, 2**32, None))
 
 
-def test_a_new_message_needs_an_annotation_that_is_known() -> None:
+def test_unsupported_field_annotation_is_rejected() -> None:
     with pytest.raises(TypeError, match="float"):
         codec_module._check_for(float)
 
@@ -162,7 +162,7 @@ def kinds(data: bytes) -> list[tuple[int, int]]:
     return found
 
 
-def test_messages_due_together_share_a_frame() -> None:
+def test_queued_messages_share_a_frame() -> None:
     writer = FrameWriter(make_codec())
     for i in range(100):
         writer.put(Send(i, 7, (7, i, "order:42")))
@@ -174,7 +174,7 @@ def test_messages_due_together_share_a_frame() -> None:
     assert writer.next_write() == b""
 
 
-def test_writes_are_at_most_64_kib_and_keep_the_order() -> None:
+def test_writes_are_at_most_64_kib_and_preserve_order() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     reader = FrameReader(codec, never)
@@ -190,7 +190,7 @@ def test_writes_are_at_most_64_kib_and_keep_the_order() -> None:
     assert writer.queued_bytes == 0
 
 
-def test_many_tiny_messages() -> None:
+def test_tiny_messages_are_batched() -> None:
     messages = [Send(1, 7, i) for i in range(10_000)]
     received = transfer(*messages)
     assert each(received) == messages
@@ -198,12 +198,12 @@ def test_many_tiny_messages() -> None:
 
 
 @pytest.mark.parametrize("size", [MAX_PAYLOAD - 9, MAX_PAYLOAD - 8, MAX_PAYLOAD - 7, 300_000])
-def test_messages_about_as_long_as_a_frame(size: int) -> None:
+def test_messages_near_the_frame_size_limit_round_trip(size: int) -> None:
     messages = [Send(1, 7, "x" * size), Send(2, 7, "y" * size), Send(3, 7, 1)]
     assert each(transfer(*messages)) == messages
 
 
-def test_a_long_message_goes_in_pieces_and_pings_pass() -> None:
+def test_large_message_is_fragmented_and_pings_overtake_it() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     reader = FrameReader(codec, never)
@@ -227,7 +227,7 @@ def test_a_long_message_goes_in_pieces_and_pings_pass() -> None:
     assert [kind for kind, _ in last] == [LAST, ONE]
 
 
-def test_what_others_send_passes_between_the_pieces_and_what_the_sender_sends_does_not() -> None:
+def test_only_other_senders_overtake_a_fragmented_message() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     reader = FrameReader(codec, never)
@@ -254,7 +254,7 @@ def test_what_others_send_passes_between_the_pieces_and_what_the_sender_sends_do
     assert writer.queued_bytes == 0
 
 
-def test_long_messages_and_a_stream_of_short_ones_share_the_line() -> None:
+def test_stream_of_small_messages_does_not_starve_a_large_one() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     reader = FrameReader(codec, never)
@@ -262,7 +262,7 @@ def test_long_messages_and_a_stream_of_short_ones_share_the_line() -> None:
     received: list[Message] = []
     writes = 0
     while not any(m.message != "short" for m in received if isinstance(m, Send)):
-        # There is always something short to send.
+        # Ensure that small messages are always queued.
         for _ in range(200):
             writer.put(Send(9, 7, "short"), 2)
         received += each(reader.receive(writer.next_write()))
@@ -272,7 +272,7 @@ def test_long_messages_and_a_stream_of_short_ones_share_the_line() -> None:
 
 
 def lane_of(message: Message) -> object:
-    """What must stay in order, by the sender in the test's messages."""
+    """Return the sender stored in a test message. Each sender's messages must stay in order."""
     return message.message[0] if isinstance(message, Send) else None
 
 
@@ -287,7 +287,7 @@ def lane_of(message: Message) -> object:
     )
 )
 @settings(max_examples=examples(60))
-def test_no_order_that_is_promised_is_ever_broken(steps: list[tuple[Any, int, int]]) -> None:
+def test_ordering_guarantees_hold_for_random_traffic(steps: list[tuple[Any, int, int]]) -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     reader = FrameReader(codec, never)
@@ -319,7 +319,7 @@ def id_of(message: Message) -> object:
     return message.message[1] if isinstance(message, Send) else message
 
 
-def test_a_stream_cut_anywhere() -> None:
+def test_reader_accepts_data_in_chunks_of_any_size() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     messages = [Send(1, 7, "a"), Ping(3), Send(2, 7, "x" * 70_000), Send(3, 7, ("z", 1))]
@@ -336,7 +336,7 @@ def test_a_stream_cut_anywhere() -> None:
         assert received == [Ping(3), Send(1, 7, "a"), *messages[2:]]
 
 
-def test_a_long_message_alone_is_no_backlog() -> None:
+def test_first_large_message_is_excluded_from_the_backlog() -> None:
     writer = FrameWriter(make_codec())
     writer.put(Send(1, 7, "x" * 5_000_000), 1)
     assert writer.queued_bytes > 5_000_000 and writer.backlog == 0
@@ -347,7 +347,7 @@ def test_a_long_message_alone_is_no_backlog() -> None:
     assert 2_900_000 < writer.queued_bytes < 3_000_100
 
 
-def test_long_messages_of_the_node_and_what_follows_stay_in_order() -> None:
+def test_large_control_messages_are_not_overtaken() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     entry = Entry("n" * 1000, A, "a@h", "a@h", 1, 1)
@@ -359,7 +359,7 @@ def test_long_messages_of_the_node_and_what_follows_stay_in_order() -> None:
     assert drain(writer, FrameReader(codec, never)) == sent
 
 
-def test_the_largest_message() -> None:
+def test_message_size_limit_is_exact() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     overhead = len(codec.encode(Send(1, 7, "x" * 100_000))) - 100_000
@@ -378,7 +378,7 @@ def test_the_largest_message() -> None:
     assert len(received) == 1
 
 
-def test_the_deepest_value_passes_in_company() -> None:
+def test_most_deeply_nested_value_can_be_sent_in_a_batch() -> None:
     codec = make_codec()
     nested: Any = 0
     deepest: Any = None
@@ -423,13 +423,13 @@ def frame(kind: int, payload: bytes) -> bytes:
         frame(ONE, b"\x91\xc4\x00"),
     ],
 )
-def test_hostile_frames(data: bytes) -> None:
+def test_malformed_frames_are_rejected(data: bytes) -> None:
     reader = FrameReader(make_codec(), never)
     with pytest.raises(ProtocolError):
         reader.receive(data)
 
 
-def test_pieces_are_bounded() -> None:
+def test_reassembled_message_size_is_limited() -> None:
     reader = FrameReader(make_codec(), never)
     piece = frame(PIECE, b"x" * MAX_PAYLOAD)
     with pytest.raises(ProtocolError, match="too long"):
@@ -437,7 +437,7 @@ def test_pieces_are_bounded() -> None:
             reader.receive(piece)
 
 
-def test_unknown_types_drop_single_messages_of_a_frame() -> None:
+def test_unknown_type_drops_only_its_message_from_a_frame() -> None:
     codec = make_codec()
 
     class Elsewhere:

@@ -1,4 +1,4 @@
-"""The cookie handshake: who is let in, who is not, and why. No sockets."""
+"""The cookie authentication handshake, tested without sockets."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def pair(
 
 
 def say_hello(initiator: Initiator, acceptor: Acceptor) -> bytes:
-    """Up to and including the CHALLENGE, which is returned."""
+    """Deliver and accept the HELLO message, and return the CHALLENGE."""
     (event,) = acceptor.receive(initiator.data_to_send())
     assert isinstance(event, Hello)
     acceptor.accept()
@@ -53,7 +53,7 @@ def message(payload: bytes) -> bytes:
     return struct.pack(">I", len(payload)) + payload
 
 
-def test_success() -> None:
+def test_handshake_succeeds_with_equal_cookies() -> None:
     initiator, acceptor = pair()
     hello = initiator.data_to_send()
     assert acceptor.receive(hello) == [Hello(PeerInfo("alice@h:1", 11, 1, VERSION, dialled=False))]
@@ -70,7 +70,7 @@ def test_success() -> None:
     assert initiator.data_to_send() == acceptor.data_to_send() == b""
 
 
-def test_bytes_may_come_one_by_one() -> None:
+def test_handshake_accepts_one_byte_at_a_time() -> None:
     initiator, acceptor = pair(expected=None)
     events = []
     for _ in range(3):
@@ -83,7 +83,7 @@ def test_bytes_may_come_one_by_one() -> None:
     assert [type(event) for event in events] == [Hello, Established, Established]
 
 
-def test_the_proofs_are_what_the_specification_says() -> None:
+def test_proofs_are_hmacs_of_the_transcript() -> None:
     initiator, acceptor = pair()
     hello = initiator.data_to_send()
     acceptor.receive(hello)
@@ -100,7 +100,7 @@ def test_the_proofs_are_what_the_specification_says() -> None:
 @pytest.mark.parametrize(
     "cookies", [("wrong", "secret"), ("secret", "wrong"), ("secret ", "secret")]
 )
-def test_different_cookies(cookies: tuple[str, str]) -> None:
+def test_different_cookies_fail(cookies: tuple[str, str]) -> None:
     initiator, acceptor = pair(replace(ALICE, cookie=cookies[0]), replace(BOB, cookie=cookies[1]))
     initiator.receive(say_hello(initiator, acceptor))
     with pytest.raises(HandshakeFailed, match="cookie mismatch") as caught:
@@ -110,7 +110,7 @@ def test_different_cookies(cookies: tuple[str, str]) -> None:
     assert acceptor.data_to_send() == b""
 
 
-def test_an_acceptor_without_the_cookie_is_found_out() -> None:
+def test_acceptor_without_the_cookie_is_detected() -> None:
     initiator, acceptor = pair()
     initiator.receive(say_hello(initiator, acceptor))
     initiator.data_to_send()
@@ -119,16 +119,16 @@ def test_an_acceptor_without_the_cookie_is_found_out() -> None:
     assert initiator.state is State.FAILED
 
 
-def test_a_reflected_proof_proves_nothing() -> None:
+def test_reflected_proof_is_rejected() -> None:
     initiator, acceptor = pair()
     initiator.receive(say_hello(initiator, acceptor))
     with pytest.raises(HandshakeFailed, match="cookie mismatch"):
         initiator.receive(initiator.data_to_send())
 
 
-def test_a_proof_from_a_connection_in_the_other_direction_proves_nothing() -> None:
-    # Mallory, dialled by alice, dials bob as alice at the same time and wants bob's challenge
-    # answered: alice's proof covers the CHALLENGE alice saw, with the certificate alice saw.
+def test_proof_from_another_connection_is_rejected() -> None:
+    # Alice dials Mallory, who dials Bob as Alice and forwards Bob's challenge to her. Alice's proof
+    # is useless to Mallory, because it covers the CHALLENGE and the certificate that Alice saw.
     bob = Acceptor(BOB, CERTIFICATE)
     mallory = Initiator(replace(ALICE, cookie="?"), CERTIFICATE, None)
     mallory.start()
@@ -141,7 +141,7 @@ def test_a_proof_from_a_connection_in_the_other_direction_proves_nothing() -> No
         bob.receive(alice.data_to_send())
 
 
-def test_a_relay_shows_the_initiator_another_certificate() -> None:
+def test_relay_with_a_different_certificate_is_detected() -> None:
     initiator = Initiator(ALICE, OTHER_CERTIFICATE, BOB.name)
     acceptor = Acceptor(BOB, CERTIFICATE)
     initiator.start()
@@ -150,7 +150,7 @@ def test_a_relay_shows_the_initiator_another_certificate() -> None:
         acceptor.receive(initiator.data_to_send())
 
 
-def test_replay_of_both_messages_of_an_initiator() -> None:
+def test_replayed_hello_and_proof_are_rejected() -> None:
     initiator, acceptor = pair()
     hello = initiator.data_to_send()
     acceptor.receive(hello)
@@ -165,7 +165,7 @@ def test_replay_of_both_messages_of_an_initiator() -> None:
 
 
 @pytest.mark.parametrize("at", ["version", "flags", "name", "creation", "nonce"])
-def test_a_challenge_changed_on_the_way(at: str) -> None:
+def test_tampered_challenge_is_detected(at: str) -> None:
     initiator, acceptor = pair(expected=None)
     challenge = bytearray(say_hello(initiator, acceptor))
     offset = {"version": 6, "flags": 10, "name": 13, "creation": -33, "nonce": -1}[at]
@@ -181,10 +181,10 @@ def test_a_challenge_changed_on_the_way(at: str) -> None:
         acceptor.receive(proof)
 
 
-def test_a_hello_changed_on_the_way() -> None:
+def test_tampered_hello_is_detected() -> None:
     initiator, acceptor = pair()
     hello = bytearray(initiator.data_to_send())
-    hello[5 + 8 + 2 + 3] ^= 4  # a flag
+    hello[5 + 8 + 2 + 3] ^= 4  # flip a flag bit
     acceptor.receive(bytes(hello))
     acceptor.accept()
     initiator.receive(acceptor.data_to_send())
@@ -192,13 +192,13 @@ def test_a_hello_changed_on_the_way() -> None:
         acceptor.receive(initiator.data_to_send())
 
 
-def test_another_name_than_the_dialled_one() -> None:
+def test_peer_name_must_match_the_dialled_name() -> None:
     initiator, acceptor = pair(expected="carol@h:2")
     with pytest.raises(HandshakeFailed, match="the node at carol@h:2 is bob@h:2"):
         initiator.receive(say_hello(initiator, acceptor))
 
 
-def test_no_name_is_expected_of_a_discovered_address() -> None:
+def test_any_peer_name_is_accepted_at_a_discovered_address() -> None:
     initiator, acceptor = pair(expected=None)
     assert initiator.receive(say_hello(initiator, acceptor)) == []
 
@@ -207,7 +207,7 @@ def test_no_name_is_expected_of_a_discovered_address() -> None:
     ("reason", "text"),
     [(Rejection.ALREADY_CONNECTED, BOB.name), (Rejection.NAME_IN_USE, ""), (99, "x\x1b[31m")],
 )
-def test_refusal(reason: int, text: str) -> None:
+def test_rejection_reaches_the_initiator_with_its_text_escaped(reason: int, text: str) -> None:
     initiator, acceptor = pair()
     acceptor.receive(initiator.data_to_send())
     event = acceptor.refuse(reason, text)  # type: ignore[arg-type]
@@ -217,7 +217,7 @@ def test_refusal(reason: int, text: str) -> None:
     assert initiator.state is acceptor.state is State.REFUSED
 
 
-def test_who_is_connected_already_has_another_name_than_the_dialled_one() -> None:
+def test_already_connected_rejection_reveals_a_name_mismatch() -> None:
     initiator, acceptor = pair(expected="bob@alias:2")
     acceptor.receive(initiator.data_to_send())
     acceptor.refuse(Rejection.ALREADY_CONNECTED, BOB.name)
@@ -225,7 +225,7 @@ def test_who_is_connected_already_has_another_name_than_the_dialled_one() -> Non
         initiator.receive(acceptor.data_to_send())
 
 
-def test_a_member_is_refused_after_its_proof() -> None:
+def test_confirm_callback_can_reject_an_authenticated_peer() -> None:
     asked = []
 
     def confirm(peer: PeerInfo) -> tuple[Rejection, str]:
@@ -244,9 +244,9 @@ def test_a_member_is_refused_after_its_proof() -> None:
     assert initiator.state is acceptor.state is State.REFUSED
 
 
-def test_a_stranger_is_not_worth_a_second_thought() -> None:
+def test_confirm_callback_is_not_called_for_an_unauthenticated_peer() -> None:
     def confirm(peer: PeerInfo) -> None:
-        raise AssertionError("asked about a peer that has proved nothing")
+        raise AssertionError("confirm was called for an unauthenticated peer")
 
     initiator = Initiator(replace(ALICE, cookie="wrong"), CERTIFICATE, BOB.name)
     initiator.start()
@@ -265,14 +265,14 @@ def refused(acceptor: Acceptor, hello: bytes) -> Refused:
     return event
 
 
-def test_own_name_is_refused() -> None:
+def test_own_name_is_rejected() -> None:
     initiator, acceptor = pair(alice=BOB)
     assert refused(acceptor, initiator.data_to_send()).reason == Rejection.OWN_NAME
     initiator, acceptor = pair(alice=replace(ALICE, name=BOB.name))
     assert refused(acceptor, initiator.data_to_send()).reason == Rejection.NAME_IN_USE
 
 
-def test_another_version_is_refused() -> None:
+def test_different_protocol_version_is_rejected() -> None:
     initiator, acceptor = pair()
     hello = bytearray(initiator.data_to_send())
     hello[5 + 8 + 1] = VERSION + 1
@@ -289,12 +289,12 @@ def hello_with(name: bytes, creation: int = 1) -> bytes:
 
 
 @pytest.mark.parametrize("name", [b"plain", b"a@h:0", b"a\n@h", b"", b"a" * 252 + b"@h:1"])
-def test_invalid_names_are_refused(name: bytes) -> None:
+def test_invalid_names_are_rejected(name: bytes) -> None:
     event = refused(Acceptor(BOB, CERTIFICATE), hello_with(name))
     assert event.reason == Rejection.BAD_NAME
 
 
-def test_creation_zero_is_refused() -> None:
+def test_creation_zero_is_rejected() -> None:
     event = refused(Acceptor(BOB, CERTIFICATE), hello_with(b"a@h", creation=0))
     assert event.reason == Rejection.BAD_NAME
 
@@ -315,7 +315,7 @@ def test_creation_zero_is_refused() -> None:
     hello_with(b"a@h")[:-1] + b"",
     message(hello_with(b"a@h")[4:] + b"x"),
 ])  # fmt: skip
-def test_an_acceptor_hears_nonsense(data: bytes) -> None:
+def test_acceptor_fails_on_malformed_input(data: bytes) -> None:
     acceptor = Acceptor(BOB, CERTIFICATE)
     if data == hello_with(b"a@h")[:-1]:
         assert acceptor.receive(data) == []
@@ -336,7 +336,7 @@ def test_an_acceptor_hears_nonsense(data: bytes) -> None:
     message(b"\x04"),
     hello_with(b"a@h"),
 ])  # fmt: skip
-def test_an_initiator_hears_nonsense(data: bytes) -> None:
+def test_initiator_fails_on_malformed_input(data: bytes) -> None:
     initiator, _ = pair()
     initiator.data_to_send()
     with pytest.raises(HandshakeFailed):
@@ -344,7 +344,7 @@ def test_an_initiator_hears_nonsense(data: bytes) -> None:
     assert initiator.data_to_send() == b""
 
 
-def test_an_initiator_is_not_asked_for_its_proof_by_a_bad_challenge() -> None:
+def test_initiator_sends_no_proof_for_an_invalid_challenge() -> None:
     for identity in (replace(BOB, name=ALICE.name), replace(BOB, name="bob@h:3")):
         initiator, acceptor = pair(bob=identity)
         if identity.name == ALICE.name:
@@ -364,7 +364,7 @@ def initiator_as(name: str) -> Initiator:
 
 
 @pytest.mark.parametrize("extra", [b"\x00", message(b"\x03" + bytes(32))])
-def test_no_frame_before_the_end(extra: bytes) -> None:
+def test_data_before_the_handshake_completes_is_rejected(extra: bytes) -> None:
     initiator, acceptor = pair()
     initiator.receive(say_hello(initiator, acceptor))
     with pytest.raises(HandshakeFailed, match="before the end"):
@@ -372,28 +372,28 @@ def test_no_frame_before_the_end(extra: bytes) -> None:
     assert acceptor.data_to_send() == b""
 
 
-def test_a_proof_before_the_challenge_is_out_of_turn() -> None:
+def test_proof_before_the_challenge_is_rejected() -> None:
     initiator, acceptor = pair()
     with pytest.raises(HandshakeFailed, match="unexpected handshake message"):
         acceptor.receive(initiator.data_to_send() + message(b"\x03" + bytes(32)))
 
 
-def test_the_end_of_the_stream_before_the_last_proof() -> None:
+def test_eof_before_the_final_proof_suggests_a_cookie_mismatch() -> None:
     initiator, acceptor = pair()
     initiator.receive(say_hello(initiator, acceptor))
-    # That is how a peer rejects a proof: it says nothing to whom it does not know.
+    # An acceptor rejects a wrong proof by closing the connection without a response.
     with pytest.raises(HandshakeFailed, match="do the cookies differ") as caught:
         initiator.receive(b"")
     assert caught.value.peer == "bob@h:2"
 
 
-def test_the_end_of_the_stream_before_the_challenge() -> None:
+def test_eof_before_the_challenge_is_reported() -> None:
     initiator, _ = pair()
     with pytest.raises(HandshakeFailed, match="closed during the handshake"):
         initiator.receive(b"")
 
 
-def test_answers_only_in_their_state() -> None:
+def test_methods_raise_in_the_wrong_state() -> None:
     initiator, acceptor = pair()
     with pytest.raises(RuntimeError):
         initiator.start()
@@ -408,7 +408,7 @@ def test_answers_only_in_their_state() -> None:
     [{"cookie": ""}, {"cookie": "\ud800"}, {"creation": 0}, {"creation": 2**32}, {"name": "x"},
      {"name": "x@h:0"}],
 )  # fmt: skip
-def test_identities_are_checked(wrong: dict[str, object]) -> None:
+def test_identities_are_validated(wrong: dict[str, object]) -> None:
     with pytest.raises(ValueError):
         replace(ALICE, **wrong)  # type: ignore[arg-type]
 
@@ -431,14 +431,14 @@ def test_proofs_are_compared_in_constant_time(monkeypatch: pytest.MonkeyPatch) -
     monkeypatch.setattr(hmac, "compare_digest", compare)
     initiator, acceptor = pair()
     initiator.receive(say_hello(initiator, acceptor))
-    # The right proof: what decides is the comparison and nothing else.
+    # The proof is correct, so the failure shows that only `compare_digest` decides the result.
     with pytest.raises(HandshakeFailed, match="cookie mismatch"):
         acceptor.receive(initiator.data_to_send())
     ((one, other),) = compared
     assert one == other and len(one) == 32
 
 
-def test_whoever_dialled_an_address_decides_before_it_proves_anything() -> None:
+def test_inspect_callback_can_abort_before_the_proof_is_sent() -> None:
     met: list[PeerInfo] = []
 
     def inspect(peer: PeerInfo) -> str | None:
@@ -461,7 +461,7 @@ def test_whoever_dialled_an_address_decides_before_it_proves_anything() -> None:
     assert [peer.name for peer in met] == [BOB.name] * 2
 
 
-def test_an_address_may_be_the_own_one() -> None:
+def test_dialling_the_own_address_raises_self_connection() -> None:
     initiator = Initiator(ALICE, CERTIFICATE, None, inspect=lambda peer: None)
     acceptor = Acceptor(replace(BOB, name="carol@h:3"), CERTIFICATE)
     initiator.start()

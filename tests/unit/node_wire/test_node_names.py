@@ -1,4 +1,4 @@
-"""Node names: the table of the language specification, and what it leaves out."""
+"""Parsing and validation of node names."""
 
 import pytest
 
@@ -51,7 +51,7 @@ INVALID = [
 
 
 @pytest.mark.parametrize(("text", "part", "host", "port"), VALID)
-def test_valid_names(text: str, part: str, host: str, port: int) -> None:
+def test_valid_names_are_parsed(text: str, part: str, host: str, port: int) -> None:
     name = parse(text)
     assert name == NodeName(text, part, host, port)
     assert str(name) == text
@@ -59,12 +59,12 @@ def test_valid_names(text: str, part: str, host: str, port: int) -> None:
 
 
 @pytest.mark.parametrize("text", INVALID)
-def test_invalid_names(text: str) -> None:
+def test_invalid_names_are_rejected(text: str) -> None:
     with pytest.raises(InvalidName):
         parse(text)
 
 
-def test_the_longest_name() -> None:
+def test_name_of_255_bytes_is_accepted() -> None:
     assert parse("a" * 250 + "@host").part == "a" * 250
 
 
@@ -72,7 +72,7 @@ def test_the_longest_name() -> None:
     ("text", "real"),
     [("a@h:0", "a@h:4321"), ("a@[::1]:0", "a@[::1]:4321"), ("a@h:00", "a@h:4321")],
 )
-def test_port_zero_is_for_starting_and_becomes_the_real_port(text: str, real: str) -> None:
+def test_port_zero_is_replaced_by_the_bound_port(text: str, real: str) -> None:
     name = parse(text, allow_port_zero=True)
     assert name.port == 0
     assert name.with_port(4321) == parse(real)

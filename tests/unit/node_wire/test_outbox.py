@@ -1,4 +1,4 @@
-"""Small messages in a row: one message on the wire, in its place among others."""
+"""The outbox, which batches consecutive small messages into one `SendMany` and preserves order."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ A = PidTriple("a@h:1", 5, 17)
 
 
 def add(writer: FrameWriter, number: int, value: object) -> bool:
-    """As a pid does: put it into the outbox, if that is open and it is small."""
+    """Add a value through the fast path, as `RemotePid` does. Return whether that was possible."""
     outbox = writer.outbox
     if not outbox.room:
         return False
@@ -44,7 +44,7 @@ def add(writer: FrameWriter, number: int, value: object) -> bool:
     return True
 
 
-def test_the_form_on_the_wire() -> None:
+def test_batch_wire_format() -> None:
     writer = FrameWriter(make_codec())
     for number, value in ((9, 1), (9, "x"), (9, (2, 3)), (8, None), (9, 4)):
         writer.put(Send(number, 7, value))
@@ -52,12 +52,12 @@ def test_the_form_on_the_wire() -> None:
     rest = b"\x94\x11\x07\x96\x09\x02\x08\x01\x09\x01\xdc\x00\x04\xa1x\x92\x02\x03\xc0\x04"
     payload = b"\xdc\x00\x02" + first + rest
     assert writer.next_write() == struct.pack(">BI", MANY, len(payload)) + payload
-    # The writer begins anew: the next one is alone.
+    # After a write, the next message is sent unbatched.
     writer.put(Send(9, 7, 1))
     assert writer.next_write() == struct.pack(">BI", ONE, len(first)) + first
 
 
-def test_the_second_in_a_row_opens_the_outbox_and_what_comes_behind_it_closes_it() -> None:
+def test_second_send_opens_the_outbox_and_a_control_message_closes_it() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     reader = FrameReader(codec, never)
@@ -70,7 +70,7 @@ def test_the_second_in_a_row_opens_the_outbox_and_what_comes_behind_it_closes_it
     assert add(writer, 8, 4)
     writer.put(Send(8, 7, 5))
     assert outbox.room == MAX_MESSAGES - 4
-    # Pings pass all that waits, so they do not matter.
+    # Pings overtake all queued messages, so they do not close the outbox.
     writer.put(Ping(1))
     assert outbox.room
     link = Link(A, A)
@@ -90,7 +90,7 @@ def test_the_second_in_a_row_opens_the_outbox_and_what_comes_behind_it_closes_it
 
 
 @pytest.mark.parametrize("size", [2_000, 200_000])
-def test_the_outbox_is_for_small_messages(size: int) -> None:
+def test_large_message_closes_the_outbox(size: int) -> None:
     writer = FrameWriter(make_codec())
     writer.put(Send(9, 7, 1))
     writer.put(Send(9, 7, 2))
@@ -99,7 +99,7 @@ def test_the_outbox_is_for_small_messages(size: int) -> None:
     assert not writer.outbox.room
 
 
-def test_messages_for_two_incarnations_are_two() -> None:
+def test_messages_for_different_incarnations_use_separate_batches() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     for creation in (7, 7, 7, 6, 6):
@@ -111,7 +111,7 @@ def test_messages_for_two_incarnations_are_two() -> None:
     ]
 
 
-def test_the_outbox_is_closed_when_it_is_time_to_write() -> None:
+def test_write_closes_the_outbox() -> None:
     writer = FrameWriter(make_codec())
     writer.put(Send(9, 7, 1))
     writer.put(Send(9, 7, 2))
@@ -122,7 +122,7 @@ def test_the_outbox_is_closed_when_it_is_time_to_write() -> None:
     assert not writer.outbox.room
 
 
-def test_it_is_not_opened_while_a_long_message_is_under_way() -> None:
+def test_outbox_stays_closed_while_a_large_message_is_queued() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     reader = FrameReader(codec, never)
@@ -134,13 +134,13 @@ def test_it_is_not_opened_while_a_long_message_is_under_way() -> None:
         assert not writer.outbox.room
     received = each(drain(writer, reader))
     assert received == [Send(9, 7, part) for part in (1, 2, "x" * 200_000, 0, 1, 2, 3)]
-    # Afterwards it is.
+    # The outbox opens again once the large message has been sent.
     writer.put(Send(9, 7, 1), 1)
     writer.put(Send(9, 7, 2), 1)
     assert writer.outbox.room
 
 
-def test_bytes_in_the_outbox_are_counted_when_it_is_closed() -> None:
+def test_outbox_bytes_count_as_queued_once_it_closes() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     writer.put(Send(9, 7, 1))
@@ -155,11 +155,11 @@ def test_bytes_in_the_outbox_are_counted_when_it_is_closed() -> None:
     drain(writer, FrameReader(codec, never))
 
 
-def test_what_a_full_one_holds_fits_into_a_frame() -> None:
+def test_full_outbox_fits_in_one_frame() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     sent: list[Message] = []
-    # Numbers and creations cannot take more bytes, nor receivers change more often.
+    # Worst case: the largest process numbers and creation, and a new receiver for every message.
     for at in range(3 * MAX_MESSAGES + 1):
         message = Send(2**63 - 1 - at % 2, 2**32 - 1, "x" * (SMALL_TERM - 4))
         sent.append(message)
@@ -171,7 +171,7 @@ def test_what_a_full_one_holds_fits_into_a_frame() -> None:
 
 
 @pytest.mark.parametrize("receivers", [1, 2])
-def test_what_several_held_goes_together_as_far_as_receivers_accept_it(receivers: int) -> None:
+def test_batches_are_merged_up_to_the_array_limit(receivers: int) -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     sent: list[Message] = [Send(9 + n % receivers, 7, n) for n in range(3 * MAX_ARRAY)]
@@ -185,7 +185,7 @@ def test_what_several_held_goes_together_as_far_as_receivers_accept_it(receivers
     assert len(received) == (1 + 4 if receivers == 1 else 1 + 7)
 
 
-def test_what_cannot_be_sent_leaves_it_as_it_was() -> None:
+def test_unsendable_value_leaves_the_outbox_unchanged() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     for value in (1, 2, 3):
@@ -201,7 +201,7 @@ def test_what_cannot_be_sent_leaves_it_as_it_was() -> None:
 
 
 @pytest.mark.parametrize("among_others", [False, True])
-def test_unknown_types_drop_single_messages_of_a_row(among_others: bool) -> None:
+def test_unknown_type_drops_only_its_message_from_a_batch(among_others: bool) -> None:
     codec = make_codec()
 
     class Elsewhere:
@@ -228,7 +228,7 @@ def test_unknown_types_drop_single_messages_of_a_row(among_others: bool) -> None
     ]
 
 
-def test_the_deepest_small_term_passes_in_company() -> None:
+def test_most_deeply_nested_small_term_can_be_batched() -> None:
     codec = make_codec()
     deepest: Any = 0
     for _ in range(SMALL_TERM - 2):
@@ -271,25 +271,25 @@ def test_the_deepest_small_term_passes_in_company() -> None:
         (1, (2, 1), (3,), 4),
     ],
 )
-def test_malformed(fields: tuple[Any, ...]) -> None:
+def test_malformed_batch_is_rejected(fields: tuple[Any, ...]) -> None:
     with pytest.raises(ProtocolError, match="malformed SendMany"):
         message_of((SendMany.tag, *fields))
 
 
 @pytest.mark.parametrize("receivers", [(), (2, 0), (2, 0, 3, 0)])
-def test_a_message_of_none_is_taken(receivers: tuple[int, ...]) -> None:
+def test_empty_batch_is_accepted(receivers: tuple[int, ...]) -> None:
     message = message_of((SendMany.tag, 1, receivers, ()))
     assert isinstance(message, SendMany)
     assert list(message.each()) == []
 
 
-def test_one_by_one() -> None:
+def test_each_expands_a_batch_into_sends() -> None:
     message = SendMany(7, (9, 2, 8, 0, 8, 1, 9, 1), ("a", "b", "c", "d"))
     sent = [(send.number, send.creation, send.message) for send in message.each()]
     assert sent == [(9, 7, "a"), (9, 7, "b"), (8, 7, "c"), (9, 7, "d")]
 
 
-def test_more_than_receivers_accept() -> None:
+def test_batch_over_the_array_limit_is_rejected() -> None:
     payload = b"\x94\x11\x01\x92\x02\xcd\x08\x01\xdc\x08\x01" + b"\x01" * (MAX_ARRAY + 1)
     reader = FrameReader(make_codec(), never)
     with pytest.raises(ProtocolError, match="max_array_len"):
@@ -297,7 +297,7 @@ def test_more_than_receivers_accept() -> None:
 
 
 steps = st.one_of(
-    # To a process, so many bytes; by the pid if it can.
+    # A send as (receiver, size in bytes). It usually takes the fast path if possible.
     st.tuples(st.sampled_from([9, 9, 8]), st.sampled_from([1, 1, 1, 300, 995, 996, 1010, 30_000])),
     st.sampled_from(["link", "write", "row", "mixed row"]),
 )
@@ -306,7 +306,7 @@ steps = st.one_of(
 @settings(max_examples=examples(100))
 @given(st.lists(steps, max_size=60))
 @example(["row", "mixed row", "row", "write", (9, 1), (8, 1), "row", "link", (9, 996), (9, 996)])
-def test_everything_stays_in_order(plan: list[Any]) -> None:
+def test_order_is_preserved_for_random_traffic(plan: list[Any]) -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
     reader = FrameReader(codec, never)

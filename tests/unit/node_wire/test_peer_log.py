@@ -1,4 +1,4 @@
-"""Lines on stderr: clean and few."""
+"""Rate limiting, deduplication and escaping of a node's log lines."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from meshrt.node.wire.peer_log import (
 )
 
 
-def test_a_flood_of_lines_is_cut_off_and_counted() -> None:
+def test_excess_lines_are_suppressed_and_counted() -> None:
     now = 0.0
     lines: list[str] = []
     report = Reporter(lines.append, clock=lambda: now)
@@ -29,7 +29,7 @@ def test_a_flood_of_lines_is_cut_off_and_counted() -> None:
     assert len(lines) == 2 * BURST + 1
 
 
-def test_the_same_line_is_not_said_again_for_a_while() -> None:
+def test_repeated_line_is_suppressed_temporarily() -> None:
     now = 0.0
     lines: list[str] = []
     report = Reporter(lines.append, clock=lambda: now)
@@ -42,6 +42,6 @@ def test_the_same_line_is_not_said_again_for_a_while() -> None:
     assert lines[2:] == ["mesh node: cannot connect to b (and 18 more lines suppressed)\n"]
 
 
-def test_text_of_strangers_is_made_harmless() -> None:
+def test_untrusted_text_is_escaped_and_truncated() -> None:
     assert printable("a\nb\x1b[31m\x00ü\u202e") == r"a\nb\u001b[31m\u0000ü\u202e"
     assert printable("x" * 10_000) == "x" * 300 + "… (9700 more characters)"

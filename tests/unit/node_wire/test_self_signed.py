@@ -1,4 +1,4 @@
-"""The certificate of a node and the TLS settings, over memory buffers."""
+"""A node's self-signed certificate and TLS settings, tested over memory buffers."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from meshrt.node.wire import self_signed as certificate
 from meshrt.node.wire.self_signed import Credentials, client_context, hash_of, make_credentials
 
 
-def shake_hands(credentials: Credentials, client: ssl.SSLContext) -> ssl.SSLObject:
+def tls_handshake(credentials: Credentials, client: ssl.SSLContext) -> ssl.SSLObject:
     to_client, to_server = ssl.MemoryBIO(), ssl.MemoryBIO()
     near = client.wrap_bio(to_client, to_server, server_hostname="mesh-node")
     far = credentials.server_context.wrap_bio(to_server, to_client, server_side=True)
@@ -30,9 +30,9 @@ def shake_hands(credentials: Credentials, client: ssl.SSLContext) -> ssl.SSLObje
     return near
 
 
-def test_the_client_learns_the_hash_of_the_certificate() -> None:
+def test_client_computes_the_same_certificate_hash() -> None:
     credentials = make_credentials()
-    near = shake_hands(credentials, client_context())
+    near = tls_handshake(credentials, client_context())
     assert near.version() == "TLSv1.3"
     der = near.getpeercert(binary_form=True)
     assert der is not None
@@ -44,20 +44,22 @@ def test_the_client_learns_the_hash_of_the_certificate() -> None:
     assert parsed.issuer == parsed.subject
 
 
-def test_every_start_has_its_own_certificate() -> None:
+def test_each_start_generates_a_new_certificate() -> None:
     assert make_credentials().certificate_hash != make_credentials().certificate_hash
 
 
-def test_older_versions_of_tls_are_refused() -> None:
+def test_older_tls_versions_are_rejected() -> None:
     old = client_context()
     old.minimum_version = ssl.TLSVersion.TLSv1_2
     old.maximum_version = ssl.TLSVersion.TLSv1_2
     with pytest.raises(ssl.SSLError):
-        shake_hands(make_credentials(), old)
+        tls_handshake(make_credentials(), old)
 
 
-def test_settings_of_both_sides(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    # Python's own default contexts write the keys of every connection there.
+def test_client_and_server_use_secure_tls_settings(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    # Python's default contexts would log the keys of every connection to this file.
     log = tmp_path / "keys"
     monkeypatch.setenv("SSLKEYLOGFILE", str(log))
     credentials, client = make_credentials(), client_context()
@@ -67,17 +69,17 @@ def test_settings_of_both_sides(monkeypatch: pytest.MonkeyPatch, tmp_path: Path)
         assert not context.post_handshake_auth
         assert {cipher["protocol"] for cipher in context.get_ciphers()} >= {"TLSv1.3"}
     assert credentials.server_context.num_tickets == 0
-    near = shake_hands(credentials, client)
+    near = tls_handshake(credentials, client)
     assert near.compression() is None
     cipher = near.cipher()
     assert cipher is not None
     assert cipher[2] >= 128
-    # No ticket to come back with: every connection proves its membership anew.
+    # Session resumption is disabled, so every connection authenticates from scratch.
     assert near.session is None or not near.session.has_ticket
     assert not log.exists()
 
 
-def test_without_memory_files_nothing_stays_on_disk(
+def test_temporary_key_file_is_private_and_deleted_without_memfd(
     monkeypatch: pytest.MonkeyPatch, tmp_path: object
 ) -> None:
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
@@ -93,4 +95,4 @@ def test_without_memory_files_nothing_stays_on_disk(
     credentials = make_credentials()
     assert seen == [0o600]
     assert glob.glob(f"{tmp_path}/*") == []
-    assert shake_hands(credentials, client_context()).version() == "TLSv1.3"
+    assert tls_handshake(credentials, client_context()).version() == "TLSv1.3"

@@ -1,4 +1,4 @@
-"""Terms: what each value looks like on the wire, and what is refused on either side."""
+"""Term serialization: round trips, and values that the encoder or decoder rejects."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from meshrt.values.decimal import decimal_of
 
 
 class FakePid:
-    """A pid of some node, as the process core has them."""
+    """A stub for the process runtime's pid objects."""
 
     def __init__(self, triple: PidTriple) -> None:
         self.triple = triple
@@ -181,7 +181,7 @@ def test_round_trip(value: Any) -> None:
     assert back == value
 
 
-def test_order_of_maps_and_sets_is_kept() -> None:
+def test_map_and_set_order_is_preserved() -> None:
     keys = ["z", "a", "m", "b"]
     assert CODEC.decode(CODEC.pack(Map.from_pairs([(k, 0) for k in keys]))).keys() == keys
     assert CODEC.decode(CODEC.pack(Set.from_iterable(keys))).to_python() == keys
@@ -191,20 +191,20 @@ def test_order_of_maps_and_sets_is_kept() -> None:
     "bits",
     [0x8000000000000000, 0x7FF8000000000000, 0x7FF8DEADBEEF0001, 0xFFF8000000000123, 1],
 )
-def test_bits_of_floats_are_kept(bits: int) -> None:
+def test_float_bits_are_preserved(bits: int) -> None:
     value = struct.unpack(">d", bits.to_bytes(8))[0]
     back = CODEC.decode(CODEC.pack((value,)))[0]
     assert struct.pack(">d", back) == bits.to_bytes(8)
 
 
-def test_bools_stay_bools_and_nullary_variants_single() -> None:
+def test_bools_keep_their_type_and_singletons_keep_their_identity() -> None:
     back = CODEC.decode(CODEC.pack((True, 1, 1.0, NONE)))
     assert [item.__class__ for item in back[:3]] == [bool, int, float]
     assert back[3] is NONE
     assert CODEC.decode(CODEC.pack(Atom("ok"))) is Atom("ok")
 
 
-def test_the_million_is_the_limit_of_collections() -> None:
+def test_collections_are_limited_to_a_million_items() -> None:
     million = List.from_iterable([None] * 1_000_000)
     assert len(CODEC.decode(CODEC.pack(million))) == 1_000_000
     with pytest.raises(Unsendable, match="more than 1000000 items"):
@@ -226,7 +226,7 @@ def test_the_million_is_the_limit_of_collections() -> None:
         (tuple(range(MAX_ARRAY + 1)), f"a tuple of more than {MAX_ARRAY} items"),
     ],
 )
-def test_unsendable_values(value: Any, kind: str) -> None:
+def test_unsendable_values_are_rejected(value: Any, kind: str) -> None:
     with pytest.raises(Unsendable) as caught:
         CODEC.pack(value)
     assert caught.value.kind == kind
@@ -234,7 +234,7 @@ def test_unsendable_values(value: Any, kind: str) -> None:
     assert CODEC.decode(CODEC.pack((1, "after"))) == (1, "after")
 
 
-def test_deep_nesting_is_sendable_to_a_limit_on_which_both_sides_agree() -> None:
+def test_decoder_accepts_the_deepest_nesting_that_the_encoder_allows() -> None:
     def chain(depth: int) -> Any:
         value: Any = End()
         for _ in range(depth):
@@ -255,7 +255,7 @@ def test_deep_nesting_is_sendable_to_a_limit_on_which_both_sides_agree() -> None
     CODEC.unpack(deepest)
 
 
-# ------------------------------------------------------------------- hostile bytes
+# ------------------------------------------------------------------ malformed input
 
 
 def packed(value: Any) -> bytes:
@@ -316,19 +316,19 @@ HOSTILE = [
 
 
 @pytest.mark.parametrize("data", HOSTILE, ids=lambda data: repr(data[:20]))
-def test_hostile_bytes(data: bytes) -> None:
+def test_malformed_input_is_rejected(data: bytes) -> None:
     with pytest.raises(ProtocolError):
         CODEC.decode(data)
 
 
-def test_integers_beyond_64_bits_are_found_behind_text_that_looks_like_them() -> None:
+def test_integer_overflow_check_is_not_confused_by_similar_string_bytes() -> None:
     value = ("ρ" * 50, 2**62, Some("ρ"))
     assert CODEC.decode(CODEC.pack(value)) == value
     with pytest.raises(ProtocolError, match="64 bits"):
         CODEC.decode(packed(["ρ" * 50, 2**63]))
 
 
-def test_nested_announced_lengths_allocate_little() -> None:
+def test_nested_length_prefixes_cause_bounded_allocation() -> None:
     import tracemalloc
 
     tracemalloc.start()
@@ -364,18 +364,18 @@ def test_nested_announced_lengths_allocate_little() -> None:
         (packed([1, [{-1: "Nowhere.Thing"}]]), "Nowhere.Thing"),
     ],
 )
-def test_unknown_types(data: bytes, name: str) -> None:
+def test_unknown_types_are_reported_by_name(data: bytes, name: str) -> None:
     with pytest.raises(UnknownType) as caught:
         CODEC.decode(data)
     assert caught.value.name == name
     assert CODEC.decode(packed([1])) == (1,)
 
 
-def test_fields_are_found_by_name() -> None:
+def test_struct_fields_are_matched_by_name() -> None:
     assert CODEC.decode(packed({-1: "WireTest.Point", "y": 2, "x": 1})) == Point(1, 2)
 
 
-def test_a_type_that_is_defined_anew_has_its_new_shape() -> None:
+def test_redefined_type_uses_its_new_shape() -> None:
     def define(shape: str) -> type[Struct]:
         class Again(Struct):
             __slots__ = ("x",)
@@ -396,8 +396,8 @@ def test_a_type_that_is_defined_anew_has_its_new_shape() -> None:
         CODEC.decode(packed({-1: "WireTest.Again#before", "x": 1}))
 
 
-def test_a_failing_hash_of_the_program_drops_the_message() -> None:
-    class Sulky(Struct):
+def test_failing_user_defined_hash_drops_the_message() -> None:
+    class Unhashable(Struct):
         __slots__ = ("x",)
         mesh_type = "WireTest.Sulky"
         mesh_name = "Sulky"
@@ -413,7 +413,7 @@ def test_a_failing_hash_of_the_program_drops_the_message() -> None:
         CODEC.decode(packed({-5: [{-1: "WireTest.Sulky", "x": 1}]}))
 
 
-def test_peers_cannot_make_atoms_without_end(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_number_of_atoms_created_by_peers_is_limited(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(terms, "MAX_ATOMS", 3)
     codec = make_codec()
     new = [f"brought in by a peer {i}" for i in range(3)]
@@ -421,7 +421,7 @@ def test_peers_cannot_make_atoms_without_end(monkeypatch: pytest.MonkeyPatch) ->
     with pytest.raises(UnknownType, match="too many atoms"):
         codec.decode(packed({-8: "never seen before"}))
     assert codec.decode(packed({-8: new[1]})) is Atom(new[1])
-    # The program's own atoms are none of those that peers bring in.
+    # The limit does not apply to atoms that the program already defines.
     own = Atom("an atom of this program, which was never received")
     assert codec.decode(packed({-8: own.name})) is own
     assert MAX_ATOMS > 1000
