@@ -1,4 +1,4 @@
-"""Some connections of a cluster break, for good: what is left are groups that do not overlap."""
+"""Partial partition scenario: with some connections broken, nodes must form disjoint groups."""
 
 from __future__ import annotations
 
@@ -10,16 +10,19 @@ SECONDS = 100.0
 
 
 class Breakage:
-    """One cluster, whole at first. `play` raises `Violation` if members disagree about who is in,
-    while it is broken or when it has healed."""
+    """A run that starts with a fully connected cluster and breaks random connections.
 
-    def __init__(self, seed: int, fewest: int = 3, most: int = 8) -> None:
+    `play` raises `Violation` if the nodes disagree about membership, either during the partition or
+    after it heals.
+    """
+
+    def __init__(self, seed: int, min_nodes: int = 3, max_nodes: int = 8) -> None:
         self.cluster = SimulatedCluster(seed)
         self.rng = rng = self.cluster.rng
-        self.names = [f"n{i}@h" for i in range(rng.randint(fewest, most))]
+        self.names = [f"n{i}@h" for i in range(rng.randint(min_nodes, max_nodes))]
 
     def play(self) -> None:
-        """Let them break, and heal."""
+        """Break the connections, check the groups, heal the network and audit the cluster."""
         cluster, rng = self.cluster, self.rng
         first, *others = cluster.start(*self.names)
         for node in others:
@@ -28,7 +31,7 @@ class Breakage:
         pairs = list(combinations(self.names, 2))
         for pair in rng.sample(pairs, rng.randint(1, max(1, len(pairs) // 3))):
             network = cluster.network
-            # One direction is enough.
+            # Blocking one direction is enough to break a connection.
             breaking = network.cut if rng.random() < 0.7 else network.block
             when = rng.random() * rng.choice((0.0, 10.0))
             network.clock.after(when, lambda b=breaking, p=pair: self._break(b, *p))  # type: ignore[misc]

@@ -1,7 +1,7 @@
-"""What joining and registering cost, by the number of nodes: messages, and bytes of messages.
+"""Network cost of joining a cluster and registering a name, by cluster size.
 
-Signs of life, which a node sends however large or idle the cluster is, are not counted; nor are
-the four messages of each handshake and what TLS and TCP add.
+The counts of messages and bytes exclude heartbeats, which a node sends regardless of activity. They
+also exclude the four messages of each handshake, and TLS and TCP overhead.
 """
 
 from __future__ import annotations
@@ -13,15 +13,22 @@ from tests.simulation.simulated_cluster import SimulatedCluster
 
 SIZES = (10, 30, 100)
 _NAMES = 100
-# Nothing gets lost here: what is counted must not depend on signs of life.
+# Use a long tick time, so that heartbeats cannot affect the counts. No node fails here.
 _SETTINGS = Settings(ticktime=600.0)
 
 
 @dataclass(frozen=True, slots=True)
 class Cost:
-    """In all of the cluster: (messages, bytes) of the last node's joining, of one registration
-    and of one removal. `times`: in round trips between two nodes, of joining (until the node is
-    connected to all) and of registering."""
+    """The cluster-wide cost of three operations.
+
+    Attributes:
+        nodes: The cluster size.
+        join: Messages and bytes for the last node to join.
+        register: Messages and bytes to register one name.
+        unregister: Messages and bytes to unregister one name.
+        times: The duration, in round trips, of joining (until the node is connected to all others)
+            and of registering.
+    """
 
     nodes: int
     join: tuple[int, int]
@@ -31,7 +38,7 @@ class Cost:
 
 
 def measure(nodes: int) -> Cost:
-    """Let the last of `nodes` join a cluster that has 100 names, and register one more."""
+    """Measure adding the last node to a cluster with 100 names, and registering another name."""
     cluster = SimulatedCluster(1, 0.01, _SETTINGS)
     cluster.network.loss = 0.0
     first, *others = cluster.start(*(f"node{i:03}@10.0.0.{i}:9000" for i in range(nodes - 1)))
@@ -42,23 +49,23 @@ def measure(nodes: int) -> Cost:
         node = (first, *others)[i % (nodes - 1)]
         _done(cluster, lambda then, i=i, node=node: node.register(f"s{i:02}", node.pid(1), then))  # type: ignore[misc]
 
-    begin, since = cluster.network.clock.now, _spent(cluster)
+    begin, since = cluster.network.clock.now, _traffic(cluster)
     (last,) = cluster.start(f"node{nodes - 1:03}@10.0.0.{nodes - 1}:9000")
     last.connect(first.name)
     while not cluster.complete():
         cluster.run(0.001)
     joining = cluster.network.clock.now - begin
-    # The exchange of peers goes on for a moment after the last session is up.
+    # Nodes continue to exchange peer lists briefly after the last session is established.
     cluster.run(1.0)
     join = _since(cluster, since)
 
-    begin, since = cluster.network.clock.now, _spent(cluster)
+    begin, since = cluster.network.clock.now, _traffic(cluster)
     _done(cluster, lambda then: last.register("new", last.pid(1), then))
     registering = cluster.network.clock.now - begin
     cluster.run(1.0)
     register = _since(cluster, since)
 
-    since = _spent(cluster)
+    since = _traffic(cluster)
     _done(cluster, lambda then: last.unregister("new", then))
     cluster.run(1.0)
     trip = 2 * cluster.network.latency
@@ -67,7 +74,7 @@ def measure(nodes: int) -> Cost:
 
 
 def table(sizes: tuple[int, ...]) -> str:
-    """For a document."""
+    """Return the costs as a Markdown table for the documentation."""
     lines = [
         "| nodes | join: messages | bytes | round trips | register: messages | bytes "
         "| round trips | unregister: messages | bytes |",
@@ -89,19 +96,19 @@ def table(sizes: tuple[int, ...]) -> str:
 
 
 def _done(cluster: SimulatedCluster, begin) -> None:  # type: ignore[no-untyped-def]
-    """Wait for an answer, which has to be 0."""
+    """Start an operation, run the simulation until it completes, and check that it returns 0."""
     codes: list[int] = []
     begin(codes.append)
     while not codes:
         cluster.run(0.001)
     if codes != [0]:
-        raise AssertionError(f"the answer is {codes}")
+        raise AssertionError(f"expected [0], got {codes}")
 
 
-def _spent(cluster: SimulatedCluster) -> tuple[int, int]:
+def _traffic(cluster: SimulatedCluster) -> tuple[int, int]:
     return cluster.network.messages, cluster.network.bytes
 
 
 def _since(cluster: SimulatedCluster, before: tuple[int, int]) -> tuple[int, int]:
-    messages, size = _spent(cluster)
+    messages, size = _traffic(cluster)
     return messages - before[0], size - before[1]

@@ -1,4 +1,4 @@
-"""A random life of a cluster: what programs, machines and the network do, drawn from a seed."""
+"""Randomized cluster scenario: program actions, node faults and network faults from a seed."""
 
 from __future__ import annotations
 
@@ -7,41 +7,49 @@ from dataclasses import replace
 
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire.messages import PidTriple
-from tests.simulation.simulated_calls import Manner
+from tests.simulation.simulated_calls import Behaviour
 from tests.simulation.simulated_cluster import TICKTIME, SimulatedCluster
 from tests.simulation.simulated_node import CRASH, NORMAL, SimulatedNode
 from tests.simulation.simulated_process import SimulatedProcess, Violation
 
 SECONDS = 40.0
 NAMES = ("alpha", "beta", "gamma")
-FEWEST, MOST = 3, 100
+MIN_NODES, MAX_NODES = 3, 100
 
-# Most clusters are small, because most that can go wrong needs three nodes or four, and a
-# cluster of 100 takes as long as a thousand of these.
-SIZES = ((4, 38.0), (6, 38.0), (10, 20.0), (20, 3.0), (40, 0.85), (MOST, 0.15))
+# Pairs of (maximum size, weight). Most clusters are small, because most bugs need only three or
+# four nodes, and one run with 100 nodes takes as long as a thousand small runs.
+SIZES = ((4, 38.0), (6, 38.0), (10, 20.0), (20, 3.0), (40, 0.85), (MAX_NODES, 0.15))
 
 
 class Story:
-    """One run. `play` raises `Violation` if the cluster breaks a promise.
+    """One randomized run. `play` raises `Violation` if the cluster violates an invariant.
 
-    `fewest` and `most` nodes take part. Without `calls` nobody calls functions or looks for others
-    by their addresses: so a seed stands for the same as before there was that.
+    Args:
+        min_nodes: The minimum number of nodes.
+        max_nodes: The maximum number of nodes.
+        calls: If false, omit remote calls, discovery, link races and duplicate nodes. This
+            reproduces seeds that were recorded before these actions were added.
     """
 
     def __init__(
-        self, seed: int, fewest: int = FEWEST, most: int = MOST, *, calls: bool = True
+        self,
+        seed: int,
+        min_nodes: int = MIN_NODES,
+        max_nodes: int = MAX_NODES,
+        *,
+        calls: bool = True,
     ) -> None:
         self.cluster = SimulatedCluster(seed)
         self.rng = rng = self.cluster.rng
         self.cluster.network.latency = rng.choice((0.001, 0.01, 0.05))
-        self.names = [f"n{i}@h" for i in range(self._size(fewest, most))]
+        self.names = [f"n{i}@h" for i in range(self._size(min_nodes, max_nodes))]
         if len(self.names) > 20:
-            # Who has many peers would do nothing but ping them.
-            self.cluster.settings = _patient(self.cluster.settings, len(self.names))
+            # With a short tick time, heartbeats would dominate the run in a large cluster.
+            self.cluster.settings = _with_scaled_ticktime(self.cluster.settings, len(self.names))
         self.faults = rng.random() < 0.8
         self.pids: list[PidTriple] = []
         self.twins: list[SimulatedNode] = []
-        everyday: list[tuple[int, Callable[[SimulatedNode], None]]] = [
+        program_actions: list[tuple[int, Callable[[SimulatedNode], None]]] = [
             (4, self._spawn),
             (4, self._exit),
             (6, self._register),
@@ -55,9 +63,9 @@ class Story:
             (1, self._connect),
         ]
         if calls:
-            everyday += [(6, self._call), (2, self._discover), (4, self._ask)]
-            everyday.append((4, self._cross_links))
-        disasters: list[tuple[int, Callable[[SimulatedNode], None]]] = [
+            program_actions += [(6, self._call), (2, self._discover), (4, self._ask)]
+            program_actions.append((4, self._cross_links))
+        fault_actions: list[tuple[int, Callable[[SimulatedNode], None]]] = [
             (2, self._cut),
             (1, self._block),
             (1, self._partition),
@@ -70,16 +78,16 @@ class Story:
             (1, self._lag),
         ]
         if calls:
-            disasters.append((2, self._start_twin))
-        self._acts = everyday + (disasters if self.faults else [])
+            fault_actions.append((2, self._start_twin))
+        self._acts = program_actions + (fault_actions if self.faults else [])
 
-    def _size(self, fewest: int, most: int) -> int:
+    def _size(self, min_nodes: int, max_nodes: int) -> int:
         (limit,) = self.rng.choices([limit for limit, _ in SIZES], [weight for _, weight in SIZES])
-        return self.rng.randint(fewest, min(max(limit, fewest), most))
+        return self.rng.randint(min_nodes, min(max(limit, min_nodes), max_nodes))
 
     def play(self) -> None:
-        """Live, come to rest, and be judged."""
-        self._found()
+        """Run the scenario, repair all faults, let the cluster converge and audit it."""
+        self._start_cluster()
         self._schedule()
         self.cluster.run(SECONDS)
         for twin in self.twins:
@@ -93,16 +101,16 @@ class Story:
         self.cluster.settle()
         self.cluster.audit()
         if not self.faults:
-            self._audit_peace()
+            self._audit_fault_free()
 
-    def _audit_peace(self) -> None:
-        """Where nothing breaks nobody is lost, also not by connecting to each other at once."""
+    def _audit_fault_free(self) -> None:
+        """Check that a fault-free run lost no node, even after simultaneous connects."""
         for node in self.cluster.living():
             lost = {name for name, events in node.node_events.items() if len(events) > 2}
             if lost:
-                raise Violation(f"{node} lost {sorted(lost)}, and nothing was broken")
+                raise Violation(f"{node} lost {sorted(lost)} in a run without faults")
 
-    def _found(self) -> None:
+    def _start_cluster(self) -> None:
         self.cluster.start(*self.names)
         for i, name in enumerate(self.names[1:], 1):
             node = self.cluster.nodes[name]
@@ -114,7 +122,9 @@ class Story:
             self.cluster.settle(60.0)
 
     def _join(self, node: SimulatedNode, seed: str) -> None:
-        """Connect to somebody, as often as it takes, as the program of a member would."""
+        """Connect `node` to `seed`. On failure, retry with random nodes, as a real program
+        would.
+        """
 
         def answered(code: int) -> None:
             if code != 0:
@@ -125,9 +135,11 @@ class Story:
         node.connect(seed, answered)
 
     def _introduce(self) -> None:
-        """Connect groups of nodes that cannot know of each other: the only one that knew both
-        may have crashed before it could tell."""
-        # One that is about to end introduces nobody.
+        """Connect groups of nodes that have no way to discover each other.
+
+        The only node that knew both groups may have crashed before it introduced them.
+        """
+        # A node that is shutting down cannot introduce others.
         living = [node for node in self.cluster.living() if node.cluster.started]
         if not living:
             return
@@ -153,23 +165,23 @@ class Story:
             clock.after(self.rng.random() * SECONDS, lambda act=act: self._do(act))  # type: ignore[misc]
 
     def _do(self, act: Callable[[SimulatedNode], None]) -> None:
-        able = self._able()
-        if able:
-            node = self.rng.choice(able)
+        runnable = self._runnable()
+        if runnable:
+            node = self.rng.choice(runnable)
             self.cluster.note(f"{act.__name__.strip('_')} at {node}")
             act(node)
 
-    def _able(self) -> list[SimulatedNode]:
-        """The nodes whose programs run."""
+    def _runnable(self) -> list[SimulatedNode]:
+        """Return the nodes that are running, not suspended, and have at least one process."""
         return [node for node in self.cluster.living() if not node.paused and node.processes]
 
-    # ------------------------------------------------------------------ what programs do
+    # ------------------------------------------------------------------- program actions
 
     def _process(self, node: SimulatedNode) -> SimulatedProcess:
         return self.rng.choice(list(node.processes.values()))
 
-    def _anybody(self) -> PidTriple:
-        """A process, most likely alive."""
+    def _random_pid(self) -> PidTriple:
+        """Return a random pid, which is usually alive."""
         living = [node for node in self.cluster.living() if node.processes]
         if living and self.rng.random() < 0.85:
             node = self.rng.choice(living)
@@ -186,17 +198,17 @@ class Story:
 
     def _register(self, node: SimulatedNode) -> None:
         name = self.rng.choice(NAMES)
-        able = self._able()
-        for rival in self.rng.sample(able, k=min(2, len(able))):
+        runnable = self._runnable()
+        for rival in self.rng.sample(runnable, k=min(2, len(runnable))):
             pid = rival.pid(self._process(rival).number)
             rival.register(name, pid, lambda code: None)
-        node.register(name, self._anybody(), lambda code: None)
+        node.register(name, self._random_pid(), lambda code: None)
 
     def _unregister(self, node: SimulatedNode) -> None:
         node.unregister(self.rng.choice(NAMES))
 
     def _link(self, node: SimulatedNode) -> None:
-        process, pid = self._process(node), self._anybody()
+        process, pid = self._process(node), self._random_pid()
         if pid.node != node.name and process.number != 1:
             node.link(process.number, pid)
 
@@ -206,8 +218,8 @@ class Story:
             node.unlink(process.number, self.rng.choice(sorted(process.links, key=str)))
 
     def _cross_links(self, node: SimulatedNode) -> None:
-        """Two processes link and unlink each other, while the other's word is still under way."""
-        here, pid = self._process(node), self._anybody()
+        """Have two processes link and unlink each other while earlier signals are in flight."""
+        here, pid = self._process(node), self._random_pid()
         there = self.cluster.find(pid.node)
         if there is None or there is node or 1 in (here.number, pid.number):
             return
@@ -223,7 +235,7 @@ class Story:
             )
 
     def _monitor(self, node: SimulatedNode) -> None:
-        process, pid = self._process(node), self._anybody()
+        process, pid = self._process(node), self._random_pid()
         if pid.node != node.name:
             node.monitor(process.number, pid)
 
@@ -234,7 +246,7 @@ class Story:
 
     def _send(self, node: SimulatedNode) -> None:
         number = self._process(node).number
-        pid = self._anybody()
+        pid = self._random_pid()
         if pid.node != node.name:
             for _ in range(self.rng.randint(1, 30)):
                 node.later(self.rng.random() * 0.05, lambda: node.send(number, pid))
@@ -255,19 +267,21 @@ class Story:
             peer.connect(node.name)
 
     def _call(self, node: SimulatedNode) -> None:
-        """Some calls at once, of functions that take shorter or longer than one waits."""
+        """Start several concurrent remote calls, some of which exceed their timeout."""
         number = self._process(node).number
         at = self.rng.choice(self.names)
-        patience = self.rng.choice((0.05, 1.0, 4.0))
+        timeout = self.rng.choice((0.05, 1.0, 4.0))
         for _ in range(self.rng.randint(1, 5)):
-            manner: Manner = self.rng.choice(("returns", "returns", "returns", "fails", "stays"))
-            node.calls.call(number, at, manner, self.rng.random() * 2, patience)
+            behaviour: Behaviour = self.rng.choice(
+                ("returns", "returns", "returns", "fails", "stays")
+            )
+            node.calls.call(number, at, behaviour, self.rng.random() * 2, timeout)
         if number != 1 and self.rng.random() < 0.1:
             node.exit(number, CRASH)
 
     def _ask(self, node: SimulatedNode) -> None:
-        """Messages to a service, long and short, and what they have come to."""
-        number, pid = self._process(node).number, self._anybody()
+        """Send small and large messages to a service, and then call it to check their arrival."""
+        number, pid = self._process(node).number, self._random_pid()
         if pid.node == node.name:
             return
         for _ in range(self.rng.randint(1, 4)):
@@ -280,7 +294,7 @@ class Story:
         if other != node.name:
             node.discover(other)
 
-    # ---------------------------------------------------------- what happens to programs
+    # ---------------------------------------------------------------------------- faults
 
     def _two(self) -> list[str]:
         return self.rng.sample(self.names, 2)
@@ -316,7 +330,7 @@ class Story:
             self._join(again, node.name)
 
     def _start_twin(self, node: SimulatedNode) -> None:
-        """By mistake there is a second node of that name, for some seconds."""
+        """Start a second node with the same name, and crash it after a few seconds."""
         twin = self.cluster.start_twin(node.name)
         self.twins.append(twin)
         for other in self.rng.sample(self.names, 2):
@@ -338,17 +352,17 @@ class Story:
             node.resume()
 
     def _slow_down(self, node: SimulatedNode) -> None:
-        """A node that computes, or is short of memory: everything takes it a while."""
+        """Delay every event on the node for a few seconds, as under CPU or memory pressure."""
         node.slowness = self.rng.choice((0.001, 0.02, 0.1))
         seconds = self.rng.random() * 10
         self.cluster.network.clock.after(seconds, lambda: setattr(node, "slowness", 0.0))
 
     def _lag(self, node: SimulatedNode) -> None:
-        """Everything is under way for longer, for some seconds."""
+        """Increase the network latency for a few seconds."""
         network = self.cluster.network
         network.lag = self.rng.choice((5.0, 20.0))
         network.clock.after(self.rng.random() * 10, lambda: setattr(network, "lag", 1.0))
 
 
-def _patient(settings: Settings, nodes: int) -> Settings:
+def _with_scaled_ticktime(settings: Settings, nodes: int) -> Settings:
     return replace(settings, ticktime=TICKTIME * nodes / 20)

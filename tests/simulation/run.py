@@ -1,4 +1,4 @@
-"""One simulated run: what a seed stands for, and what came of it."""
+"""A single simulation run: selecting the scenario from a seed, and recording the outcome."""
 
 from __future__ import annotations
 
@@ -9,28 +9,37 @@ from dataclasses import dataclass, field
 
 from tests.simulation.breakage import Breakage
 from tests.simulation.hanging_members import HangingMembers
-from tests.simulation.random_story import FEWEST, MOST, Story
+from tests.simulation.random_story import MAX_NODES, MIN_NODES, Story
 from tests.simulation.registration_race import Race
 
 RACE, HANGING, BREAKAGE, KINDS = 0, 3, 5, 10
-"""By the last digit of the seed a run is a race for names in a cluster that is whole, one whose
-members hang, or a cluster whose connections break; the others are random lives."""
+"""The last digit of the seed selects the scenario.
+
+0 selects a registration race, 3 a race with unresponsive members, and 5 a partial partition. Any
+other digit selects the randomized scenario, `Story`.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """`fewest` to `most` nodes take part in the run of `seed`. `calls`: see `Story`."""
+    """The parameters of a run with `min_nodes` to `max_nodes` nodes. See `Story` for `calls`."""
 
     seed: int
-    fewest: int = FEWEST
-    most: int = MOST
+    min_nodes: int = MIN_NODES
+    max_nodes: int = MAX_NODES
     calls: bool = True
 
 
 @dataclass(slots=True)
 class Outcome:
-    """`failure`: the promise that was broken, or where the code failed. `digest`: of all that
-    happened, in order; the same for every replay. `seconds`: of processor time."""
+    """The result of a run.
+
+    Attributes:
+        digest: A hash of the event log, which is identical for every replay of the seed.
+        seconds: The CPU time used.
+        failure: The violated invariant or the exception, or an empty string on success.
+        story: The event log, which is included only on failure.
+    """
 
     seed: int
     nodes: int
@@ -42,20 +51,20 @@ class Outcome:
 
 
 def play(plan: Plan) -> Outcome:
-    """Make the run; its story comes with a failure only."""
+    """Execute the run that `plan` describes, and return its outcome."""
     begin = time.process_time()
     made: Story | Race | Breakage
     if plan.seed % KINDS == RACE:
-        most = min(plan.most, max(plan.fewest, 12))
-        made = Race(plan.seed, plan.fewest, most)
+        max_nodes = min(plan.max_nodes, max(plan.min_nodes, 12))
+        made = Race(plan.seed, plan.min_nodes, max_nodes)
     elif plan.seed % KINDS == HANGING:
-        most = min(plan.most, max(plan.fewest, 12))
-        made = HangingMembers(plan.seed, plan.fewest, most)
+        max_nodes = min(plan.max_nodes, max(plan.min_nodes, 12))
+        made = HangingMembers(plan.seed, plan.min_nodes, max_nodes)
     elif plan.seed % KINDS == BREAKAGE:
-        most = min(plan.most, max(plan.fewest, 8))
-        made = Breakage(plan.seed, plan.fewest, most)
+        max_nodes = min(plan.max_nodes, max(plan.min_nodes, 8))
+        made = Breakage(plan.seed, plan.min_nodes, max_nodes)
     else:
-        made = Story(plan.seed, plan.fewest, plan.most, calls=plan.calls)
+        made = Story(plan.seed, plan.min_nodes, plan.max_nodes, calls=plan.calls)
     failure = ""
     try:
         made.play()

@@ -1,8 +1,8 @@
-"""Functions that simulated nodes call on each other, and what is promised of such calls.
+"""Simulated remote function calls, and checks of their guarantees.
 
-Each call names itself in its argument, and the function returns that. A node performs a call once
-at most; a call has one outcome: its own result, or what happened to the function, or `timeout` when
-its time is over, or `noconnection` when the session is gone by which it went.
+Each call passes a unique ID, which the function returns. A call executes at most once and has
+exactly one outcome: its own ID, the function's panic or exit reason, `timeout` after its deadline,
+or `noconnection` if its session was closed.
 """
 
 from __future__ import annotations
@@ -19,60 +19,63 @@ from tests.simulation.simulated_process import Violation
 if TYPE_CHECKING:
     from tests.simulation.simulated_node import SimulatedNode
 
-Manner = Literal["returns", "fails", "stays"]
+Behaviour = Literal["returns", "fails", "stays"]
 _NORMAL = WireReason("normal", "normal")
-_TRIFLE = 1e-6
+_EPSILON = 1e-6
 
-Identification = tuple[str, int, int]
-"""The caller's node and its creation, and a number."""
+CallId = tuple[str, int, int]
+"""A unique call ID: the caller's node name, that node's creation, and a sequence number."""
 
 
 @dataclass(frozen=True, slots=True)
-class Performed:
-    """A call that runs here: where it came from, under which request, and what it returns."""
+class RunningCall:
+    """A call that is executing on this node: its connection, request ID and return value."""
 
     connection: Connection | None
     request: int
-    result: Identification
+    result: CallId
 
 
 class SimulatedCalls:
-    """The calls of one node, and those that it performs for others."""
+    """The outgoing and incoming function calls of one node."""
 
     def __init__(self, node: SimulatedNode) -> None:
         self.outcomes: dict[str, int] = {}
         self._node = node
         self._made = 0
-        self._known: set[Identification] = set()
-        self._running: dict[int, Performed] = {}
+        self._known: set[CallId] = set()
+        self._running: dict[int, RunningCall] = {}
 
-    # ----------------------------------------------------------------------- the caller
+    # ----------------------------------------------------------------------- caller side
 
     def call(
-        self, number: int, at: str, manner: Manner, delay: float = 0.0, patience: float = 1.0
+        self, number: int, at: str, behaviour: Behaviour, delay: float = 0.0, timeout: float = 1.0
     ) -> None:
-        """The local process `number` calls a function of the node `at`, which does so after a
-        delay."""
+        """Call a function on the node `at` from the local process `number`.
+
+        After `delay` seconds, the function returns or panics, as `behaviour` specifies. With
+        "stays", it never finishes.
+        """
         node = self._node
         self._made += 1
-        call: Identification = (node.name, node.creation, self._made)
+        call: CallId = (node.name, node.creation, self._made)
         session = node.cluster.sessions.find(at)
         began = node.now
 
         def ended(reply: CallReply) -> None:
-            self._judge(at, call, session, began + patience, reply)
+            self._check_outcome(at, call, session, began + timeout, reply)
 
         node.call(
             f"call at {at}",
             lambda key: node.cluster.call(
-                key, at, number, ("f", 3, "()", "()"), (call, manner, delay), patience, node.now
+                key, at, number, ("f", 3, "()", "()"), (call, behaviour, delay), timeout, node.now
             ),
             ended,
             number,
         )
 
-    def _judge(
-        self, at: str, call: Identification, session: Session | None, end: float, reply: CallReply
+    def _check_outcome(
+        self, at: str, call: CallId, session: Session | None, end: float, reply: CallReply
     ) -> None:
         node = self._node
         outcome = "result" if reply.ok else reply.text
@@ -81,45 +84,45 @@ class SimulatedCalls:
         gone = not here and (session is None or node.cluster.sessions.find(at) is not session)
         fits = {
             "result": reply.value == call,
-            # Whoever waits hears of the end of the session there and then.
-            "timeout": node.now >= end - _TRIFLE and not gone,
+            # Closing a session must fail its pending calls immediately, not by timeout.
+            "timeout": node.now >= end - _EPSILON and not gone,
             "noconnection": gone,
             "panic: it fails": True,
         }.get(outcome, outcome.startswith("exit: "))
         if not fits:
-            raise Violation(f"{node}: the call {call} at {at} gave {reply}")
+            raise Violation(f"{node}: the call {call} at {at} returned {reply}")
 
-    # -------------------------------------------------------------------- the performer
+    # ----------------------------------------------------------------------- callee side
 
     def start(self, effect: do.StartCall) -> None:
-        """Perform a call."""
+        """Start executing an incoming call."""
         node = self._node
-        call, manner, delay = effect.call.args
+        call, behaviour, delay = effect.call.args
         if call in self._known:
-            raise Violation(f"{node} performs the call {call} for a second time")
+            raise Violation(f"{node} executed the call {call} twice")
         self._known.add(call)
         process = node.spawn(trap=False)
-        self._running[process.number] = Performed(effect.connection, effect.call.request, call)
-        if manner != "stays":
-            node.later(delay, lambda: self._finish(process.number, manner))
+        self._running[process.number] = RunningCall(effect.connection, effect.call.request, call)
+        if behaviour != "stays":
+            node.later(delay, lambda: self._finish(process.number, behaviour))
 
-    def _finish(self, number: int, manner: str) -> None:
-        performed = self._running.pop(number, None)
-        if performed is None:
+    def _finish(self, number: int, behaviour: str) -> None:
+        running = self._running.pop(number, None)
+        if running is None:
             return
-        if manner == "returns":
-            self._answer(performed, True, performed.result, "")
+        if behaviour == "returns":
+            self._answer(running, True, running.result, "")
         else:
-            self._answer(performed, False, None, "panic: it fails")
+            self._answer(running, False, None, "panic: it fails")
         self._node.exit(number, _NORMAL)
 
     def process_exited(self, number: int, reason: WireReason) -> None:
-        """A process of this node has ended; it may have performed a call."""
-        performed = self._running.pop(number, None)
-        if performed is not None:
-            self._answer(performed, False, None, f"exit: {reason.text}")
+        """Handle the exit of a local process, and fail the call that it was executing, if any."""
+        running = self._running.pop(number, None)
+        if running is not None:
+            self._answer(running, False, None, f"exit: {reason.text}")
 
-    def _answer(self, performed: Performed, ok: bool, value: Any, text: str) -> None:
-        reply = CallReply(performed.request, ok, value, text)
-        self._node.cluster.call_ended(performed.connection, reply)
+    def _answer(self, running: RunningCall, ok: bool, value: Any, text: str) -> None:
+        reply = CallReply(running.request, ok, value, text)
+        self._node.cluster.call_ended(running.connection, reply)
         self._node.flush()

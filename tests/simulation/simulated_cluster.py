@@ -1,8 +1,8 @@
-"""A simulated cluster: nodes that come and go on a simulated network, and the promises to check.
+"""A simulated cluster: nodes on a simulated network, and checks of the cluster's invariants.
 
-`SimulatedCluster.audit` states what must hold when nothing has happened for a while: all nodes
-know each other, agree about every name, and no link, monitor, lock or request is left over from
-what has ended. What must hold at every moment is checked by the nodes (see `simulated_node`).
+`SimulatedCluster.audit` checks the invariants of a quiescent cluster: all nodes know each other and
+agree on every global name, and no link, monitor, lock or request has leaked. The nodes themselves
+check the invariants that must hold at all times (see `simulated_node`).
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ SETTINGS = Settings(ticktime=TICKTIME, connect_time=5.0, spawn_time=4.0, registe
 
 
 class SimulatedCluster:
-    """Nodes by name, each in its latest incarnation; those that ended are in it too."""
+    """A set of simulated nodes. `nodes` maps each name to its latest incarnation, even if dead."""
 
     def __init__(self, seed: int = 0, latency: float = 0.01, settings: Settings = SETTINGS) -> None:
         self.network = Network(seed, latency)
@@ -30,14 +30,14 @@ class SimulatedCluster:
         self.settings = settings
         self._incarnations = 0
 
-    # --------------------------------------------------------------------- what happens
+    # ------------------------------------------------------------------------ control
 
     def note(self, text: str) -> None:
-        """A line of the story."""
+        """Append a timestamped line to the event log."""
         self.log.append(f"{self.network.clock.now - 1000:9.4f} {text}")
 
     def start(self, *names: str) -> list[SimulatedNode]:
-        """Start nodes, or start them again. Process 1 of each watches all others."""
+        """Start or restart nodes. Process 1 on each node monitors all other nodes."""
         started = []
         for name in names:
             node = self.nodes[name] = self.start_twin(name)
@@ -49,8 +49,10 @@ class SimulatedCluster:
         return started
 
     def start_twin(self, name: str) -> SimulatedNode:
-        """Start a node that is not in `nodes`: another one may have its name, and is the one that
-        is dialled."""
+        """Start a node without adding it to `nodes`.
+
+        If a node in `nodes` has the same name, dials to that name reach that node instead.
+        """
         self._incarnations += 1
         self.note(f"start {name}#{self._incarnations}")
         return SimulatedNode(
@@ -58,21 +60,21 @@ class SimulatedCluster:
         )
 
     def find(self, name: str) -> SimulatedNode | None:
-        """The running node of that name."""
+        """Return the running node with this name, or None."""
         node = self.nodes.get(name)
         return node if node is not None and node.running else None
 
     def living(self) -> list[SimulatedNode]:
-        """The running nodes."""
+        """Return the running nodes."""
         return [node for node in self.nodes.values() if node.running]
 
     def run(self, seconds: float) -> None:
-        """Let time pass."""
+        """Advance the virtual clock by `seconds`."""
         clock = self.network.clock
         clock.run_until(clock.now + seconds)
 
     def partition(self, *groups: Iterable[str]) -> None:
-        """Let nothing through between different groups."""
+        """Block all traffic between nodes of different groups."""
         sides = [list(group) for group in groups]
         for i, side in enumerate(sides):
             for other in sides[i + 1 :]:
@@ -80,23 +82,23 @@ class SimulatedCluster:
                     for two in other:
                         self.network.cut(one, two)
 
-    def settle(self, patience: float = 300.0) -> None:
-        """Run until every node is connected to all others, and a little longer."""
-        self.settle_until(self.complete, patience)
+    def settle(self, timeout: float = 300.0) -> None:
+        """Run until the cluster is fully connected, and then for two more tick times."""
+        self.settle_until(self.complete, timeout)
         self.run(2 * self.settings.ticktime)
 
-    def settle_until(self, condition: Callable[[], bool], patience: float) -> None:
-        """Run until something is the case; a violation if that takes too long."""
+    def settle_until(self, condition: Callable[[], bool], timeout: float) -> None:
+        """Run until `condition` is true. Raise `Violation` on timeout."""
         clock = self.network.clock
-        end = clock.now + patience
+        end = clock.now + timeout
         while not condition():
             if clock.now >= end:
                 views = {str(node): node.cluster.nodes() for node in self.living()}
-                raise Violation(f"not settled after {patience} s: {views}")
+                raise Violation(f"did not converge within {timeout} s: {views}")
             self.run(0.5)
 
     def groups(self) -> list[list[str]]:
-        """The groups into which the cluster has fallen; a violation if they overlap."""
+        """Return the groups of mutually connected nodes. Raise `Violation` if they overlap."""
         views = {
             node.name: tuple(sorted([node.name, *node.cluster.nodes()])) for node in self.living()
         }
@@ -106,22 +108,22 @@ class SimulatedCluster:
         return [list(group) for group in sorted(set(views.values()))]
 
     def complete(self) -> bool:
-        """Whether every node is connected to all others."""
+        """Return whether every node is connected to all others."""
         names = sorted(node.name for node in self.living())
         return all(
             node.cluster.nodes() == [name for name in names if name != node.name]
             for node in self.living()
         )
 
-    # ------------------------------------------------------------------------- promises
+    # --------------------------------------------------------------------- invariants
 
     def alive(self, pid: PidTriple) -> bool:
-        """Whether a process runs."""
+        """Return whether the process is alive."""
         node = self.find(pid.node)
         return node is not None and node.creation == pid.creation and pid.number in node.processes
 
     def audit(self) -> None:
-        """Check a cluster that has settled."""
+        """Check the invariants of a quiescent cluster. Raise `Violation` if one fails."""
         self._audit_names()
         for node in self.living():
             self._audit_processes(node)
@@ -136,14 +138,14 @@ class SimulatedCluster:
             raise Violation(f"the nodes disagree about names: {views}")
         for name, pid in first.items():
             if not self.alive(pid):
-                raise Violation(f"{name} is {pid}, which has ended")
+                raise Violation(f"{name} is {pid}, which has exited")
             owners = [str(node) for node in self.living() if node.cluster._names.table.own(name)]
             if owners != [str(self.nodes[pid.node])]:
-                raise Violation(f"{name} is {pid}, and these nodes keep an entry: {owners}")
+                raise Violation(f"{name} is {pid}, but these nodes own an entry: {owners}")
 
     def _audit_messages(self, node: SimulatedNode) -> None:
         for name in node.cluster.nodes():
-            missing = node.unheard(self.nodes[name])
+            missing = node.find_lost_message(self.nodes[name])
             if missing is not None:
                 raise Violation(f"{node}: {missing}")
 
@@ -152,22 +154,22 @@ class SimulatedCluster:
             own = node.pid(process.number)
             for pid in process.links:
                 if not self.alive(pid):
-                    raise Violation(f"{own} is linked to {pid}, which has ended")
+                    raise Violation(f"{own} is linked to {pid}, which has exited")
                 if own not in self._process(pid).links:
-                    raise Violation(f"{own} is linked to {pid}, but not the other way")
+                    raise Violation(f"{own} is linked to {pid}, but not vice versa")
             for ref, pid in process.monitors.items():
                 if not self.alive(pid):
-                    raise Violation(f"{own} watches {pid}, which has ended")
+                    raise Violation(f"{own} monitors {pid}, which has exited")
                 if (own, ref) not in self._process(pid).watchers:
-                    raise Violation(f"{own} watches {pid}, which does not know")
+                    raise Violation(f"{own} monitors {pid}, which has no record of it")
             for watcher, ref in process.watchers:
                 if not self.alive(watcher):
-                    raise Violation(f"{own} is watched by {watcher}, which has ended")
+                    raise Violation(f"{own} is monitored by {watcher}, which has exited")
                 if self._process(watcher).monitors.get(ref) != own:
-                    raise Violation(f"{own} is watched by {watcher}, which does not know")
+                    raise Violation(f"{own} is monitored by {watcher}, which has no record of it")
             heard = [message for message in process.mailbox if message[0] == "down"]
             if len(heard) != len(set(heard)):
-                raise Violation(f"{own} got a DOWN message twice: {heard}")
+                raise Violation(f"{own} received a DOWN message twice: {heard}")
 
     def _process(self, pid: PidTriple):  # type: ignore[no-untyped-def]
         return self.nodes[pid.node].processes[pid.number]
@@ -175,7 +177,9 @@ class SimulatedCluster:
     def _audit_node_events(self, node: SimulatedNode) -> None:
         up = {name for name, events in node.node_events.items() if events[-1] == "nodeup"}
         if up != set(node.cluster.nodes()):
-            raise Violation(f"{node} believes in {up} and is connected to {node.cluster.nodes()}")
+            raise Violation(
+                f"{node} saw nodeup for {up}, but is connected to {node.cluster.nodes()}"
+            )
 
     def _audit_leftovers(self, node: SimulatedNode) -> None:
         cluster = node.cluster
@@ -183,25 +187,25 @@ class SimulatedCluster:
         left = {
             "calls": node.open_calls,
             "ballots": names._ballots,
-            "requests to homes": names._forwarded,
+            "forwarded requests": names._forwarded,
             "locks": names._locks._holders,
-            "places in queues": names._locks._queues,
+            "lock queue entries": names._locks._queues,
             "spawn requests": cluster._spawns._requests,
-            "calls of functions": cluster._calls._calls,
+            "function calls": cluster._calls._calls,
             "broken connections": cluster._membership._breaks,
         }
         for what, items in left.items():
             if items:
-                raise Violation(f"{node} has {what} left: {items}")
+                raise Violation(f"{node} leaked {what}: {items}")
         for session in cluster.sessions.all():
             links = session.links
             if links.unlinking:
-                raise Violation(f"{node} waits for answers to unlinks: {links.unlinking}")
+                raise Violation(f"{node} has unacknowledged unlinks: {links.unlinking}")
             for number, there in links.linked:
                 process = node.processes.get(number)
                 if process is None or session.triple(there) not in process.links:
-                    raise Violation(f"{node} keeps a link of {number} with {there}")
+                    raise Violation(f"{node} leaked a link between {number} and {there}")
             numbers = {number for number, _ in links.watching.values()}
             numbers.update(links.watched.values())
             if not numbers <= node.processes.keys():
-                raise Violation(f"{node} keeps monitors of {numbers - node.processes.keys()}")
+                raise Violation(f"{node} leaked monitors of {numbers - node.processes.keys()}")

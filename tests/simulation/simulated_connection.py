@@ -1,4 +1,4 @@
-"""A connection of a simulated node after the handshake."""
+"""An established connection between simulated nodes."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ LINGER = 5.0
 
 
 class SimulatedConnection:
-    """Implements `connection.Connection`, with the real frames and codec."""
+    """An implementation of `connection.Connection` that uses the real framing and codec."""
 
     def __init__(self, node: SimulatedNode, stream: Stream, peer: PeerInfo) -> None:
         self.peer = peer
@@ -39,7 +39,7 @@ class SimulatedConnection:
         return self._writer.queued_bytes
 
     def run(self, trailing: bytes) -> None:
-        """Take what arrives from now on."""
+        """Start receiving. `trailing` holds any bytes that arrived with the handshake."""
         self.stream.on_data = self._receive
         self.stream.on_end = self._lost
         if trailing:

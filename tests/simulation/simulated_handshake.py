@@ -1,4 +1,4 @@
-"""Both ends of a handshake between simulated nodes: the real machines, and their deadline."""
+"""Handshakes between simulated nodes, using the real state machines and a deadline."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 
 class Handshake(ABC):
-    """One end of a handshake, with its deadline."""
+    """One side of a handshake. It fails if it does not complete before the connect timeout."""
 
     def __init__(self, node: SimulatedNode, stream: Stream, machine: Acceptor | Initiator) -> None:
         self._node = node
@@ -36,8 +36,8 @@ class Handshake(ABC):
         node.streams[stream] = None
         stream.gate = node.when_awake
         stream.on_data = self._receive
-        stream.on_end = self._give_up
-        node.later(node.settings.connect_time, lambda: self._give_up("timed out"))
+        stream.on_end = self._abort
+        node.later(node.settings.connect_time, lambda: self._abort("timed out"))
 
     def _receive(self, data: bytes) -> None:
         if self._over:
@@ -45,7 +45,7 @@ class Handshake(ABC):
         try:
             events = self._machine.receive(data)
         except HandshakeFailed as failure:
-            self._give_up(str(failure))
+            self._abort(str(failure))
             return
         for event in events:
             self._on_event(event)
@@ -59,9 +59,9 @@ class Handshake(ABC):
 
     @abstractmethod
     def _on_event(self, event: Hello | Refused | Established) -> None:
-        """Of the machine."""
+        """Handle an event from the handshake state machine."""
 
-    def _give_up(self, reason: str) -> None:
+    def _abort(self, reason: str) -> None:
         if not self._over:
             self._over = True
             self._node.streams.pop(self._stream)
@@ -121,17 +121,17 @@ class Dialling(Handshake):
         if isinstance(event, Established):
             self._established(event)
         elif isinstance(event, Refused):
-            super()._give_up(event.text)
+            super()._abort(event.text)
             self._fail(outcome_of_rejection(event.reason), event.text)
 
-    def _give_up(self, reason: str) -> None:
+    def _abort(self, reason: str) -> None:
         if not self._over:
-            super()._give_up(reason)
+            super()._abort(reason)
             self._fail(Outcome.REFUSED, reason)
 
 
-class Finding(Handshake):
-    """At an address that discovery gave: who is there is learnt by the handshake."""
+class Discovering(Handshake):
+    """An outgoing handshake to a discovered address, where the peer's name is not yet known."""
 
     def __init__(self, node: SimulatedNode, stream: Stream, certificate: bytes) -> None:
         self._met: list[tuple[str, int]] = []
@@ -145,7 +145,7 @@ class Finding(Handshake):
         if attempt is None:
             return "already connected"
         self._met.append((peer.name, attempt))
-        self._node.later(PROOF_TIME, lambda: self._give_up("no proof"))
+        self._node.later(PROOF_TIME, lambda: self._abort("no proof"))
         return None
 
     def _on_event(self, event: Hello | Refused | Established) -> None:
@@ -154,12 +154,12 @@ class Finding(Handshake):
         elif isinstance(event, Refused):
             self._end(outcome_of_rejection(event.reason), event.text)
 
-    def _give_up(self, reason: str) -> None:
+    def _abort(self, reason: str) -> None:
         self._end(Outcome.REFUSED, reason)
 
     def _end(self, outcome: Outcome, text: str) -> None:
         if not self._over:
-            super()._give_up(text)
+            super()._abort(text)
             for name, attempt in self._met:
                 self._node.cluster.dial_did_fail(name, attempt, outcome, text, self._node.now)
             self._node.flush()

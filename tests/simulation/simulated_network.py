@@ -1,11 +1,11 @@
-"""A network in memory, under virtual time and a seed: streams of bytes between named hosts.
+"""A deterministic in-memory network with a virtual clock: byte streams between named hosts.
 
-A `Wire` is one direction of a TCP connection. What is sent arrives in order, after a delay; while
-its direction is blocked it waits, as TCP repeats what was not acknowledged, and arrives after
-that. Nothing tells the ends that the network is broken. The end of a stream (proper, or a reset
-that may destroy what is under way) travels like data.
+A `Wire` is one direction of a TCP connection. Data arrives in order, after a delay. While a
+direction is blocked, its data is held and delivered later, which models TCP retransmission. Neither
+endpoint is notified of the outage. EOF and reset are delivered like data, and a reset may discard
+the data in flight.
 
-Nothing here knows of nodes, and everything is decided by `rng`, so that a seed replays exactly.
+This module does not depend on nodes. All randomness comes from `rng`, so a seed replays exactly.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ Action = Callable[[], None]
 
 
 class Clock:
-    """Virtual time, in seconds, and what is to happen."""
+    """A virtual clock, in seconds, with a queue of scheduled actions."""
 
     def __init__(self) -> None:
         self.now = 1000.0
@@ -29,11 +29,11 @@ class Clock:
         self._order = count()
 
     def after(self, delay: float, action: Action) -> None:
-        """Do `action` in `delay` seconds; of several at one time the first to ask goes first."""
+        """Schedule `action` in `delay` seconds. Simultaneous actions run in FIFO order."""
         heapq.heappush(self._due, (self.now + delay, next(self._order), action))
 
     def run_until(self, end: float) -> None:
-        """Let everything happen that is due up to `end`."""
+        """Run all actions that are due by `end`, and advance the clock to `end`."""
         due = self._due
         while due and due[0][0] <= end:
             self.now, _, action = heapq.heappop(due)
@@ -42,41 +42,44 @@ class Clock:
 
 
 class Wire:
-    """One direction of a stream, between the hosts `source` and `target`."""
+    """One direction of a connection, from the host `source` to the host `target`."""
 
     def __init__(self, network: Network, source: str, target: str) -> None:
         self.source = source
         self.target = target
         self.receiver: Stream | None = None
         self._network = network
-        self._under_way: deque[tuple[float, bytes | Literal["end", "reset"]]] = deque()
+        self._in_flight: deque[tuple[float, bytes | Literal["end", "reset"]]] = deque()
         self._last_arrival = 0.0
 
     def put(self, item: bytes | Literal["end", "reset"]) -> None:
-        """Send something."""
+        """Send data, an EOF ("end") or a reset."""
         network = self._network
         if item == "reset" and network.rng.random() < 0.5:
-            self._under_way.clear()
+            self._in_flight.clear()
         now = network.clock.now
         arrival = max(now + network.delay(), self._last_arrival)
         self._last_arrival = arrival
-        self._under_way.append((arrival, item))
+        self._in_flight.append((arrival, item))
         network.clock.after(arrival - now, self.advance)
 
     def advance(self) -> None:
-        """Hand over what has arrived, unless the direction is blocked."""
+        """Deliver the items that are due, unless this direction is blocked."""
         network = self._network
-        while self._under_way and self._under_way[0][0] <= network.clock.now:
+        while self._in_flight and self._in_flight[0][0] <= network.clock.now:
             if network.blocked(self.source, self.target):
                 return
-            _, item = self._under_way.popleft()
+            _, item = self._in_flight.popleft()
             if self.receiver is not None:
                 self.receiver.arrive(item)
 
 
 class Stream:
-    """One end of a connection. `on_data` and `on_end` are called with what arrives, as soon as
-    `gate`, to which every such call is given, lets it through."""
+    """One endpoint of a connection.
+
+    Incoming items invoke `on_data` or `on_end`. Each invocation is passed to `gate`, which may
+    defer it.
+    """
 
     def __init__(self, outgoing: Wire, incoming: Wire, serial: int) -> None:
         self.serial = serial
@@ -89,28 +92,28 @@ class Stream:
         incoming.receiver = self
 
     def send(self, data: bytes) -> None:
-        """Send bytes; nothing happens if this end is closed."""
+        """Send bytes. Do nothing if this endpoint is closed or has sent EOF."""
         if not self.closed and not self._ended:
             self._out.put(data)
 
     def end_sending(self) -> None:
-        """Send no more; what arrives is still taken."""
+        """Send EOF. The endpoint can still receive data."""
         if not self._ended:
             self._ended = True
             self._out.put("end")
 
     def close(self) -> None:
-        """Close with a reset: nothing is taken any more, and the peer is told so."""
+        """Close the endpoint, and send a reset to the peer."""
         if not self.closed:
             self.closed = True
             self._out.put("reset")
 
     def vanish(self) -> None:
-        """The host is gone without a word."""
+        """Close the endpoint without notifying the peer, as if the host had lost power."""
         self.closed = True
 
     def arrive(self, item: bytes | Literal["end", "reset"]) -> None:
-        """From the wire."""
+        """Handle an item from the wire. Data for a closed endpoint triggers a reset."""
         if not self.closed:
             self.gate(lambda: self._take(item))
         elif isinstance(item, bytes):
@@ -128,9 +131,15 @@ class Stream:
 
 
 class Network:
-    """All hosts and what lies between them. `lag` multiplies the `latency` (seconds); `loss` is the
-    share of packets that have to be repeated; `messages` and `bytes` count what nodes have sent,
-    but for signs of life."""
+    """The simulated network between all hosts.
+
+    Attributes:
+        latency: The mean one-way delay, in seconds.
+        lag: A multiplier for `latency`.
+        loss: The fraction of packets that need retransmission.
+        messages: The number of messages that nodes have sent, excluding heartbeats.
+        bytes: The total size of those messages.
+    """
 
     def __init__(self, seed: int, latency: float = 0.01) -> None:
         self.clock = Clock()
@@ -145,20 +154,20 @@ class Network:
         self._serials = count(1)
 
     def delay(self) -> float:
-        """How long the next packet is under way: sometimes it has to be repeated."""
+        """Return a random delay for the next packet, including an occasional retransmission."""
         delay = self.latency * self.lag * (0.5 + self.rng.random())
         return delay + 0.2 if self.rng.random() < self.loss else delay
 
     def blocked(self, source: str, target: str) -> bool:
-        """Whether nothing gets from `source` to `target`."""
+        """Return whether traffic from `source` to `target` is blocked."""
         return (source, target) in self._blocked
 
     def reachable(self, one: str, other: str) -> bool:
-        """Whether a connection can be made."""
+        """Return whether the two hosts can establish a connection."""
         return not self.blocked(one, other) and not self.blocked(other, one)
 
     def block(self, source: str, target: str) -> None:
-        """Let nothing through from `source` to `target` from now on."""
+        """Block all traffic from `source` to `target`."""
         self._blocked.add((source, target))
 
     def cut(self, one: str, other: str) -> None:
@@ -167,13 +176,13 @@ class Network:
         self.block(other, one)
 
     def heal(self) -> None:
-        """Let everything through again, also what has been waiting."""
+        """Unblock all traffic, and deliver the data that was held."""
         self._blocked.clear()
         for wire in self._wires:
             wire.advance()
 
     def connect(self, one: str, other: str) -> tuple[Stream, Stream]:
-        """A new connection: the end at each host."""
+        """Create a connection, and return its endpoints at `one` and at `other`."""
         there, back = Wire(self, one, other), Wire(self, other, one)
         self._wires += [there, back]
         serial = next(self._serials)

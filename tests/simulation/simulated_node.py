@@ -1,10 +1,10 @@
-"""A node of a simulated cluster: the real state machines over a simulated network.
+"""A simulated node: the real state machines, driven over a simulated network.
 
-`SimulatedNode` is to the tests what `driver.Node` is to a program: it carries out the effects of
-a real `Cluster`. Handshakes are made by the real `Initiator` and `Acceptor`, messages go through
-the real codec and frames. Processes are models that follow the rules of the process core.
+`SimulatedNode` replaces `driver.Node`: it executes the effects of a real `Cluster`. Handshakes use
+the real `Initiator` and `Acceptor`, and messages use the real codec and framing. Processes are
+models that follow the rules of the process runtime.
 
-While it runs, a node checks what it promises to programs at every moment; see `Violation`s.
+A node continuously checks its guarantees to programs, and raises `Violation` if one fails.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from meshrt.node.wire.messages import Message, PidTriple, Send, Spawn, WireReaso
 from meshrt.node.wire.terms import TermCodec
 from tests.simulation.simulated_calls import SimulatedCalls
 from tests.simulation.simulated_connection import SimulatedConnection
-from tests.simulation.simulated_handshake import Accepting, Dialling, Finding
+from tests.simulation.simulated_handshake import Accepting, Dialling, Discovering
 from tests.simulation.simulated_network import Network, Stream
 from tests.simulation.simulated_process import SimulatedProcess, Violation
 from tests.simulation.simulated_services import SimulatedServices
@@ -37,7 +37,7 @@ CRASH = WireReason("error", "crash")
 
 
 class SimulatedNode:
-    """One incarnation of a node. Process 1 traps exits and watches all other nodes."""
+    """One incarnation of a node. Process 1 traps exits and monitors all other nodes."""
 
     def __init__(
         self,
@@ -112,12 +112,14 @@ class SimulatedNode:
         return self.network.clock.now
 
     def later(self, delay: float, action: Callable[[], None]) -> None:
-        """Do something later, if the node still runs; when it is stopped, after that."""
+        """Schedule `action` in `delay` seconds, subject to the rules of `when_awake`."""
         self.network.clock.after(delay, lambda: self.when_awake(action))
 
     def when_awake(self, action: Callable[[], None]) -> None:
-        """Do something now, or when the node is continued; never if it has ended. A slow node
-        does one thing after the other, each `slowness` seconds after the one before."""
+        """Run `action` now, or on resume if the node is suspended. Drop it if the node is dead.
+
+        A slow node queues its actions and runs one every `slowness` seconds.
+        """
         if self.paused:
             self._deferred.append(action)
         elif not self.running:
@@ -130,12 +132,12 @@ class SimulatedNode:
             action()
 
     def _work(self) -> None:
-        """The next thing in the backlog of a slow node; all of it when it is not slow any more."""
+        """Run the next action in the backlog, or all of them if the node is no longer slow."""
         if self.paused:
             self.network.clock.after(1.0, self._work)
             return
         while self._backlog:
-            # It stays in the backlog meanwhile: what it causes has to queue up behind the rest.
+            # Leave the action in the backlog while it runs, so that new actions are queued last.
             self._backlog[0]()
             if self._backlog:
                 self._backlog.popleft()
@@ -144,11 +146,11 @@ class SimulatedNode:
                 return
 
     def pause(self) -> None:
-        """As SIGSTOP does: the system goes on taking what arrives."""
+        """Suspend the node, like SIGSTOP. Incoming data is buffered."""
         self.paused = True
 
     def resume(self) -> None:
-        """As SIGCONT does. What was due happens in any order, except within a stream."""
+        """Resume the node, like SIGCONT. Only the order within each stream is guaranteed."""
         self.paused = False
         deferred, self._deferred = self._deferred, []
         self._set_alarm()
@@ -169,10 +171,10 @@ class SimulatedNode:
         self.cluster.tick(self.now)
         self.flush()
 
-    # -------------------------------------------------------------------- life and death
+    # ------------------------------------------------------------------------- lifecycle
 
     def crash(self, *, silently: bool) -> None:
-        """End at once: the system resets the connections; or it is gone as well."""
+        """Kill the node. Its connections are reset, unless `silently` simulates a host failure."""
         self.running = False
         self._deferred.clear()
         self._backlog.clear()
@@ -184,13 +186,13 @@ class SimulatedNode:
                 stream.close()
 
     def stop(self) -> None:
-        """End with a goodbye, as a program that ends does."""
+        """Shut down gracefully and notify the peers, as an exiting program does."""
         for number in list(self.processes):
             self.exit(number, WireReason("shutdown", "shutdown"))
         self.cluster.stop("stop", self.now)
         self.flush()
 
-    # -------------------------------------------------------------- what programs can do
+    # ----------------------------------------------------------------------- program API
 
     def call(
         self,
@@ -199,8 +201,11 @@ class SimulatedNode:
         then: Callable[[Any], None],
         number: int | None = None,
     ) -> None:
-        """`then` gets the value with which the key given to `begin` is resolved, unless the
-        process `number` ends before that."""
+        """Start an asynchronous operation by calling `begin` with a new key.
+
+        When the cluster resolves the key, `then` receives the result, unless the process `number`
+        has exited by then.
+        """
         self._keys += 1
         self._calls[self._keys] = (number, then)
         self.open_calls[self._keys] = what
@@ -220,11 +225,11 @@ class SimulatedNode:
         self.call(f"unregister {name}", begin, then)
 
     def names(self) -> dict[str, PidTriple]:
-        """All global names, as this node sees them."""
+        """Return this node's view of all global names."""
         return dict(self.cluster.some_names(sys.maxsize)[0])
 
     def watch_node(self, name: str) -> None:
-        """Let process 1 hear of a node's coming and going."""
+        """Subscribe process 1 to the nodeup and nodedown events of a node."""
         self.cluster.monitor_node(1, name)
         self.flush()
 
@@ -234,7 +239,9 @@ class SimulatedNode:
     def spawn(self, *, trap: bool) -> SimulatedProcess:
         self._numbers += 1
         number = self._numbers
-        process = SimulatedProcess(number, lambda message: self._hear(number, message), trap=trap)
+        process = SimulatedProcess(
+            number, lambda message: self._deliver(number, message), trap=trap
+        )
         self.processes[number] = process
         return process
 
@@ -252,7 +259,7 @@ class SimulatedNode:
         )
 
     def send(self, number: int, pid: PidTriple, text: str = "") -> None:
-        """The next message of a process to another, numbered within the session, with a text."""
+        """Send `text` from the process `number` to `pid`, with a per-session sequence number."""
         session = self.cluster.session_with(pid)
         if session is None:
             return
@@ -264,12 +271,12 @@ class SimulatedNode:
         connection.send(Send(pid.number, pid.creation, message), number)
 
     def sent(self, number: int, pid: PidTriple, session: Session) -> int:
-        """How many messages the process `number` has sent to `pid` in that session."""
+        """Return the number of messages sent from the process `number` to `pid` in `session`."""
         connection: Any = session.connection
         return self._sent.get((connection.stream.serial, number, pid), 0)
 
     def heard(self, sender: PidTriple, number: int, connection: SimulatedConnection) -> int:
-        """How many messages of `sender` the process `number` has got by that connection."""
+        """Return how many messages the process `number` received from `sender` on `connection`."""
         return self._received.get((connection.stream.serial, sender, number), 0)
 
     def link(self, number: int, pid: PidTriple) -> None:
@@ -300,7 +307,7 @@ class SimulatedNode:
             self.flush()
 
     def exit(self, number: int, reason: WireReason) -> None:
-        """The process ends: names first, then links, then monitors."""
+        """Exit a process: remove its names, then signal its links, then notify its monitors."""
         process = self.processes.pop(number)
         process.alive, process.reason = False, reason
         for key in [key for key, (caller, _) in self._calls.items() if caller == number]:
@@ -318,11 +325,11 @@ class SimulatedNode:
 
     def _resolve(self, effect: do.Resolve) -> None:
         if effect.key in self._resolved:
-            raise Violation(f"{self}: a call has a second outcome: {effect.value}")
+            raise Violation(f"{self}: a call was resolved twice: {effect.value}")
         self._resolved.add(effect.key)
         if effect.key in self._calls:
             what = self.open_calls.pop(effect.key)
-            self._log(f"{self}: {what} gives {effect.value}")
+            self._log(f"{self}: {what} returned {effect.value}")
             _, then = self._calls.pop(effect.key)
             then(effect.value)
 
@@ -336,7 +343,7 @@ class SimulatedNode:
         return self.processes.get(number)
 
     def push(self) -> None:
-        """What is queued leaves at once anyway, as far as the clock is concerned."""
+        """Do nothing, because queued messages are already sent without any virtual delay."""
 
     def connection_lost(self, connection: SimulatedConnection, reason: str) -> None:
         self.streams.pop(connection.stream, None)
@@ -354,17 +361,17 @@ class SimulatedNode:
             connection.run(event.trailing)
 
     def _dial(self, effect: do.Dial) -> None:
-        give_up = self.now + self.settings.connect_time
+        deadline = self.now + self.settings.connect_time
 
         def fail(outcome: Outcome, text: str) -> None:
             self.cluster.dial_did_fail(effect.name, effect.attempt, outcome, text, self.now)
             self.flush()
 
         def attempt() -> None:
-            if self.now >= give_up:
+            if self.now >= deadline:
                 fail(Outcome.NO_ANSWER, "no answer")
             elif not self.network.reachable(self.name, effect.name):
-                self.later(min(1.0, max(give_up - self.now, 0.0)), attempt)
+                self.later(min(1.0, max(deadline - self.now, 0.0)), attempt)
             else:
                 self.later(2 * self.network.delay(), reach)
 
@@ -380,17 +387,18 @@ class SimulatedNode:
         attempt()
 
     def discover(self, name: str) -> None:
-        """Dial the address of a node, as one does that has it from a name server, and go on with
-        whoever is there."""
+        """Dial a node's address without expecting a particular name, as DNS discovery does."""
         peer = self._find(name)
         if peer and peer.cluster.started and self.network.reachable(self.name, name):
             here, there = self.network.connect(self.name, name)
             Accepting(peer, there)
-            Finding(self, here, peer.certificate)
+            Discovering(self, here, peer.certificate)
 
-    def unheard(self, peer: SimulatedNode) -> str | None:
-        """A message to a live process of `peer` that has not arrived, although the session over
-        which it went is still there."""
+    def find_lost_message(self, peer: SimulatedNode) -> str | None:
+        """Describe a message to a live process on `peer` that was lost within an open session.
+
+        Return None if all such messages have arrived.
+        """
         session = self.cluster.sessions.find(peer.name)
         connection: Any = session.connection if session is not None else None
         for (serial, number, pid), sent in self._sent.items():
@@ -401,7 +409,7 @@ class SimulatedNode:
             sender = PidTriple(self.name, self.creation, number)
             heard = peer._received.get((serial, sender, pid.number), 0)
             if heard != sent:
-                return f"{heard} of {sent} messages of {sender} came to {pid}"
+                return f"{heard} of {sent} messages from {sender} reached {pid}"
         return None
 
     # --------------------------------------------------------------------------- effects
@@ -422,13 +430,13 @@ class SimulatedNode:
         else:
             effect.connection.close(effect.reason)
 
-    def _hear(self, receiver: int, message: Any) -> None:
-        """A message has come for a process."""
+    def _deliver(self, receiver: int, message: Any) -> None:
+        """Check that an incoming message is in sequence and arrived on the right connection."""
         name, creation, number, serial, position, _ = message
         sender = PidTriple(name, creation, number)
         assert self._source is not None
         if self._source.stream.serial != serial:
-            raise Violation(f"{self}: a message of connection {serial} came by another one")
+            raise Violation(f"{self}: a message sent on connection {serial} arrived on another")
         key = (serial, sender, receiver)
         expected = self._received.get(key, 0) + 1
         if position != expected:
@@ -442,10 +450,10 @@ class SimulatedNode:
         process.mailbox.append((effect.kind, effect.name))
         if effect.kind == "global_conflict":
             return
-        self._log(f"{self} hears {effect.kind} {effect.name}")
+        self._log(f"{self} receives {effect.kind} {effect.name}")
         events = self.node_events.setdefault(effect.name, [])
         if events and events[-1] == effect.kind:
-            raise Violation(f"{self}: {effect.kind} of {effect.name} for a second time")
+            raise Violation(f"{self}: duplicate {effect.kind} for {effect.name}")
         events.append(effect.kind)
         session = self.cluster.sessions.find(effect.name)
         if session is not None:
@@ -454,18 +462,18 @@ class SimulatedNode:
             self._check_nothing_left_of(effect.name)
 
     def _check_nothing_left_of(self, name: str) -> None:
-        """A nodedown comes after everything else that the loss of a node causes."""
+        """Check that nodedown is delivered after all other effects of losing the node."""
         session = self.cluster.sessions.find(name)
         gone = None if session is None else session.creation
         if session is not None and session.ready:
-            raise Violation(f"{self}: {name} is down and connected")
+            raise Violation(f"{self}: nodedown for {name}, which is still connected")
         for process in self.processes.values():
             for pid in (*process.links, *process.monitors.values()):
                 if pid.node == name and pid.creation != gone:
-                    raise Violation(f"{self}: nodedown of {name} before the signal of {pid}")
+                    raise Violation(f"{self}: nodedown for {name} before the signal from {pid}")
         for pid in self.names().values():
             if pid.node == name and pid.creation != gone:
-                raise Violation(f"{self}: nodedown of {name} before its names are gone")
+                raise Violation(f"{self}: nodedown for {name} before its names were removed")
 
     def _add_link(self, effect: do.AddLink) -> None:
         process = self.processes.get(effect.number)

@@ -1,4 +1,4 @@
-"""What processes are to the cluster: links, monitors, messages, and an end."""
+"""A model of a process as the cluster sees it: links, monitors, messages and an exit reason."""
 
 from __future__ import annotations
 
@@ -9,11 +9,11 @@ from meshrt.node.wire.messages import PidTriple, WireReason
 
 
 class Violation(AssertionError):
-    """A promise of the cluster was broken."""
+    """A violation of one of the cluster's invariants."""
 
 
 class SimulatedProcess:
-    """A process: what links, monitors and messages do to it. `send` takes what others send."""
+    """The state of a simulated process. `send` is the callback for incoming messages."""
 
     def __init__(self, number: int, send: Callable[[Any], None], *, trap: bool) -> None:
         self.number = number

@@ -1,5 +1,7 @@
-"""Services on simulated nodes: every process is one, and tells whoever asks how many messages it
-has got from him. That must be all that he had sent before, of whatever length.
+"""Simulated service calls, which check that a call never overtakes earlier messages.
+
+Every process acts as a service that replies with the number of messages it has received from the
+caller. That must equal the number sent before the call, regardless of their sizes.
 """
 
 from __future__ import annotations
@@ -13,32 +15,32 @@ from tests.simulation.simulated_process import Violation
 if TYPE_CHECKING:
     from tests.simulation.simulated_node import SimulatedNode
 
-_TRIFLE = 1e-6
+_EPSILON = 1e-6
 
 
 class SimulatedServices:
-    """What the processes of one node ask, and what they are asked."""
+    """The outgoing and incoming service calls of one node."""
 
     def __init__(self, node: SimulatedNode) -> None:
         self.outcomes: dict[str, int] = {}
         self._node = node
 
-    def ask(self, number: int, pid: PidTriple, patience: float) -> None:
-        """The local process `number` asks the process `pid` of another node."""
+    def ask(self, number: int, pid: PidTriple, timeout: float) -> None:
+        """Call the remote service `pid` from the local process `number`."""
         node = self._node
         session = node.cluster.session_with(pid)
         sent = 0 if session is None else node.sent(number, pid, session)
-        end = node.now + patience
+        end = node.now + timeout
         node.call(
             f"ask {pid}",
             lambda key: node.cluster.ask(
-                key, pid, number, ("Main.Store", "size", "() -> Int"), (), patience, node.now
+                key, pid, number, ("Main.Store", "size", "() -> Int"), (), timeout, node.now
             ),
-            lambda reply: self._judge(pid, session, sent, end, reply),
+            lambda reply: self._check_outcome(pid, session, sent, end, reply),
             number,
         )
 
-    def _judge(
+    def _check_outcome(
         self, pid: PidTriple, session: Session | None, sent: int, end: float, reply: CallReply
     ) -> None:
         node = self._node
@@ -48,19 +50,19 @@ class SimulatedServices:
         fits = {
             "answer": reply.value == sent,
             "noproc": True,
-            "timeout": node.now >= end - _TRIFLE and not gone,
+            "timeout": node.now >= end - _EPSILON and not gone,
             "noconnection": gone,
         }.get(outcome, False)
         if not fits:
-            raise Violation(f"{node}: {pid} was asked after {sent} messages and gave {reply}")
+            raise Violation(f"{node}: the call to {pid} after {sent} messages returned {reply}")
 
     def serve(self, connection: Any, request: Request) -> None:
-        """A process of this node is asked."""
+        """Reply to a call to a local process."""
         node, peer = self._node, connection.peer
-        asker = PidTriple(peer.name, peer.creation, request.requester)
+        caller = PidTriple(peer.name, peer.creation, request.requester)
         if request.creation != node.creation or request.number not in node.processes:
             reply = CallReply(request.request, False, None, "noproc")
         else:
-            heard = node.heard(asker, request.number, connection)
+            heard = node.heard(caller, request.number, connection)
             reply = CallReply(request.request, True, heard, "")
         connection.send(reply, request.number)

@@ -1,5 +1,7 @@
-"""Random lives of simulated clusters, in small numbers: `./scripts/simulate` makes them by the
-thousand, and replays the one of a seed."""
+"""A small sample of randomized cluster simulations.
+
+Use `./scripts/simulate` to run thousands of them, or to replay one seed.
+"""
 
 from __future__ import annotations
 
@@ -13,9 +15,9 @@ IN_ONE_TEST = 15
 
 
 @pytest.mark.parametrize("first", sampled(range(0, RUNS, IN_ONE_TEST), 20))
-def test_promises_hold(first: int) -> None:
+def test_invariants_hold(first: int) -> None:
     for seed in range(first, first + IN_ONE_TEST):
-        outcome = play(Plan(seed, most=12))
+        outcome = play(Plan(seed, max_nodes=12))
         if outcome.failure:
             print("\n".join(outcome.story))
             pytest.fail(
@@ -24,7 +26,7 @@ def test_promises_hold(first: int) -> None:
 
 
 @pytest.mark.slow
-def test_a_larger_cluster() -> None:
+def test_invariants_hold_with_25_nodes() -> None:
     outcome = play(Plan(4, 25, 25))
     assert (outcome.failure, outcome.nodes) == ("", 25)
 
@@ -32,19 +34,19 @@ def test_a_larger_cluster() -> None:
 @pytest.mark.parametrize(
     "plan",
     [
-        # A connection that was made at the moment when somebody was dropped for the lack of it.
+        # A connection was established just as a node was dropped because it was missing.
         Plan(5001263, calls=False),
-        # Members that dropped different nodes, because they knew different things.
+        # Members dropped different nodes, because they had different information.
         Plan(6003525, calls=False),
-        # Two members that dropped a third for each other's sake, and then both lacked it.
+        # Two members each dropped a third to stay with the other, and neither reconnected.
         Plan(61000118),
-        # Members that did not hear who lacks whom, because that had been said before they came.
+        # Members that joined late missed earlier announcements of broken connections.
         Plan(63004855),
-        # A process that ended while two attempts to register it waited for one another.
+        # A process exited while two attempts to register it were waiting for each other.
         Plan(65002028),
-        # A dropped node that was forgotten because a second one of its name had come and gone.
+        # A dropped node was forgotten after a duplicate with its name joined and left.
         Plan(66003622),
     ],
 )
-def test_what_was_once_wrong(plan: Plan) -> None:
+def test_regression_seeds(plan: Plan) -> None:
     assert play(plan).failure == ""

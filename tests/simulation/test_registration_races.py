@@ -1,4 +1,4 @@
-"""Many processes want the same global names at the same time; see `registration_race`."""
+"""Concurrent registration of the same global names. See `registration_race`."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from tests.support.tiers import sampled
 
 
 @pytest.mark.parametrize("first", sampled(range(0, 100, 25), 4))
-def test_a_name_has_one_owner(first: int) -> None:
+def test_name_has_one_owner(first: int) -> None:
     for seed in range(first, first + 25):
         Race(seed).play()
 
 
 @pytest.mark.parametrize("first", sampled(range(0, 100, 25), 4))
-def test_members_that_hang(first: int) -> None:
+def test_name_has_one_owner_while_members_are_unresponsive(first: int) -> None:
     for seed in range(first, first + 25):
         HangingMembers(seed).play()

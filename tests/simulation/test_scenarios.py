@@ -1,4 +1,4 @@
-"""Situations that a cluster has to survive, played on the simulated network."""
+"""Scripted failure scenarios on the simulated network."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from tests.simulation.simulated_cluster import SETTINGS, TICKTIME, SimulatedClus
 from tests.support.tiers import sampled
 
 
-def whole(*names: str, seed: int = 1) -> SimulatedCluster:
-    """A cluster of these nodes, all connected."""
+def full_mesh(*names: str, seed: int = 1) -> SimulatedCluster:
+    """Return a fully connected cluster of the named nodes."""
     cluster = SimulatedCluster(seed)
     first, *others = cluster.start(*names)
     for node in others:
@@ -25,13 +25,13 @@ def whole(*names: str, seed: int = 1) -> SimulatedCluster:
 
 
 def owner(cluster: SimulatedCluster, name: str) -> set[str]:
-    """Where all nodes believe the process with a global name to be."""
+    """Return the nodes on which the cluster's members believe a global name is registered."""
     pids = [node.cluster.whereis(name) for node in cluster.living()]
     return {"nowhere" if pid is None else pid.node for pid in pids}
 
 
 @pytest.mark.parametrize("seed", range(5))
-def test_everybody_dials_everybody_at_once(seed: int) -> None:
+def test_all_nodes_dial_each_other_simultaneously(seed: int) -> None:
     cluster = SimulatedCluster(seed)
     names = [f"n{i}@h" for i in range(6)]
     nodes = {node.name: node for node in cluster.start(*names)}
@@ -45,7 +45,7 @@ def test_everybody_dials_everybody_at_once(seed: int) -> None:
         assert set(map(tuple, node.node_events.values())) == {("nodedown", "nodeup")}
 
 
-def test_thirty_nodes_become_a_mesh() -> None:
+def test_thirty_nodes_form_a_full_mesh() -> None:
     cluster = SimulatedCluster(3)
     nodes = cluster.start(*(f"n{i:02}@h" for i in range(30)))
     for before, node in pairwise(nodes):
@@ -54,8 +54,8 @@ def test_thirty_nodes_become_a_mesh() -> None:
     cluster.audit()
 
 
-def test_what_leaves_together_comes_to_each_process_in_order() -> None:
-    cluster = whole("a@h", "b@h")
+def test_batched_messages_reach_each_process_in_order() -> None:
+    cluster = full_mesh("a@h", "b@h")
     a, b = cluster.nodes["a@h"], cluster.nodes["b@h"]
     pids = [b.pid(b.spawn(trap=False).number) for _ in range(3)]
     for pid in (pids[0], pids[0], pids[1], pids[2], pids[0], pids[1], pids[1], pids[2]):
@@ -64,8 +64,8 @@ def test_what_leaves_together_comes_to_each_process_in_order() -> None:
     cluster.audit()
 
 
-def test_both_sides_of_a_partition_register_a_name() -> None:
-    cluster = whole("a@h", "b@h", "c@h", "d@h")
+def test_older_registration_wins_after_a_split_brain() -> None:
+    cluster = full_mesh("a@h", "b@h", "c@h", "d@h")
     b, c = cluster.nodes["b@h"], cluster.nodes["c@h"]
     cluster.partition(["a@h", "b@h"], ["c@h", "d@h"])
     cluster.run(2 * TICKTIME)
@@ -84,10 +84,10 @@ def test_both_sides_of_a_partition_register_a_name() -> None:
     assert ("global_conflict", "svc") not in c.watcher.mailbox
 
 
-def test_a_broken_connection_between_two_members() -> None:
+def test_broken_connection_isolates_one_of_its_two_nodes() -> None:
     for cut in (("b@h", "c@h"), ("c@h", "b@h")):
-        cluster = whole("a@h", "b@h", "c@h", "d@h")
-        # One direction is enough.
+        cluster = full_mesh("a@h", "b@h", "c@h", "d@h")
+        # Blocking one direction is enough to break the connection.
         cluster.network.block(*cut)
         cluster.run(4 * TICKTIME)
         assert cluster.groups() == [["a@h", "b@h", "d@h"], ["c@h"]]
@@ -97,12 +97,12 @@ def test_a_broken_connection_between_two_members() -> None:
 
 
 @pytest.mark.parametrize("seed", sampled(range(40), 4))
-def test_groups_are_disjoint_however_the_network_breaks(seed: int) -> None:
-    Breakage(seed, most=6).play()
+def test_groups_are_disjoint_after_random_connection_failures(seed: int) -> None:
+    Breakage(seed, max_nodes=6).play()
 
 
-def test_a_crash_without_a_word_and_a_restart_before_it_is_noticed() -> None:
-    cluster = whole("a@h", "b@h", "c@h")
+def test_restart_reveals_an_undetected_crash() -> None:
+    cluster = full_mesh("a@h", "b@h", "c@h")
     a = cluster.nodes["a@h"]
     old = cluster.nodes["b@h"].pid(1)
     a.link(1, old)
@@ -120,8 +120,8 @@ def test_a_crash_without_a_word_and_a_restart_before_it_is_noticed() -> None:
 
 
 @pytest.mark.parametrize(("seconds", "lost"), [(TICKTIME / 2, False), (3 * TICKTIME, True)])
-def test_a_stopped_node(seconds: float, lost: bool) -> None:
-    cluster = whole("a@h", "b@h", "c@h")
+def test_suspended_node_is_lost_only_after_the_tick_time(seconds: float, lost: bool) -> None:
+    cluster = full_mesh("a@h", "b@h", "c@h")
     stopped = cluster.nodes["b@h"]
     events_before = {str(node): str(node.node_events) for node in cluster.living()}
     stopped.pause()
@@ -133,8 +133,8 @@ def test_a_stopped_node(seconds: float, lost: bool) -> None:
     assert same is not lost
 
 
-def test_all_nodes_stop_for_long_and_nobody_is_lost() -> None:
-    cluster = whole("a@h", "b@h", "c@h")
+def test_suspending_all_nodes_loses_no_connection() -> None:
+    cluster = full_mesh("a@h", "b@h", "c@h")
     for node in cluster.living():
         node.pause()
     cluster.run(5 * TICKTIME)
@@ -146,8 +146,8 @@ def test_all_nodes_stop_for_long_and_nobody_is_lost() -> None:
         assert all(len(events) == 2 for events in node.node_events.values())
 
 
-def test_a_node_stops_and_is_back_when_it_is_started_again() -> None:
-    cluster = whole("a@h", "b@h", "c@h")
+def test_stopped_node_rejoins_on_restart() -> None:
+    cluster = full_mesh("a@h", "b@h", "c@h")
     leaving = cluster.nodes["c@h"]
     leaving.register("svc", leaving.pid(1), lambda code: None)
     cluster.run(1.0)
@@ -160,20 +160,20 @@ def test_a_node_stops_and_is_back_when_it_is_started_again() -> None:
     assert cluster.groups() == [["a@h", "b@h"]]
     (again,) = cluster.start("c@h")
     assert again.cluster.nodes() == []
-    # It need not know anybody.
+    # The restarted node knows no peers, but they redial it.
     cluster.settle()
     cluster.audit()
 
 
-def test_links_that_cross() -> None:
-    """Two processes link and unlink each other at the same time, and agree in the end."""
+def test_concurrent_link_and_unlink_converge() -> None:
+    """Two processes link and unlink each other concurrently, and agree on the final state."""
     linked = [_cross_links(seed) for seed in range(20)]
     assert 0 < sum(linked) < 20 * 20
 
 
 def _cross_links(seed: int) -> int:
-    """Let 20 pairs do so: how many are linked in the end."""
-    cluster = whole("a@h", "b@h", seed=seed)
+    """Race link against unlink in 20 pairs, and return the number of pairs that remain linked."""
+    cluster = full_mesh("a@h", "b@h", seed=seed)
     a, b = cluster.living()
     pairs = [(a.spawn(trap=True).number, b.spawn(trap=True).number) for _ in range(20)]
     linked = 0
@@ -185,7 +185,7 @@ def _cross_links(seed: int) -> int:
     cluster.audit()
     for here, there in pairs:
         linked += bool(a.processes[here].links)
-        # Who is linked hears of the end, and nobody else.
+        # A process receives the exit signal if and only if it is linked.
         mailbox, expected = b.processes[there].mailbox, len(a.processes[here].links)
         a.exit(here, WireReason("error", "crash"))
         cluster.run(1.0)
@@ -193,9 +193,9 @@ def _cross_links(seed: int) -> int:
     return linked
 
 
-def test_two_live_nodes_with_one_name() -> None:
-    """Who is connected stays; the other is told why it is not let in, and gets in after that."""
-    cluster = whole("a@h", "b@h", "c@h")
+def test_duplicate_node_is_rejected_until_the_original_stops() -> None:
+    """The original stays connected, and the duplicate logs why it was rejected."""
+    cluster = full_mesh("a@h", "b@h", "c@h")
     a, b, c = cluster.living()
     before = {str(node): str(node.node_events) for node in cluster.living()}
     second = cluster.start_twin("c@h")
@@ -213,24 +213,24 @@ def test_two_live_nodes_with_one_name() -> None:
     cluster.nodes["c@h"] = second
     c.stop()
     c.crash(silently=False)
-    # The others dial the name, and reach the second node now.
+    # The other nodes redial the name, and now reach the duplicate.
     cluster.settle()
     assert a.node_events["c@h"][-2:] == ["nodedown", "nodeup"]
 
 
-def test_calls_of_functions_have_one_outcome_each() -> None:
-    """What is called; and what is lost, ends, stays or fails meanwhile."""
-    cluster = whole("a@h", "b@h", "c@h")
+def test_each_remote_call_has_exactly_one_outcome() -> None:
+    """The outcomes are a result, a panic, an exit, a lost connection and a timeout."""
+    cluster = full_mesh("a@h", "b@h", "c@h")
     a, b, c = cluster.living()
     a.calls.call(1, "b@h", "returns")
     a.calls.call(1, "a@h", "returns")
     a.calls.call(1, "b@h", "fails")
-    a.calls.call(1, "b@h", "stays", patience=2.0)
+    a.calls.call(1, "b@h", "stays", timeout=2.0)
     a.calls.call(1, "nobody@h", "returns")
-    a.calls.call(1, "c@h", "stays", patience=100.0)
+    a.calls.call(1, "c@h", "stays", timeout=100.0)
     cluster.run(0.5)
     assert a.calls.outcomes == {"result": 2, "panic: it fails": 1, "noconnection": 1}
-    # The process that performs a call ends; the node on which it runs is lost.
+    # Kill the process that executes one call, and crash the node that executes another.
     b.exit(max(b.processes), WireReason("killed", "killed"))
     c.crash(silently=False)
     cluster.run(5.0)
@@ -240,15 +240,15 @@ def test_calls_of_functions_have_one_outcome_each() -> None:
         "noconnection": 2,
         "exit: killed": 1,
     }
-    # What comes after the time is over counts no more.
-    a.calls.call(1, "b@h", "returns", delay=1.0, patience=0.5)
+    # A reply that arrives after the timeout is ignored.
+    a.calls.call(1, "b@h", "returns", delay=1.0, timeout=0.5)
     cluster.run(5.0)
     assert a.calls.outcomes["timeout"] == 1
     assert a.calls.outcomes["result"] == 2
 
 
-def test_services_are_asked_after_all_that_was_sent_before() -> None:
-    cluster = whole("a@h", "b@h")
+def test_service_calls_do_not_overtake_earlier_messages() -> None:
+    cluster = full_mesh("a@h", "b@h")
     a, b = cluster.living()
     pid = b.pid(1)
     for size in (0, 200_000, 0, 70_000, 5):
@@ -262,7 +262,7 @@ def test_services_are_asked_after_all_that_was_sent_before() -> None:
 
 
 @pytest.mark.parametrize("seed", range(10))
-def test_nodes_that_discover_each_other_at_once(seed: int) -> None:
+def test_simultaneous_discovery_connects_each_pair_once(seed: int) -> None:
     cluster = SimulatedCluster(seed)
     nodes = cluster.start(*(f"n{i}@h" for i in range(5)))
     for node in nodes:
@@ -272,15 +272,15 @@ def test_nodes_that_discover_each_other_at_once(seed: int) -> None:
     cluster.settle(60.0)
     cluster.audit()
     for node in nodes:
-        # Up once, and down never but at the beginning.
+        # Each peer has only the initial nodedown, followed by one nodeup.
         assert all(events == ["nodedown", "nodeup"] for events in node.node_events.values())
-        # And of two connections between a pair none was made in vain.
+        # No pair established a second connection and then lost it.
         assert not [line for line in node.reports if line.startswith("lost")]
 
 
 @pytest.mark.parametrize("disjoint", [True, False])
-def test_two_that_cannot_reach_each_other_do_not_talk_about_it_without_end(disjoint: bool) -> None:
-    """Not even where a third one is to keep them both."""
+def test_permanently_broken_connection_causes_bounded_traffic(disjoint: bool) -> None:
+    """This also holds if a third node stays connected to both sides (`disjoint=False`)."""
     cluster = SimulatedCluster(1, 0.001, replace(SETTINGS, disjoint=disjoint))
     a, b, c = cluster.start("a@h", "b@h", "c@h")
     cluster.network.cut("b@h", "c@h")
@@ -288,14 +288,14 @@ def test_two_that_cannot_reach_each_other_do_not_talk_about_it_without_end(disjo
         node.connect("a@h")
     cluster.run(600.0)
     assert a.cluster.nodes() == (["b@h"] if disjoint else ["b@h", "c@h"])
-    # Signs of life apart.
+    # The count excludes heartbeats.
     assert cluster.network.messages < 200
     cluster.network.heal()
     cluster.settle()
     cluster.audit()
 
 
-def test_nobody_connects_to_a_node_that_has_stopped() -> None:
+def test_stopping_during_a_handshake_leaves_no_session() -> None:
     stopped_in_time = 0
     for moment in range(20):
         cluster = SimulatedCluster(1)
@@ -313,8 +313,8 @@ def test_nobody_connects_to_a_node_that_has_stopped() -> None:
     assert stopped_in_time > 3
 
 
-def test_two_nodes_with_one_name_that_join_at_different_members() -> None:
-    """Each member keeps the one that it has met, and nobody loses anybody because of them."""
+def test_duplicate_nodes_joining_through_different_members_cause_no_loss() -> None:
+    """Each member stays connected to the duplicate that it met first."""
     cluster = SimulatedCluster(1)
     a, c = cluster.start("a@h", "c@h")
     twins = [cluster.start_twin("b@h") for _ in range(2)]

@@ -1,4 +1,4 @@
-"""`./scripts/simulate`: seeds that replay, failures that are found and told, an end on Ctrl-C."""
+"""`./scripts/simulate`: deterministic replay, failure reports and Ctrl-C handling."""
 
 from __future__ import annotations
 
@@ -31,13 +31,13 @@ def start(*arguments: str, **environment: str) -> subprocess.Popen[str]:
 
 def output(*arguments: str, **environment: str) -> str:
     process = start(*arguments, **environment)
-    told, errors = process.communicate()
-    assert process.returncode == 0, told + errors
-    return told
+    stdout, errors = process.communicate()
+    assert process.returncode == 0, stdout + errors
+    return stdout
 
 
-def test_a_seed_replays_exactly() -> None:
-    # Whatever the order of sets is in that process.
+def test_seed_replays_exactly() -> None:
+    # The result must not depend on set iteration order, which varies with the hash seed.
     stories = {
         line
         for seed in ("1", "2")
@@ -48,33 +48,33 @@ def test_a_seed_replays_exactly() -> None:
     assert run.play(run.Plan(77)).digest in stories.pop()
 
 
-def test_runs_on_several_processors() -> None:
-    told = output("--runs=12", "--seed=1", "--jobs=2", "--nodes=3-5")
-    assert "12 runs from seed 1, 2 at a time" in told
-    assert "12 of 12 runs in " in told and " 0 failed; up to " in told
+def test_runs_execute_in_parallel() -> None:
+    stdout = output("--runs=12", "--seed=1", "--jobs=2", "--nodes=3-5")
+    assert "12 runs from seed 1, 2 at a time" in stdout
+    assert "12 of 12 runs in " in stdout and " 0 failed; up to " in stdout
 
 
-def test_an_interrupt_ends_it_with_a_summary() -> None:
+def test_interrupt_prints_a_summary() -> None:
     process = start("--runs=100000", "--seed=1", "--jobs=2", "--nodes=3-4")
     assert process.stdout is not None
     assert "100000 runs" in process.stdout.readline()
     process.send_signal(signal.SIGINT)
-    told, errors = process.communicate()
+    stdout, errors = process.communicate()
     assert process.returncode == 130
-    assert re.search(r"^\d+ of 100000 runs in ", told, re.MULTILINE)
+    assert re.search(r"^\d+ of 100000 runs in ", stdout, re.MULTILINE)
     assert "Traceback" not in errors
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("argument", ["--nodes=2", "--nodes=5-4", "--nodes=x", "--runs=0"])
-def test_wrong_arguments(argument: str) -> None:
+def test_invalid_arguments_are_rejected(argument: str) -> None:
     process = start(argument)
     _, errors = process.communicate()
     assert process.returncode == 2
     assert "Traceback" not in errors
 
 
-def test_a_failure_comes_with_its_story(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_failure_includes_the_event_log(monkeypatch: pytest.MonkeyPatch) -> None:
     def notify(self: SimulatedNode, effect: object) -> None:
         raise Violation("for the test")
 
@@ -84,10 +84,10 @@ def test_a_failure_comes_with_its_story(monkeypatch: pytest.MonkeyPatch) -> None
     assert outcome.story
 
 
-def test_what_joining_and_registering_cost() -> None:
+def test_join_and_register_cost_four_messages_per_peer() -> None:
     small, large = cost.measure(4), cost.measure(8)
-    # Each of the others is asked, told, and has its say; and gives the newcomer its names and
-    # peers, and gets those of the newcomer.
+    # Registering takes a request, a vote, a commit and an acknowledgement per peer. Joining
+    # exchanges names and peer lists in both directions.
     assert small.register[0] == 4 * 3 and large.register[0] == 4 * 7
     assert small.unregister[0] == 2 * 3 and large.unregister[0] == 2 * 7
     assert small.join[0] == 4 * 3 and large.join[0] == 4 * 7
@@ -95,9 +95,9 @@ def test_what_joining_and_registering_cost() -> None:
 
 
 @pytest.mark.slow
-def test_the_document_says_what_it_costs() -> None:
+def test_documented_cost_table_is_current() -> None:
     documented = (ROOT / "docs" / "performance.md").read_text()
-    # The row of 100 nodes takes ten seconds to make.
+    # Skip the row for 100 nodes, which takes ten seconds to compute.
     assert cost.table((10, 30)) in documented
     begin = documented.index("| nodes | join")
     table = documented[begin : documented.index("\n\n", begin)]

@@ -1,10 +1,13 @@
-"""Real nodes under load and faults: ./scripts/soak [--seconds N] [--seed S] [--members N]
+"""Soak test: real nodes under load, with fault injection.
 
-Rounds of some seconds: members send numbered messages to each other, ask each other's services
-after long texts, link themselves while the others unlink, and compete for global names, while at
-random one is killed (SIGKILL) and started again, stopped (SIGSTOP) for shorter or longer than the
-tick time, or one of its connections cut. Then all run, and must agree again about who is in, who
-has which name, and who is linked to whom.
+Usage: ./scripts/soak [--seconds N] [--seed S] [--members N]
+
+The members continuously exchange numbered messages, call each other's services after sending large
+payloads, link and unlink concurrently, and compete for global names.
+
+Each round injects random faults for a few seconds. A member is killed (SIGKILL) and restarted, is
+suspended (SIGSTOP) for less or more than the tick time, or has a connection cut. Then all members
+run again, and must converge on membership, global names and links.
 """
 
 from __future__ import annotations
@@ -26,7 +29,7 @@ WITHIN = 2.0
 
 
 class Soak:
-    """One soak. `counts`: of the faults by kind."""
+    """The state of a soak test. `counts` holds the number of injected faults of each kind."""
 
     def __init__(self, options: argparse.Namespace) -> None:
         self.rng = random.Random(options.seed)
@@ -35,11 +38,11 @@ class Soak:
         self.counts = dict.fromkeys(("kill", "stop", "cut"), 0)
         self.agreed: list[float] = []
         self.faults = options.faults
-        # By name and incarnation: the memory at the end of each round.
+        # Memory usage at the end of each round, keyed by member name and incarnation.
         self.memory: dict[str, list[int]] = {}
 
     def begin(self) -> None:
-        """Start all members."""
+        """Start all members, and wait until they converge."""
         for member in self.members:
             member.start()
         for member in self.members:
@@ -47,7 +50,7 @@ class Soak:
         time_to_agree(self.members, 60.0)
 
     def round(self) -> None:
-        """Faults, and then peace."""
+        """Inject faults, repair them, and check that the cluster converges."""
         waiting: list[tuple[float, Member, str]] = []
         end = time.monotonic() + self.faults
         while time.monotonic() < end:
@@ -56,10 +59,10 @@ class Soak:
             for item in [item for item in waiting if item[0] <= now]:
                 waiting.remove(item)
                 self._repair(item[1], item[2])
-            # The first is never killed, so that its memory tells of the whole time.
-            whole = [m for m in self.members if m.running and not m.stopped]
-            if len(whole) > 2:
-                self._harm(whole, waiting)
+            # The first member is never killed, so its memory usage covers the entire run.
+            healthy = [m for m in self.members if m.running and not m.stopped]
+            if len(healthy) > 2:
+                self._inject_fault(healthy, waiting)
         for _, member, what in waiting:
             self._repair(member, what)
         for member in self.members:
@@ -74,9 +77,11 @@ class Soak:
         for member in self.members:
             member.ask("move")
 
-    def _harm(self, whole: list[Member], waiting: list[tuple[float, Member, str]]) -> None:
+    def _inject_fault(
+        self, healthy: list[Member], waiting: list[tuple[float, Member, str]]
+    ) -> None:
         kind = self.rng.choice(("kill", "stop", "cut"))
-        member = self.rng.choice(whole)
+        member = self.rng.choice(healthy)
         now = time.monotonic()
         if kind == "kill" and member is not self.members[0]:
             member.kill()
@@ -94,7 +99,7 @@ class Soak:
         if what == "kill":
             member.start()
         else:
-            member.go_on()
+            member.resume()
 
     def _check(self) -> None:
         for member in self.members:
@@ -104,47 +109,63 @@ class Soak:
             memory.append(int(member.ask("memory")))
         difference = agree(self.members)
         if difference:
-            raise Failed(f"they had agreed, and do not any more: {difference}")
+            raise Failed(f"the members diverged after converging: {difference}")
 
     def messages(self) -> int:
-        """What the members that run now have got."""
+        """Return the number of messages that the current incarnations have received."""
         return sum(int(member.ask("count")) for member in self.members)
 
     def end(self) -> None:
-        """End all members."""
+        """Kill all members."""
         for member in self.members:
             member.kill()
 
     def text(self) -> str:
-        """What has been done."""
+        """Return a summary of the rounds, faults and convergence times."""
         done = ", ".join(f"{count} × {kind}" for kind, count in self.counts.items())
         took = sorted(self.agreed)
         if not took:
-            return f"no round is over; {done}"
+            return f"no round completed; {done}"
         return (
             f"{len(took)} round{'s' if len(took) > 1 else ''}, {done}; "
-            f"all views equal after {statistics.median(took):.2f} s "
+            f"all views converged after {statistics.median(took):.2f} s "
             f"(median), {took[-1]:.2f} s at most"
         )
 
 
 def main(arguments: list[str]) -> int:
-    """Soak: 0 if no promise was broken."""
+    """Run the soak test. Return the exit status: 0 if no invariant was violated."""
     parser = argparse.ArgumentParser(
-        prog="soak", description="Real nodes under load, killed, stopped and cut off at random."
+        prog="soak",
+        description="Run real nodes under load while killing, suspending and disconnecting them.",
     )
-    parser.add_argument("--seconds", type=int, default=300, metavar="N", help="300")
-    parser.add_argument("--seed", type=int, metavar="S", help="of the faults; a random one")
     parser.add_argument(
-        "--faults", type=float, default=FAULTS, metavar="N", help=f"seconds of a round; {FAULTS:g}"
+        "--seconds", type=int, default=300, metavar="N", help="total duration (default: 300)"
     )
-    parser.add_argument("--members", type=int, default=5, choices=range(3, 11), metavar="N")
+    parser.add_argument(
+        "--seed", type=int, metavar="S", help="seed for fault injection (default: random)"
+    )
+    parser.add_argument(
+        "--faults",
+        type=float,
+        default=FAULTS,
+        metavar="N",
+        help=f"seconds of fault injection per round (default: {FAULTS:g})",
+    )
+    parser.add_argument(
+        "--members",
+        type=int,
+        default=5,
+        choices=range(3, 11),
+        metavar="N",
+        help="number of nodes, from 3 to 10 (default: 5)",
+    )
     parser.add_argument(
         "--within",
         type=float,
         default=WITHIN,
         metavar="N",
-        help=f"seconds after the last fault in which all views must be equal; {WITHIN:g}",
+        help=f"seconds allowed for convergence after the last fault (default: {WITHIN:g})",
     )
     options = parser.parse_args(arguments)
     if options.seed is None:
@@ -157,8 +178,8 @@ def main(arguments: list[str]) -> int:
         end = time.monotonic() + options.seconds
         while not soak.agreed or time.monotonic() < end:
             soak.round()
-            print(f"round {len(soak.agreed)}: equal after {soak.agreed[-1]:.2f} s", flush=True)
-        print(f"{soak.messages():,} messages got by those that run now; {judge(soak.memory)}")
+            print(f"round {len(soak.agreed)}: converged after {soak.agreed[-1]:.2f} s", flush=True)
+        print(f"{soak.messages():,} messages received by the running members; {judge(soak.memory)}")
     except Failed as failure:
         print(f"FAILED {failure}")
         status = 1

@@ -1,4 +1,4 @@
-"""Whether the memory of members that live long stays what it is."""
+"""Memory leak detection for long-lived members of the soak test."""
 
 from __future__ import annotations
 
@@ -9,19 +9,27 @@ from tests.soak.members import Failed
 
 GROWTH = 1.05
 MARGIN = 2_000_000
-"""By so much, and so many bytes, the memory of a member may be larger in the last third of its
-rounds than in the second. In the first its tables fill, and the allocator's heaps."""
-FEWEST = 3
-"""Rounds in a third, for them to say anything."""
+"""The allowed growth from the second to the last third of the rounds: a factor, plus bytes.
+
+The first third is warm-up, during which tables and allocator heaps fill.
+"""
+MIN_ROUNDS = 3
+"""The minimum number of rounds in each third for a meaningful comparison."""
 
 
 def judge(memory: Mapping[str, list[int]]) -> str:
-    """What the memory of each member did, in bytes at the end of each round, if there are enough of
-    them. Raises `Failed` if it grows."""
+    """Check for memory growth, and return a summary. Members with too few rounds are skipped.
+
+    Args:
+        memory: Each member's memory usage, in bytes, at the end of each round.
+
+    Raises:
+        Failed: A member's memory usage grew by more than the allowed amount.
+    """
     shown = []
     for name, sizes in memory.items():
         third = len(sizes) // 3
-        if third < FEWEST:
+        if third < MIN_ROUNDS:
             continue
         early, late = statistics.median(sizes[third : 2 * third]), max(sizes[2 * third :])
         text = f"{name} {early / 1e6:.1f} to {late / 1e6:.1f} MB"

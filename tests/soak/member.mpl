@@ -1,8 +1,8 @@
-# A member of the cluster under test. Every member sends numbered messages to all others, checks
-# what it gets, asks their stores after long texts, links and unlinks while they do, and competes for
-# names. It does what its standard input tells it.
+# A member of the soak test cluster, controlled through stdin. It sends numbered messages to all
+# peers, validates those it receives, calls the peers' stores after sending large payloads,
+# links and unlinks concurrently with the peers, and competes for global names.
 
-# What is known of a sender: its incarnation, its last number, and whether its node was lost since.
+# Per-sender state: incarnation, last sequence number, and whether its node has since been lost.
 type Heard do
   Heard(Int, Int, Bool)
 end
@@ -62,8 +62,8 @@ fn hear(tally :: Tally, name :: String, incarnation :: Int, number :: Int) -> Ta
   %{tally | heard: heard, count: tally.count + 1}
 end
 
-# On a session that stays up nothing is lost, doubled or out of order; on the next one nothing
-# comes again.
+# Within a session, no message may be lost, duplicated or reordered.
+# After a reconnect, messages may be missing, but none may be delivered twice.
 fn judge(before :: Heard, name :: String, incarnation :: Int, number :: Int) do
   case before do
     Heard(same, last, was_lost) -> if same == incarnation do
@@ -112,7 +112,7 @@ fn payload(number :: Int) -> String do
   end
 end
 
-# Knows the last number that each client has put.
+# Stores the last number that each client has put.
 service Store do
   fn init() -> Map<String, Int> do
     Map.new()
@@ -127,8 +127,8 @@ service Store do
   end
 end
 
-# What was put before a question counts in the answer, however long it was, unless the session with
-# that node has ended in between.
+# A call must observe all earlier casts, regardless of their size,
+# unless the session with that node was closed in between.
 actor client(own :: String, peer :: String, number :: Int) do
   let store = Global.whereis("store ${peer}")
   if Process.alive(store) do
@@ -146,7 +146,7 @@ actor client(own :: String, peer :: String, number :: Int) do
   client(own, peer, number + 1)
 end
 
-# A client ends when its store is lost. Then there is a new one, under another name.
+# A client crashes when its store is lost. This actor then starts a new one with a different name.
 actor clients(own :: String, peer :: String) do
   let pid = spawn(client, "${own} ${Soak.random(1, 1000000000)}", peer, 1)
   Process.monitor(pid)
@@ -159,7 +159,7 @@ actor clients(own :: String, peer :: String) do
   clients(own, peer)
 end
 
-# Links and unlinks its likes on other nodes, which do the same, until it is to be still.
+# Randomly links to and unlinks from the partners on other nodes, until it receives `:still`.
 actor partner(peers :: List<String>, moving :: Bool) do
   Process.trap_exit(true)
   let next = receive do
@@ -184,7 +184,7 @@ fn toggle(pid :: Pid) do
   end
 end
 
-# Wants a name, again and again, and gives it back now and then.
+# Periodically tries to register the name if it has no live owner.
 actor candidate(name :: String) do
   if !Process.alive(Global.whereis(name)) do
     Global.register(name, Process.self())
@@ -263,7 +263,7 @@ fn start(own :: String, peers :: List<String>) do
   obey_input(peers, box)
 end
 
-# The arguments: the node's name, the cookie, and the names of all others.
+# Arguments: the node name, the cookie, and the names of all other nodes.
 fn main() do
   case Env.args() do
     own :: cookie :: peers -> if Node.start(own, cookie) == 0 do

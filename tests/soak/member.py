@@ -1,4 +1,4 @@
-"""Runs `member.mpl`, which may ask for what no ordinary program can: python member.py NAME …"""
+"""Launcher for `member.mpl` that adds test-only built-ins. Usage: python member.py NAME …"""
 
 from __future__ import annotations
 
@@ -16,31 +16,31 @@ PROGRAM = Path(__file__).parent / "member.mpl"
 
 @mesh("Soak.random", "(Int, Int) -> Int")
 def any_number(low: int, high: int) -> int:
-    """A number from `low` to `high`."""
+    """Return a random integer from `low` to `high`, inclusive."""
     return random.randint(low, high)
 
 
 @mesh("Soak.memory", "() -> Int")
 def memory() -> int:
-    """The bytes of memory that this process has."""
+    """Return the resident memory of this OS process, in bytes."""
     return resident()
 
 
 @mesh("Soak.text", "(Int) -> String")
 def text(size: int) -> str:
-    """A text of that many bytes."""
+    """Return a string of `size` bytes."""
     return "x" * size
 
 
 @mesh("Soak.links", "(Pid) -> String")
 def links(pid: Any) -> str:
-    """A process of this node and those to which it is linked, with commas between them."""
+    """Return a local pid and the pids linked to it, separated by commas."""
     return ",".join(map(str, [pid, *pid.links]))
 
 
 @mesh("Soak.cut", "(String) -> Int")
 def cut(name: str) -> int:
-    """The connection to that node breaks: 0; 1 if there is none. Neither end has asked for it."""
+    """Break the connection to a node, as a network fault would. Return 0, or 1 if not connected."""
     from meshrt.node.api import program_node
 
     session = program_node().cluster.sessions.find(name)
@@ -48,7 +48,7 @@ def cut(name: str) -> int:
         return 1
     stream = session.connection._stream  # type: ignore[attr-defined]
     try:
-        # Below TLS, and without a word to the code on top of it.
+        # Shut down the socket underneath TLS, without notifying the layers above it.
         socket.socket.shutdown(stream._socket, socket.SHUT_RDWR)
     except OSError:
         return 1

@@ -1,4 +1,4 @@
-"""The members of a soaked cluster as operating system processes, and what is done to them."""
+"""The members of the soak test as OS processes: control, fault injection and convergence checks."""
 
 from __future__ import annotations
 
@@ -17,17 +17,17 @@ from typing import TextIO
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[1]
-ANSWER = 20.0
-"""Seconds within which a member that is not stopped answers."""
+RESPONSE_TIMEOUT = 20.0
+"""The timeout, in seconds, for a running member to respond to a command."""
 _HOME = re.compile(r"<(.+)\.(\d+)\.\d+>")
 
 
 class Failed(Exception):
-    """The cluster has broken a promise, or a member does not answer."""
+    """The cluster violated an invariant, or a member did not respond."""
 
 
 class Member:
-    """One node, in its present incarnation. `number`: which one that is."""
+    """A node that can be restarted. `number` counts its incarnations."""
 
     def __init__(self, name: str, peers: list[str], cookie: str, ticktime: float) -> None:
         self.name = name
@@ -44,11 +44,11 @@ class Member:
 
     @property
     def running(self) -> bool:
-        """Whether it has a process."""
+        """Whether the member has been started and not killed since."""
         return self._process is not None
 
     def start(self) -> None:
-        """Start it, or start it again; `wait_until_up` waits for it."""
+        """Start or restart the member without waiting. See `wait_until_up`."""
         self.number += 1
         self.starting = True
         environment = dict(os.environ, PYTHONPATH=str(ROOT))
@@ -61,7 +61,7 @@ class Member:
             stderr=subprocess.PIPE,
             text=True,
             env=environment,
-            # An interrupt is for the one who soaks them.
+            # Ctrl-C should reach only the soak test driver.
             start_new_session=True,
         )
         assert process.stdout is not None and process.stderr is not None
@@ -86,30 +86,30 @@ class Member:
             lines.put(line)
 
     def wait_until_up(self) -> None:
-        """Until it is a node that has tried to connect to all others."""
+        """Wait until the node has started and has tried to connect to all peers."""
         self._expect("up", 120.0)
         self.starting = False
 
     def ask(self, command: str) -> str:
-        """The answer to a command, without its first word."""
+        """Send a command, and return the response without its first word."""
         process = self._process
         assert process is not None and process.stdin is not None
         process.stdin.write(command + "\n")
         process.stdin.flush()
-        return self._expect(command.split("|")[0], ANSWER)
+        return self._expect(command.split("|")[0], RESPONSE_TIMEOUT)
 
-    def _expect(self, word: str, patience: float) -> str:
+    def _expect(self, word: str, timeout: float) -> str:
         try:
             while True:
-                line = self._lines.get(timeout=patience)
+                line = self._lines.get(timeout=timeout)
                 if line.split(" ")[0] == word:
                     return line[len(word) + 1 :]
         except queue.Empty:
             errors = "".join(self.errors[-5:])
-            raise Failed(f"{self.name} does not say {word!r}: {errors}") from None
+            raise Failed(f"{self.name} did not print {word!r}: {errors}") from None
 
     def view(self) -> tuple[tuple[str, ...], dict[str, str]]:
-        """The nodes that it knows, itself among them, and where it finds each global name."""
+        """Return the member's node list, including itself, and the owner of each global name."""
         nodes, *names = self.ask("view").split(";")
         members = sorted([self.name, *(name for name in nodes.split(",") if name)])
         pairs = (text.split("=") for text in names)
@@ -122,24 +122,24 @@ class Member:
         return f"{found.group(1)} {found.group(2)}"
 
     def links(self) -> tuple[str, set[str]]:
-        """The process that links itself to its likes, and those to which it is linked."""
+        """Return the member's `partner` process and the processes that it is linked to."""
         own, *others = self.ask("links").split(",")
         return self._home(own), {self._home(other) for other in others}
 
     def stop(self) -> None:
-        """SIGSTOP."""
+        """Suspend the member with SIGSTOP."""
         assert self._process is not None
         self.stopped = True
         self._process.send_signal(signal.SIGSTOP)
 
-    def go_on(self) -> None:
-        """SIGCONT."""
+    def resume(self) -> None:
+        """Resume the member with SIGCONT."""
         assert self._process is not None
         self.stopped = False
         self._process.send_signal(signal.SIGCONT)
 
     def kill(self) -> None:
-        """SIGKILL."""
+        """Kill the member with SIGKILL."""
         process, self._process = self._process, None
         if process is not None:
             self.stopped = self.starting = False
@@ -147,10 +147,10 @@ class Member:
             process.wait()
 
     def check(self) -> None:
-        """It has not ended by itself, and has seen nothing wrong."""
+        """Raise `Failed` if the member exited unexpectedly, crashed or reported a violation."""
         if self._process is not None and self._process.poll() is not None:
-            raise Failed(f"{self.name} has ended: {''.join(self.errors[-20:])}")
-        # Clients end when the connection to their store does.
+            raise Failed(f"{self.name} exited unexpectedly: {''.join(self.errors[-20:])}")
+        # Clients are expected to panic when the connection to their store is lost.
         crash = [
             line
             for line in self.errors
@@ -163,7 +163,7 @@ class Member:
 
 
 def make(count: int, ports: list[int], ticktime: float) -> list[Member]:
-    """So many members, which are not started."""
+    """Create `count` members without starting them."""
     cookie = secrets.token_hex(16)
     names = [
         f"{letter}@127.0.0.1:{port}" for letter, port in zip("abcdefghij", ports, strict=False)
@@ -175,22 +175,24 @@ def make(count: int, ports: list[int], ticktime: float) -> list[Member]:
 
 
 def agree(members: list[Member]) -> str:
-    """Whether all members see the same; what they differ in, if not."""
-    everybody = tuple(sorted(member.name for member in members))
+    """Compare the members' views. Describe the first difference, or return "" if they agree."""
+    all_names = tuple(sorted(member.name for member in members))
     views = {member.name: member.view() for member in members}
     for name, (nodes, _) in views.items():
-        if nodes != everybody:
+        if nodes != all_names:
             return f"{name} sees {nodes}"
     names: dict[str, str] = {}
     for name, (_, found) in views.items():
         for what, where in found.items():
             if names.setdefault(what, where) != where:
-                return f"{name} finds {what} at {where}, another at {names[what]}"
+                return (
+                    f"{name} finds {what} at {where}, but another member finds it at {names[what]}"
+                )
     return ""
 
 
 def agree_about_links(members: list[Member]) -> str:
-    """Whether both ends believe in each link; which one does not, if not."""
+    """Describe the first link that only one side knows about, or return "" if all agree."""
     links = dict(member.links() for member in members)
     for own, others in links.items():
         for other in others:
@@ -200,15 +202,15 @@ def agree_about_links(members: list[Member]) -> str:
 
 
 def time_to_agree(
-    members: list[Member], patience: float, compare: Callable[[list[Member]], str] = agree
+    members: list[Member], timeout: float, compare: Callable[[list[Member]], str] = agree
 ) -> float:
-    """Seconds from now until they agree. Raises `Failed` after `patience`."""
+    """Wait until the members agree, and return the elapsed seconds. Raise `Failed` on timeout."""
     begin = time.monotonic()
     while True:
         difference = compare(members)
         took = time.monotonic() - begin
-        if took > patience:
-            raise Failed(f"after {took:.1f} s: {difference or 'they agree only now'}")
+        if took > timeout:
+            raise Failed(f"after {took:.1f} s: {difference or 'the members converged too late'}")
         if not difference:
             return took
         time.sleep(0.02)

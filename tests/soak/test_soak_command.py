@@ -1,4 +1,4 @@
-"""`./scripts/soak` in small: one short round, and what it is made of."""
+"""`./scripts/soak`: one short round, and unit tests of its checks."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ ROOT = Path(__file__).parents[2]
 View = tuple[tuple[str, ...], dict[str, str]]
 
 
-class Pretender(Member):
-    """A member without a process."""
+class FakeMember(Member):
+    """A fake member with a fixed view and no OS process."""
 
     def __init__(self, name: str, view: View) -> None:
         super().__init__(name, [], "cookie", 1.0)
@@ -28,21 +28,21 @@ class Pretender(Member):
         return self._view
 
 
-def test_members_agree_or_do_not() -> None:
+def test_differing_views_are_detected() -> None:
     both = ("a@h", "b@h")
-    a = Pretender("a@h", (both, {"leader": "a@h 4"}))
-    b = Pretender("b@h", (both, {"leader": "a@h 4"}))
+    a = FakeMember("a@h", (both, {"leader": "a@h 4"}))
+    b = FakeMember("b@h", (both, {"leader": "a@h 4"}))
     assert agree([a, b]) == ""
     assert time_to_agree([a, b], 60.0) < 60.0
     b._view = (both, {"leader": "b@h 4"})
-    assert agree([a, b]) == "b@h finds leader at b@h 4, another at a@h 4"
+    assert agree([a, b]) == "b@h finds leader at b@h 4, but another member finds it at a@h 4"
     b._view = (("b@h",), {})
     assert agree([a, b]) == "b@h sees ('b@h',)"
     with pytest.raises(Failed, match="b@h sees"):
         time_to_agree([a, b], 0.0)
 
 
-def test_links_have_two_ends(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_one_sided_link_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
     a, b = make(2, [20_000, 20_001], 1.0)
     monkeypatch.setattr(a, "ask", lambda _: f"<0.5>,<{b.name}.7.99>,<{b.name}.8.99>")
     monkeypatch.setattr(b, "ask", lambda _: f"<0.7>,<{a.name}.5.98>")
@@ -54,7 +54,7 @@ def test_links_have_two_ends(monkeypatch: pytest.MonkeyPatch) -> None:
     assert agree_about_links([a, b]) == ""
 
 
-def test_what_a_member_has_seen_is_told() -> None:
+def test_violation_reported_by_a_member_fails_the_check() -> None:
     (member,) = make(1, [20_000], 1.0)
     member.check()
     member._heard("VIOLATION: 5 from b@h after 3", member._lines)
@@ -62,7 +62,7 @@ def test_what_a_member_has_seen_is_told() -> None:
         member.check()
 
 
-def test_memory_that_grows_is_found() -> None:
+def test_memory_growth_is_detected() -> None:
     steady = [30_000_000, 44_000_000, 50_000_000, *[51_000_000] * 3, *[53_000_000] * 3]
     assert judge({"a1": steady, "b2": steady[:8]}) == "a1 51.0 to 53.0 MB"
     for grown in (GROWTH * 51_000_000 + MARGIN + 1, 2 * 51_000_000):
@@ -71,8 +71,8 @@ def test_memory_that_grows_is_found() -> None:
 
 
 @pytest.mark.slow
-def test_a_short_soak() -> None:
-    """Three nodes, some seconds of faults: what the machine allows, and all is well again."""
+def test_short_soak_converges() -> None:
+    """Three nodes recover from a few seconds of faults. The number of faults depends on speed."""
     ran = subprocess.run(
         [
             sys.executable,
@@ -94,8 +94,8 @@ def test_a_short_soak() -> None:
 
 
 @pytest.mark.slow
-def test_real_members_start_and_agree() -> None:
-    # `judge` in the program finds what it looks for, and a cut connection is made again.
+def test_real_members_converge_after_a_cut_connection() -> None:
+    # The members reconnect, and `judge` in the program validates their messages.
     code = (
         "from tests.soak.members import make, time_to_agree\n"
         "from tests.support.free_ports import free_ports\n"

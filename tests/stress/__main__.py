@@ -1,4 +1,7 @@
-"""Long runs: ./scripts/stress [NAME ...] [--seconds N] [--seed N] [--tick MS] [--ticks N]"""
+"""Command line for the stress tests.
+
+Usage: ./scripts/stress [NAME ...] [--seconds N] [--seed N] [--tick MS] [--ticks N]
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ NAMES = ("fire", "storm", "signals", "tickers", "web")
 
 
 def one(name: str, options: argparse.Namespace) -> None:
-    """Make one run here."""
+    """Run one stress test in this process."""
     tick = options.tick / 1000
     if name == "fire":
         runs.fire(options.seconds, tick)
@@ -25,34 +28,52 @@ def one(name: str, options: argparse.Namespace) -> None:
         print(f"trees: {runs.signals(options.seconds, options.seed)}")
     elif name == "web":
         answered, vanished = runs.web(options.seconds, options.seed, options.connections)
-        print(f"answered: {answered}, vanished: {vanished}")
+        print(f"responses: {answered}, disconnects: {vanished}")
     else:
         blocks = runs.tickers(options.ticks)
-        print(f"blocks of memory: {blocks[1]} to {blocks[-1]}")
+        print(f"allocated blocks: {blocks[1]} to {blocks[-1]}")
 
 
 def main(arguments: list[str]) -> int:
-    """Make runs, each in a process of its own: 0 if all of them end well."""
+    """Run each selected stress test in its own OS process. Return 0 if they all pass."""
     parser = argparse.ArgumentParser(
-        prog="stress", description="Long runs of programs that check themselves."
+        prog="stress", description="Run long, self-checking stress tests."
     )
-    parser.add_argument("names", nargs="*", metavar="NAME", help=f"{', '.join(NAMES)}; all if none")
-    parser.add_argument("--seconds", type=int, default=60, help="of each but tickers; 60")
-    parser.add_argument("--seed", type=int, help="of storm, signals and web; a random one")
-    parser.add_argument("--tick", type=float, default=1.0, help="of pre-emption, in ms; 1")
-    parser.add_argument("--ticks", type=int, default=1_000_000, help="of tickers; 1,000,000")
-    parser.add_argument("--connections", type=int, default=1000, help="of web; 1,000")
+    parser.add_argument(
+        "names", nargs="*", metavar="NAME", help=f"tests to run: {', '.join(NAMES)} (default: all)"
+    )
+    parser.add_argument(
+        "--seconds", type=int, default=60, help="duration of each test except tickers (default: 60)"
+    )
+    parser.add_argument(
+        "--seed", type=int, help="seed for storm, signals and web (default: random)"
+    )
+    parser.add_argument(
+        "--tick", type=float, default=1.0, help="preemption interval in ms (default: 1)"
+    )
+    parser.add_argument(
+        "--ticks",
+        type=int,
+        default=1_000_000,
+        help="number of ticks for tickers (default: 1,000,000)",
+    )
+    parser.add_argument(
+        "--connections",
+        type=int,
+        default=1000,
+        help="concurrent connections for web (default: 1,000)",
+    )
     parser.add_argument("--one", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args(arguments)
     unknown = [name for name in options.names if name not in NAMES]
     if unknown:
-        parser.error(f"there is no {unknown[0]}; {', '.join(NAMES)}")
+        parser.error(f"unknown test {unknown[0]}; choose from {', '.join(NAMES)}")
     if options.seed is None:
         options.seed = random.randrange(1, 10**6)
     if options.one:
         try:
             one(options.names[0], options)
-        except runs.Broken as found:
+        except runs.StressFailure as found:
             print(found, file=sys.stderr)
             return 1
         return 0
@@ -67,8 +88,8 @@ def main(arguments: list[str]) -> int:
         command = [sys.executable, "-m", "tests.stress", name, "--one", *given]
         status = subprocess.run(command, cwd=Path(__file__).parents[2], check=False).returncode
         failed += status != 0
-        ended = "well" if status == 0 else f"with status {status}"
-        print(f"{name}: ended {ended} after {time.monotonic() - begin:.0f} s", flush=True)
+        result = "passed" if status == 0 else f"failed with status {status}"
+        print(f"{name}: {result} after {time.monotonic() - begin:.0f} s", flush=True)
     return 1 if failed else 0
 
 

@@ -1,10 +1,10 @@
-# Actors that compute, a service under load, messages, timers and jobs, all at once and in waves,
-# for so many seconds. Each wave knows what must come out of it: no message is lost or comes
-# twice, each sender's order is kept, no state is torn, no value is touched by another's change.
+# Scheduler stress test: CPU-bound actors, a loaded service, messages, timers and jobs run
+# concurrently, in waves. Each wave checks that no message is lost or duplicated, that each sender's
+# order is preserved, that no state update is torn, and that shared values are never mutated.
 #
 #   fire.mpl SECONDS
 
-# Each client's casts and calls, in order; `sum` and `count` are one more way to know them all.
+# Tracks the order of each client's casts and calls. `sum` and `count` serve as checksums.
 struct Book do
   last :: Map<Int, Int>
   sum :: Int
@@ -22,12 +22,12 @@ service Ledger do
     }
   end
 
-  # Over at once: run in the caller's turn when the service is idle.
+  # Short enough to run inline in the caller's turn when the service is idle.
   call Peek() :: Int do |book|
     (book, book.count)
   end
 
-  # In the service's own turn, and long enough to be pre-empted.
+  # Runs in the service's own turn, and is long enough to be preempted.
   call Enter(client :: Int, n :: Int) :: Int do |book|
     let next = entered(book, client, n)
     (next, n + work(40) - work(40))
@@ -37,7 +37,7 @@ service Ledger do
     entered(book, client, n)
   end
 
-  # Waits in the middle.
+  # Suspends in the middle of the handler.
   call Slow(client :: Int, n :: Int) :: Int do |book|
     let next = entered(book, client, n)
     Timer.sleep(1)
@@ -72,7 +72,7 @@ fn entered(book :: Book, client :: Int, n :: Int) -> Book do
   }
 end
 
-# Something that takes a while and whose result is known.
+# Uses some CPU time. The result is always `n * (n - 1)`.
 fn work(n :: Int) -> Int do
   List.reduce(List.map(Range.to_list(0..n), fn i -> i * 2 end), 0, fn sum, i -> sum + i end)
 end
@@ -94,7 +94,7 @@ fn shuffled(seed :: Int, left :: Int, xs :: List<Int>) -> List<Int> do
   end
 end
 
-# Computes without end, in emitted code and in the library's loops over callbacks.
+# Loops forever, both in generated code and in standard library functions that take callbacks.
 actor busy(kind :: Int, n :: Int) do
   if kind == 0 do
     check(work(n % 50) == (n % 50) * (n % 50 - 1), "the work of one that computes")
@@ -110,7 +110,7 @@ fn ordered(xs :: List<Int>) -> Bool do
   List.all(Range.to_list(1..List.length(xs)), fn i -> List.get(xs, i - 1) <= List.get(xs, i) end)
 end
 
-# A client of the ledger: `4 * rounds` entries, in order.
+# A ledger client that records the entries from `n` to `last` in order, four per iteration.
 actor client(ledger, number :: Int, n :: Int, last :: Int, boss :: Pid) do
   if n > last do
     send(boss, :done)
@@ -123,7 +123,7 @@ actor client(ledger, number :: Int, n :: Int, last :: Int, boss :: Pid) do
     else
       Ledger.note(ledger, number, n + 2)
     end
-    # A call in a callback of the library, which parks the whole stack.
+    # A call from a standard library callback, which suspends the entire stack.
     let answers = List.map([n + 3], fn k -> Ledger.enter(ledger, number, k) end)
     check(answers == [n + 3], "the answer to a call in a callback")
     let sorted = List.sort([3, 1, 2], fn a, b -> a - b + 0 * Ledger.peek(ledger) end)
@@ -132,7 +132,7 @@ actor client(ledger, number :: Int, n :: Int, last :: Int, boss :: Pid) do
   end
 end
 
-# Sends numbers in order to a collector, at different speeds.
+# Sends consecutive numbers to a collector, at varying speeds.
 actor producer(to :: Pid, name :: Int, n :: Int, last :: Int) do
   send(to, (:item, name, n))
   if n % 7 == 0 do
@@ -146,8 +146,8 @@ actor producer(to :: Pid, name :: Int, n :: Int, last :: Int) do
   end
 end
 
-# Takes the items of each producer in order, by turns: those that are not wanted yet are passed
-# over. Sometimes with a timeout that never comes, sometimes with one that may.
+# Uses selective receive to take one item from each producer in turn, skipping the other items.
+# It exercises both a timeout that never expires and short timeouts that do.
 actor collector(n :: Int, last :: Int, boss :: Pid) do
   for name in [1, 2, 3] do
     let got = receive do
@@ -170,7 +170,7 @@ actor collector(n :: Int, last :: Int, boss :: Pid) do
   end
 end
 
-# Delayed messages: each comes once, and not before its time.
+# Checks that each delayed message arrives exactly once, and never early.
 actor clock(count :: Int, boss :: Pid) do
   for n in 0..count do
     Timer.send_after(self(), n % 9, (n, DateTime.to_unix_ms(DateTime.utc_now())))
@@ -188,7 +188,7 @@ actor clock(count :: Int, boss :: Pid) do
   send(boss, :done)
 end
 
-# A ticker beside them.
+# Sleeps repeatedly while the other actors run.
 actor ticker(left :: Int, boss :: Pid) do
   Timer.sleep(1)
   if left > 0 do
@@ -198,7 +198,7 @@ actor ticker(left :: Int, boss :: Pid) do
   end
 end
 
-# Jobs, and values that all of them change for themselves.
+# Runs jobs that each derive a modified copy of a shared value.
 actor foreman(seed :: Int, boss :: Pid) do
   let shared = shuffled(seed, 20, [])
   let results = Job.map(Range.to_list(0..40), fn n ->
@@ -220,7 +220,7 @@ actor foreman(seed :: Int, boss :: Pid) do
   send(boss, :done)
 end
 
-# One wave after the other: everything once, to the end.
+# Runs waves until the deadline. Each wave runs every workload once, to completion.
 actor waves(ledger, number :: Int, until :: Int, boss :: Pid) do
   let clients = 6
   let last = 48

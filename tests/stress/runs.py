@@ -1,6 +1,6 @@
-"""Programs that run for long and check themselves. Each function makes one run in this process.
+"""Long-running, self-checking stress tests.
 
-Raises `Broken` when something is not as it must be.
+Each test is a function that runs in this process and raises `StressFailure` if a check fails.
 """
 
 from __future__ import annotations
@@ -16,8 +16,8 @@ from types import ModuleType
 HERE = Path(__file__).parent
 
 
-class Broken(Exception):
-    """What was found."""
+class StressFailure(Exception):
+    """A stress test failure."""
 
 
 def _program(name: str, *arguments: str) -> None:
@@ -32,11 +32,11 @@ def _program(name: str, *arguments: str) -> None:
     sys.argv = [path, *arguments]
     status = start(ENTRY_MODULE, uses_processes=program.uses_processes)
     if status != 0:
-        raise Broken(f"{name} ended with status {status}")
+        raise StressFailure(f"{name} exited with status {status}")
 
 
 def fire(seconds: float, tick: float) -> None:
-    """Computing actors, a service, messages, timers and jobs, pre-empted every `tick` seconds."""
+    """Run busy actors, a service, messages, timers and jobs, preempting every `tick` seconds."""
     from meshrt.process.scheduling import preemption
 
     preemption.TICK = tick
@@ -44,7 +44,7 @@ def fire(seconds: float, tick: float) -> None:
 
 
 def storm(seconds: float, seed: int, tick: float) -> None:
-    """A supervision tree whose processes are killed at random."""
+    """Run a supervision tree while killing its processes at random."""
     from meshrt.process.scheduling import preemption
 
     preemption.TICK = tick
@@ -52,59 +52,65 @@ def storm(seconds: float, seed: int, tick: float) -> None:
 
 
 class Clock:
-    """A clock that is half a second later whenever somebody looks: what sleeps until then is due
-    at once. Notes how many blocks of memory are in use as the ticks go by."""
+    """A mock clock that advances by half a second on every read, so timers expire immediately.
+
+    It also samples the number of allocated memory blocks every 5,000 reads.
+    """
 
     def __init__(self) -> None:
         self.now = 0.0
-        self.looks = 0
+        self.reads = 0
         self.blocks: list[int] = []
 
     def __call__(self) -> float:
         self.now += 0.5
-        self.looks += 1
-        if self.looks % 5_000 == 0:
+        self.reads += 1
+        if self.reads % 5_000 == 0:
             self.blocks.append(sys.getallocatedblocks())
         return self.now
 
-    def govern(self, *modules: ModuleType) -> None:
-        """Be the clock of these modules."""
+    def install(self, *modules: ModuleType) -> None:
+        """Replace `monotonic` in these modules with this clock."""
         for module in modules:
             assert hasattr(module, "monotonic"), module.__name__
             module.monotonic = self
 
 
 def tickers(ticks: int) -> list[int]:
-    """Tickers, for hours and days of a mock clock: the blocks of memory in use, at intervals."""
+    """Run timers for days of mock time. Return samples of the number of allocated blocks."""
     from meshrt.process.behaviours import job, service, supervisor
     from meshrt.process.core import carrier, process
     from meshrt.process.scheduling import dispatcher
     from meshrt.std import timer
 
     clock = Clock()
-    # All that start timers: a time of another clock would be due at once, or never.
-    clock.govern(dispatcher, job, process, carrier, service, supervisor, timer)
+    # Patch every module that starts timers. A deadline from another clock would expire immediately
+    # or never.
+    clock.install(dispatcher, job, process, carrier, service, supervisor, timer)
     _program("tickers", str(ticks))
-    flat(clock.blocks)
+    check_no_growth(clock.blocks)
     return clock.blocks
 
 
-def flat(blocks: list[int]) -> None:
-    """Whether memory does not grow: in the later half as little is in use as in the earlier.
+def check_no_growth(blocks: list[int]) -> None:
+    """Raise `StressFailure` if peak memory usage is higher in the second half than in the first.
 
-    What is collected only now and then may come and go; growth goes on."""
+    Comparing peaks tolerates fluctuation from garbage collection, but still detects a leak.
+    """
     half = len(blocks) // 2
     early, late = blocks[1:half], blocks[half:]
     if not early or max(late) > max(early) + 2_000:
-        raise Broken(f"blocks of memory: {blocks}")
+        raise StressFailure(f"memory grows; allocated blocks: {blocks}")
 
 
 def web(seconds: float, seed: int, connections: int = 1000) -> tuple[int, int]:
-    """A server whose handlers panic and whose clients vanish: how many requests were answered, and
-    how many clients vanished."""
+    """Load an HTTP server whose handlers sometimes panic and whose clients sometimes disconnect.
+
+    Return the number of completed requests and the number of abrupt disconnects.
+    """
     import trio
 
-    from tests.stress.vanishing import Clients, Server, Wrong
+    from tests.stress.vanishing import BadResponse, Clients, Server
 
     server = Server()
     clients = Clients(server.port, seed)
@@ -113,23 +119,25 @@ def web(seconds: float, seed: int, connections: int = 1000) -> tuple[int, int]:
         for _ in range(4):
             trio.run(clients.run, connections, max(seconds / 4, 0.2))
             memory.append(server.memory())
-    except* Wrong as wrong:
-        raise Broken(str(wrong.exceptions[0])) from None
+    except* BadResponse as wrong:
+        raise StressFailure(str(wrong.exceptions[0])) from None
     finally:
-        said = server.end()
+        unexpected = server.end()
     if not clients.answered:
-        raise Broken("nobody was answered")
-    if said:
-        raise Broken(f"the server said {said[:5]}")
+        raise StressFailure("no request received a response")
+    if unexpected:
+        raise StressFailure(f"unexpected server output: {unexpected[:5]}")
     # The first quarter fills caches and pools.
     if max(memory[2:]) > 1.2 * memory[1] + 5_000:
-        raise Broken(f"KiB of memory: {memory}")
+        raise StressFailure(f"memory grows; resident KiB: {memory}")
     return clients.answered, clients.vanished
 
 
 def signals(seconds: float, seed: int) -> int:
-    """Random trees of processes that link, monitor, trap and kill, against a model of the rules:
-    how many, with seeds from `seed` on."""
+    """Check random process trees that link, monitor, trap exits and kill against a model.
+
+    Use consecutive seeds starting at `seed`, and return the number of trees checked.
+    """
     from meshrt.process import run
     from tests.unit.process.conftest import load
     from tests.unit.process.test_process_model import ACTORS, Drive
@@ -139,10 +147,10 @@ def signals(seconds: float, seed: int) -> int:
     while seed == first or time.monotonic() < until:
         names = load(ACTORS)
         names["drive"] = Drive(seed, random.Random(seed).randrange(20, 200))
-        # Processes crash all the time.
+        # Capture stderr, because processes crash constantly.
         with redirect_stderr(StringIO()) as reports:
             status = run(names["main"])
         if status != 0 or "internal error" in reports.getvalue():
-            raise Broken(f"seed {seed} of signals: {reports.getvalue()}")
+            raise StressFailure(f"seed {seed} of signals: {reports.getvalue()}")
         seed += 1
     return seed - first

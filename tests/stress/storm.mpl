@@ -1,5 +1,5 @@
-# A supervision tree whose processes are killed at random for so many seconds. Afterwards the tree
-# is whole, nobody is left over, and no supervisor has restarted more often than it may.
+# Supervision stress test: kills random processes in a supervision tree. Afterwards, the tree must
+# be complete, no process may have leaked, and no supervisor may have exceeded its restart limit.
 #
 #   storm.mpl SECONDS SEED
 
@@ -20,7 +20,7 @@ actor plain() do
   end
 end
 
-# Ends with what it is told after its terminate clause, which waits.
+# Has a terminate clause that sleeps, which delays its exit.
 actor tidy() do
   receive do
     :never -> ()
@@ -31,7 +31,7 @@ actor tidy() do
   end
 end
 
-# Does not end when it is told to, but when its supervisor is killed.
+# Ignores shutdown requests, and exits only when it or its supervisor is killed.
 actor stubborn() do
   Process.trap_exit(true)
   receive do
@@ -48,7 +48,7 @@ actor computing(n :: Int) do
   computing(n + 1)
 end
 
-# Comes to its end by itself.
+# Exits normally after a short time.
 actor short_lived() do
   Timer.sleep(20)
 end
@@ -127,7 +127,7 @@ supervisor Rests do
   end
 end
 
-# Who restarts more often than three times a second fails, with what is below it.
+# Exits, together with its children, after more than three restarts in one second.
 supervisor Strict do
   strategy: one_for_one
   max_restarts: 3
@@ -176,8 +176,8 @@ supervisor Top do
   end
 end
 
-# Knows when each incarnation of Strict started children: the first two are no restarts; four
-# restarts within half of its second are too many, however late a start may be seen.
+# Records when each incarnation of Strict starts a child. The first two starts are not restarts.
+# Four restarts within 500 ms exceed the limit, even if the timestamps are somewhat delayed.
 actor recorder(starts :: Map<Pid, List<Int>>, most :: Int) do
   receive do
     (:started, who, at) -> do
@@ -225,7 +225,7 @@ fn storm(seed :: Int, spared :: List<Pid>, until :: Int, kills :: Int) -> Int do
   end
 end
 
-# The pool may die while it is asked.
+# Calls the pool from a job, because the pool may be killed during the call.
 fn grow(pool :: Pid) do
   Job.await(Job.async(fn ->
     if Supervisor.count(pool) < 5 do
@@ -236,7 +236,7 @@ fn grow(pool :: Pid) do
   ()
 end
 
-# How many processes are below a supervisor with such children, or -1 if one is missing.
+# Returns `expected` if the supervisor is alive and has that many children, and -1 otherwise.
 fn count_in(pid :: Pid, expected :: Int) -> Int do
   if !Process.alive(pid) || Supervisor.count(pid) != expected do
     -1
@@ -258,11 +258,11 @@ fn whole(top :: Pid) -> Bool do
   if count_in(inner, 4) < 0 || count_in(strict, 2) < 0 || !Process.alive(pool) do
     return false
   end
-  # main, the recorder, the job that asks, the top, its four children, and theirs.
+  # The total is main, the recorder, this job, Top, its four children, and their descendants.
   List.length(Process.list()) == 8 + 4 + 4 + 4 + 4 + 2 + Supervisor.count(pool)
 end
 
-# A supervisor that is asked may still die: so a job asks.
+# Polls from a job, because a supervisor may still crash during the call.
 fn whole_soon(top :: Pid, tries :: Int) -> Bool do
   let found = case Job.await(Job.async(fn -> whole(top) end)) do
     Ok(yes) -> yes

@@ -1,4 +1,4 @@
-"""The long runs, short: `./scripts/stress` makes them for as long as one likes."""
+"""Short runs of the stress tests. Use `./scripts/stress` for longer runs."""
 
 from __future__ import annotations
 
@@ -30,37 +30,37 @@ SHORT = {
     "fire": ("waves: 1\n", "--tick=0.5"),
     "storm": ("kills: ", "--seed=7"),
     "signals": ("trees: 1\n", "--seed=900"),
-    "tickers": ("ticks: true\nblocks of memory: ", "--ticks=30000"),
-    "web": ("answered: ", "--connections=20"),
+    "tickers": ("ticks: true\nallocated blocks: ", "--ticks=30000"),
+    "web": ("responses: ", "--connections=20"),
 }
 
 
 @pytest.mark.parametrize("name", sampled(SHORT, 5))
-def test_a_short_run(name: str) -> None:
+def test_short_run_passes(name: str) -> None:
     output, option = SHORT[name]
     ran = stress(name, "--seconds=0", option)
     assert ran.returncode == 0, ran.stdout + ran.stderr
     assert output in ran.stdout
-    assert f"{name}: ended well" in ran.stdout
+    assert f"{name}: passed" in ran.stdout
 
 
-def test_all_of_them_are_run() -> None:
+def test_every_stress_test_has_a_short_run() -> None:
     assert set(SHORT) == set(command.NAMES)
     assert {path.stem for path in runs.HERE.glob("*.mpl")} <= set(SHORT)
 
 
-def test_a_run_that_ends_badly_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_nonzero_exit_status_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "fire.mpl").write_text('fn main() do\n  panic("broken: it")\nend\n')
     monkeypatch.setattr(runs, "HERE", tmp_path)
-    with pytest.raises(runs.Broken, match="fire ended with status 1"):
+    with pytest.raises(runs.StressFailure, match="fire exited with status 1"):
         runs.fire(0, 0.001)
 
 
 @pytest.mark.slow
-def test_growth_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_memory_growth_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
     clock = runs.Clock()
     kept: list[list[int]] = []
-    # What other tests have left is not to be collected meanwhile.
+    # Collecting garbage from other tests during the measurement would hide the growth.
     gc.collect()
     gc.disable()
     try:
@@ -70,13 +70,13 @@ def test_growth_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
     finally:
         gc.enable()
     assert clock.now == 30_000.0
-    with pytest.raises(runs.Broken):
-        runs.flat(clock.blocks)
-    runs.flat([9, 5_000, 5_010, 4_000, 5_005, 5_001])
+    with pytest.raises(runs.StressFailure):
+        runs.check_no_growth(clock.blocks)
+    runs.check_no_growth([9, 5_000, 5_010, 4_000, 5_005, 5_001])
 
 
-def test_the_command() -> None:
+def test_command_prints_help_and_rejects_unknown_names() -> None:
     assert stress("--help").returncode == 0
     wrong = stress("fires")
     assert wrong.returncode == 2
-    assert "there is no fires; fire, storm" in wrong.stderr
+    assert "unknown test fires; choose from fire, storm" in wrong.stderr

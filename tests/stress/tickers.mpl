@@ -1,4 +1,4 @@
-# Tickers that sleep, cast and call themselves, until so many ticks have been counted.
+# Timer stress test: actors sleep and cast in a loop until the service has counted TICKS casts.
 #
 #   tickers.mpl TICKS
 
@@ -22,7 +22,7 @@ actor pulse(target, every :: Int) do
   pulse(target, every)
 end
 
-# A timed receive that a message always ends before its time.
+# Uses a receive timeout that is always cancelled by a message.
 actor reminded(target, every :: Int) do
   Timer.send_after(self(), every, :now)
   receive do

@@ -1,6 +1,6 @@
-"""Clients of a server: most are honest, some vanish in the middle of a request or an answer.
+"""HTTP load clients, some of which disconnect in the middle of a request or response.
 
-Whoever has sent a whole request and goes on reading gets the answer to it, and nothing else.
+A client that sends a complete request and keeps reading must receive exactly its own response.
 """
 
 from __future__ import annotations
@@ -21,21 +21,21 @@ from tests.support import forking
 
 PROGRAM: Final = Path(__file__).with_name("web.mpl")
 
-# What the server is asked for, and how often.
+# The request paths and their relative frequencies.
 _PATHS: Final = {"/quick": 10, "/echo": 4, "/panic": 1, "/count": 4, "/slow": 2, "/large": 1}
 
-# How likely a client vanishes instead of asking on.
-_VANISHING: Final = 0.05
+# The probability that a client disconnects instead of completing its next request.
+_DISCONNECT_PROBABILITY: Final = 0.05
 
 _HEAD: Final = re.compile(rb"HTTP/1\.1 (\d{3}) .*?\r\nContent-Length: (\d+)\r\n", re.S)
 
 
-class Wrong(Exception):
-    """An answer that is not that to the request."""
+class BadResponse(Exception):
+    """A missing response, or one that does not match its request."""
 
 
 class Clients:
-    """`count` connections at a time until `deadline`; `answered` and `vanished` count."""
+    """A load generator. `answered` counts responses, and `vanished` counts abrupt disconnects."""
 
     def __init__(self, port: int, seed: int) -> None:
         self.answered = 0
@@ -44,7 +44,7 @@ class Clients:
         self._seed = seed
 
     async def run(self, count: int, seconds: float) -> None:
-        """Ask for so long."""
+        """Send requests on `count` concurrent connections for `seconds`."""
         deadline = trio.current_time() + seconds
         async with trio.open_nursery() as nursery:
             for number in range(count):
@@ -69,10 +69,10 @@ class Clients:
                 f"{method} {path}?id={tag} HTTP/1.1\r\nHost: x\r\n"
                 f"Content-Length: {len(body)}\r\n\r\n"
             ).encode() + body
-            if rng.random() < _VANISHING:
+            if rng.random() < _DISCONNECT_PROBABILITY:
                 await stream.send_all(request[: rng.randrange(len(request) + 1)])
                 if rng.random() < 0.5:
-                    # A reset, not a goodbye.
+                    # Close with a TCP reset instead of a FIN.
                     reset = struct.pack("ii", 1, 0)
                     stream.socket.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, reset)
                 self.vanished += 1
@@ -87,18 +87,18 @@ class Clients:
             answer, rest = rest[begin:end], rest[end:]
             expected = b"Internal Server Error" if path == "/panic" else tag.encode()
             if not answer.startswith(expected) or (found[1] == b"500") != (path == "/panic"):
-                raise Wrong(f"{path} {tag}: {found[1].decode()} {answer[:100]!r}")
+                raise BadResponse(f"{path} {tag}: {found[1].decode()} {answer[:100]!r}")
             self.answered += 1
 
     async def _more(self, stream: trio.SocketStream, tag: str) -> bytes:
         data = await stream.receive_some(65536)
         if not data:
-            raise Wrong(f"no answer to {tag}")
+            raise BadResponse(f"no response to {tag}")
         return bytes(data)
 
 
 class Server:
-    """The running program."""
+    """The `web.mpl` server, running in its own OS process."""
 
     def __init__(self) -> None:
         self._process = forking.Popen(
@@ -121,14 +121,14 @@ class Server:
                 self._unexpected.append(line)
 
     def memory(self) -> int:
-        """Resident memory, in KiB."""
+        """Return the server's resident memory, in KiB."""
         fields = Path(f"/proc/{self._process.pid}/status").read_text()
         found = re.search(r"VmRSS:\s+(\d+)", fields)
         assert found
         return int(found[1])
 
     def end(self) -> list[str]:
-        """End it: what it said that was not expected."""
+        """Stop the server. Return any unexpected stderr lines and any unexpected exit status."""
         self._process.terminate()
         status = self._process.wait(60)
         return [*self._unexpected, *([] if status == 143 else [f"status {status}\n"])]

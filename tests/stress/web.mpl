@@ -1,4 +1,4 @@
-# A server for clients that vanish: web.mpl. Every answer names the request that it is for.
+# The HTTP server for the clients in vanishing.py. Each response echoes the ID of its request.
 
 service Counter do
   fn init() do
