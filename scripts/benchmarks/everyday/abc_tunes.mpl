@@ -1,4 +1,4 @@
-# Folk tunes in ABC notation are parsed into bars of notes; their range is told, and bars of a wrong length.
+# Parse folk tunes in ABC notation, and report their range and any bars of the wrong length.
 let semitones = %{"C" => 0, "D" => 2, "E" => 4, "F" => 5, "G" => 7, "A" => 9, "B" => 11}
 
 let figures = [

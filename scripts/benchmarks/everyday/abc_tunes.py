@@ -1,5 +1,4 @@
-"""Folk tunes in ABC notation are parsed into bars of notes; their range is told, and bars of a
-wrong length."""
+"""Parse folk tunes in ABC notation, and report their range and any bars of the wrong length."""
 
 import sys
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-"""The acronyms of a report: what they stand for, and which are used before they are explained."""
+"""Find the acronyms in a report, their expansions, and those used before their definition."""
 
 import re
 import sys

@@ -1,4 +1,4 @@
-# What the wearer of a pulse watch most likely did in each minute, by Viterbi's algorithm.
+# Infer each minute's activity from heart rate readings with the Viterbi algorithm.
 struct Activity do
   name :: String
   pulse :: Float

@@ -1,4 +1,4 @@
-# The script of a play is cut into a part for each role: its speeches, each behind the words that cue it.
+# Split a play into one part per role, with each speech preceded by its cue.
 let roles = ["DUKE", "VIOLA", "NURSE", "CAPTAIN", "FOOL", "MARIA", "PRIEST"]
 
 let vocabulary = "my lord the night is long and love will not wait for any ship at sea".words()

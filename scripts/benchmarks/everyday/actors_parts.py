@@ -1,5 +1,4 @@
-"""The script of a play is cut into a part for each role: its speeches, each behind the words that
-cue it."""
+"""Split a play into one part per role, with each speech preceded by its cue."""
 
 import re
 import sys

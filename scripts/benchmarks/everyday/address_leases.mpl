@@ -1,4 +1,4 @@
-# The log of a DHCP server is replayed to find addresses that were given out while still leased.
+# Replay a DHCP server log to find addresses that were assigned while still leased.
 struct Lease do
   device :: String
   until :: Int

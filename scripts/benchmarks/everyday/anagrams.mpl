@@ -1,4 +1,4 @@
-# Words that are made of the same letters.
+# Group words into anagrams.
 fn word(n :: Int) -> String do
   let letters = ["a", "e", "n", "r", "s", "t"]
   [n, n / 6, n / 36, n / 216].map(fn i -> letters.get(i % 6) end).join("")

@@ -1,7 +1,7 @@
-# A CSV of patients is made coarser, step by step, until few rows can be told from all others.
+# Anonymize a CSV of patients by generalizing it until few rows are unique.
 let diagnoses = ["asthma", "flu", "fracture", "migraine", "rash, mild"]
 
-# How many years make an age band, and how many digits of the postcode stay.
+# Each level is the width of an age band in years and the number of postcode digits retained.
 let levels = [(1, 5), (5, 4), (10, 3), (20, 2), (50, 1)]
 
 let smallest_group = 4

@@ -1,4 +1,4 @@
-"""A CSV of patients is made coarser, step by step, until few rows can be told from all others."""
+"""Anonymize a CSV of patients by generalizing it until few rows are unique."""
 
 import csv
 import io
@@ -7,7 +7,7 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass
 
 DIAGNOSES = ["asthma", "flu", "fracture", "migraine", "rash, mild"]
-# How many years make an age band, and how many digits of the postcode stay.
+# Each level is the width of an age band in years and the number of postcode digits retained.
 LEVELS = [(1, 5), (5, 4), (10, 3), (20, 2), (50, 1)]
 SMALLEST_GROUP = 4
 

@@ -1,4 +1,4 @@
-# A CSV of what a firm owns becomes a CSV of book values, written off evenly or by declining balance.
+# Compute book values for a CSV of assets by straight-line or declining-balance depreciation.
 let kinds = [("Laptop, 14 inch", 3), ("Van", 6), ("Desk", 13), ("Lathe", 10), ("Shelf \"Max\"", 8)]
 
 let shown_years = [2024, 2025, 2026, 2027, 2028]
@@ -46,7 +46,7 @@ end
 fn write_off(Even, value, years_left) = value / years_left
 fn write_off(Declining, value, years_left) = Math.max(value / 4, value / years_left)
 
-# The value at the end of each year that is left.
+# Return the book value at the end of each remaining year.
 fn book_values(_, _, 0) = []
 fn book_values(method, value, years_left) do
   let rest = value - write_off(method, value, years_left)

@@ -1,5 +1,4 @@
-"""A CSV of what a firm owns becomes a CSV of book values, written off evenly or by declining
-balance."""
+"""Compute book values for a CSV of assets by straight-line or declining-balance depreciation."""
 
 import csv
 import io

@@ -1,4 +1,4 @@
-# Suggestions for what is being typed, from a tree of letters that counts earlier searches.
+# Suggest completions from a trie that counts earlier searches.
 struct Trie do
   searches :: Int
   children :: Map<String, Trie>

@@ -1,4 +1,4 @@
-# Servers are started and stopped minute by minute as the load changes; policies are compared by cost and delay.
+# Simulate server autoscaling minute by minute, and compare policies by cost and delay.
 let requests_per_server = 100
 
 let minutes_to_boot = 4

@@ -1,5 +1,4 @@
-"""Servers are started and stopped minute by minute as the load changes; policies are compared by
-cost and delay."""
+"""Simulate server autoscaling minute by minute, and compare policies by cost and delay."""
 
 import sys
 from dataclasses import dataclass, field

@@ -1,4 +1,4 @@
-# Transfers between the accounts of a bank, some of which are refused.
+# Process transfers between bank accounts, rejecting some of them.
 struct Account do
   owner :: String
   balance :: Int

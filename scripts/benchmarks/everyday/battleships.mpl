@@ -1,4 +1,4 @@
-# Games of Battleships: shots search the sea in a pattern, and after a hit try the cells around it.
+# Play Battleships with a search pattern, targeting the adjacent cells after each hit.
 let side = 10
 
 let fleet = [("carrier", 5), ("cruiser", 4), ("frigate", 3), ("submarine", 3), ("launch", 2)]
@@ -23,7 +23,7 @@ fn place(sea :: Map<Cell, String>, name :: String, length :: Int, seed :: Int) -
   end
 end
 
-# Gives the number of shots, and the ships in the order in which they sank.
+# Return the number of shots, and the ships in the order in which they sank.
 fn play(
   afloat :: Map<Cell, String>,
   targets :: List<Cell>,

@@ -1,5 +1,4 @@
-"""Games of Battleships: shots search the sea in a pattern, and after a hit try the cells around
-it."""
+"""Play Battleships with a search pattern, targeting the adjacent cells after each hit."""
 
 import sys
 
@@ -25,7 +24,7 @@ def place(sea: dict[Cell, str], name: str, length: int, seed: int) -> None:
 
 
 def play(afloat: dict[Cell, str], pattern: list[Cell]) -> tuple[int, list[str]]:
-    """Gives the number of shots, and the ships in the order in which they sank."""
+    """Return the number of shots, and the ships in the order in which they sank."""
     targets = pattern[::-1]
     shots = set()
     sunk = []

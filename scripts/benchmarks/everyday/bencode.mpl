@@ -1,4 +1,4 @@
-# Torrent descriptions parsed from bencode, and shown in a form that people can read.
+# Parse bencoded torrent metadata and pretty-print it.
 type Value do
   Whole(Int)
   Text(String)

@@ -1,4 +1,4 @@
-# A list of references sorted by author, year and title; one author's works of a year get letters.
+# Sort references by author, year and title, adding letters for the same author and year.
 struct Author do
   family :: String
   given :: String

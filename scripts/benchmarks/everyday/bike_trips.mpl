@@ -1,4 +1,4 @@
-# Trips with hired bikes in a CSV file: the busiest routes, and the stations that run empty.
+# Find the busiest routes and the stations that run empty in a CSV of bike rentals.
 struct Trip do
   origin :: String
   goal :: String

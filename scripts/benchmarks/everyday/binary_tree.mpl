@@ -1,4 +1,4 @@
-# A sorted tree: made by insertion, measured by recursion.
+# Build a binary search tree by insertion, and measure it recursively.
 type Tree do
   Leaf
   Node(Tree, Int, Tree)

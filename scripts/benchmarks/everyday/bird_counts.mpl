@@ -1,4 +1,4 @@
-# From a CSV of bird counts: how diverse each site is in each year, and which species came and went.
+# Compute yearly diversity and species turnover per site from a CSV of bird counts.
 let sites = ["Reed Marsh", "Oak Wood", "Harbour, north", "Old Quarry", "Heath"]
 
 let birds = "wren robin heron coot swift linnet dunlin teal rook jay snipe kestrel siskin".words()

@@ -1,5 +1,4 @@
-"""From a CSV of bird counts: how diverse each site is in each year, and which species came and
-went."""
+"""Compute yearly diversity and species turnover per site from a CSV of bird counts."""
 
 import csv
 import io

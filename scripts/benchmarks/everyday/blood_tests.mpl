@@ -1,4 +1,4 @@
-# Blood tests in a CSV are held against their normal ranges and the patient's last result.
+# Compare a CSV of blood tests with the normal ranges and each patient's previous result.
 let ranges_table = "test;low;high;unit\nglucose;3.9;7.8;mmol/l\npotassium;3.5;5.1;mmol/l\nleucocytes;4.0;10.0;G/l\nurea;2.5;7.1;mmol/l"
 
 let tests = ["glucose", "potassium", "leucocytes", "urea"]

@@ -1,4 +1,4 @@
-"""Blood tests in a CSV are held against their normal ranges and the patient's last result."""
+"""Compare a CSV of blood tests with the normal ranges and each patient's previous result."""
 
 import csv
 import io

@@ -1,4 +1,4 @@
-# The index of a book: every term with its pages, neighbouring pages joined to ranges.
+# Build a book index, merging consecutive pages into ranges.
 fn page_text(page :: Int) -> String do
   let stems = ["Sail", "wind", "Rope", "tide", "deck", "Storm", "salt", "mast", "keel"]
   let endings = ["", "s", "ing", "ward", "line", "way", "less"]

@@ -1,5 +1,4 @@
-"""The start-up logs of a fleet of servers: which units are slow to start, and which never come
-up."""
+"""Analyze the boot logs of a server fleet to find units that start slowly or never start."""
 
 import sys
 from collections import defaultdict

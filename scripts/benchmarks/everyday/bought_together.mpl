@@ -1,4 +1,4 @@
-# Which products are bought together: rules "who buys A buys B" from the pairs in baskets.
+# Mine association rules ("customers who buy A also buy B") from shopping baskets.
 struct Rule do
   bought :: String
   also :: String

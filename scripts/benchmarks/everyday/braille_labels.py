@@ -1,5 +1,4 @@
-"""The labels of a museum are put into braille, with contractions and signs for capitals and
-numbers."""
+"""Translate museum labels to braille, with contractions and capital and number signs."""
 
 import sys
 

@@ -1,4 +1,4 @@
-# Tasks in an order in which each comes after those that it needs.
+# Sort tasks topologically by their dependencies.
 struct Task do
   name :: String
   needs :: List<String>

@@ -1,4 +1,4 @@
-# For bursts in a town's water mains: which valves to shut, and how many homes are then without water.
+# For each burst water main, find the valves to close and the number of homes cut off.
 struct Pipe do
   id :: Int
   from :: Int

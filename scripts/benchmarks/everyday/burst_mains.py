@@ -1,5 +1,4 @@
-"""For bursts in a town's water mains: which valves to shut, and how many homes are then without
-water."""
+"""For each burst water main, find the valves to close and the number of homes cut off."""
 
 import sys
 from collections import defaultdict

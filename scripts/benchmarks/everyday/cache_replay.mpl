@@ -1,4 +1,4 @@
-# Downloads replayed against caches of several sizes that drop what was used longest ago.
+# Replay downloads against LRU caches of several sizes.
 struct Cache do
   capacity :: Int
   files :: Map<String, Int>
@@ -25,7 +25,7 @@ end
 
 fn serve(cache :: Cache, (path, kilobytes) :: (String, Int)) -> Cache do
   if cache.files.has_key(path) do
-    # A map keeps the order of insertion, so this makes the file the newest.
+    # Maps preserve insertion order, so this marks the file as most recently used.
     %{cache | files: cache.files.delete(path).put(path, kilobytes), hits: cache.hits + 1}
   else
     evict(%{cache |

@@ -1,4 +1,4 @@
-# Arithmetic: a parser by recursive descent, and the value of what it has read.
+# Parse arithmetic expressions by recursive descent and evaluate them.
 type Expr do
   Number(Int)
   Negative(Expr)

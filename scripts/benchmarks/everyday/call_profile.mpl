@@ -1,4 +1,4 @@
-# A trace of functions being entered and left, summed up to the own time of each chain of calls.
+# Compute the self time of each call stack from a trace of function entries and exits.
 struct Frame do
   path :: String
   start :: Int

@@ -1,4 +1,4 @@
-# The gains of a portfolio by year and term, when the oldest shares are always sold first.
+# Compute a portfolio's capital gains by year and holding term, selling shares in FIFO order.
 struct Trade do
   day :: Int
   symbol :: String

@@ -1,4 +1,4 @@
-# Two players take cards from either end of a row; the best play is found with a memo.
+# Find the optimal play, with memoization, when two players take cards from the ends of a row.
 type Memo = Map<(Int, Int), Int>
 
 fn lead(cards :: List<Int>, from :: Int, to :: Int, memo :: Memo) -> (Int, Memo) do

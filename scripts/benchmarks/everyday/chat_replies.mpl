@@ -1,4 +1,4 @@
-# The log of a group chat: who answers whom, how soon, and with how many words.
+# Analyze a group chat log for reply pairs, response times and word counts.
 let people = ["Ada", "Ben", "Cleo", "Dev", "Eva", "Finn", "Gus"]
 
 let remarks = [

@@ -1,4 +1,4 @@
-# A supermarket, tick by tick: shoppers join the shortest queue and wait for their turn.
+# Simulate supermarket checkouts, where each shopper joins the shortest queue.
 struct Shopper do
   arrived :: Int
   items :: Int

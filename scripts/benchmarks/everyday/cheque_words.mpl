@@ -1,4 +1,4 @@
-# Amounts of money spelled out in English words, as on a cheque.
+# Spell out amounts of money in English words, as on a cheque.
 fn small(n :: Int) -> String do
   let names = ["zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"]
   let teens = [

@@ -1,4 +1,4 @@
-# Annotated games of chess are parsed, with comments and variations within variations, and their main lines told.
+# Parse annotated chess games with comments and nested variations, and print the main lines.
 let moves = ["e4", "Nf3", "Bb5", "O-O", "exd5", "Qxd8+", "Rae1", "c6", "Nbd7", "h3", "Bxf7+"]
 
 let remarks = ["the only move", "White is better (but not by much)", "a new idea"]
@@ -28,7 +28,7 @@ end
 
 fn tokens(text :: String) -> List<String> = Regex.find_all(~r/\{[^}]*\}|[()]|[^\s(){]+/, text)
 
-# Gives the items up to the bracket that closes their line, and the tokens behind it.
+# Return the items up to the bracket that closes the variation, and the remaining tokens.
 fn parse(tokens :: List<String>, items :: List<Item>) -> (List<Item>, List<String>) do
   case tokens do
     [] -> (items, [])

@@ -1,5 +1,4 @@
-"""Annotated games of chess are parsed, with comments and variations within variations, and their
-main lines told."""
+"""Parse annotated chess games with comments and nested variations, and print the main lines."""
 
 import re
 import sys
@@ -42,7 +41,7 @@ def write_line(seed: int, length: int) -> str:
 
 
 def parse(tokens: Iterator[str]) -> list[Item]:
-    """Gives the items up to the bracket that closes their line."""
+    """Return the items up to the bracket that closes the variation."""
     items: list[Item] = []
     for token in tokens:
         if token == ")":

@@ -1,4 +1,4 @@
-# Caesar's cipher, with the words of each line in reverse.
+# Apply a Caesar cipher and reverse the words of each line.
 fn shifted(code :: Int, by :: Int) -> Int do
   if code >= 97 and code <= 122 do
     Int.modulo(code - 97 + by, 26) + 97

@@ -1,4 +1,4 @@
-# Points are gathered round five centres, which move to the middle of their points (k-means).
+# Group points into five clusters with k-means.
 struct Point do
   x :: Float
   y :: Float

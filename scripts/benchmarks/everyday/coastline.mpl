@@ -1,4 +1,4 @@
-# A coastline thinned out for maps of several scales, by the method of Douglas and Peucker.
+# Simplify a coastline for several map scales with the Douglas-Peucker algorithm.
 struct Point do
   x :: Float
   y :: Float

@@ -1,4 +1,4 @@
-# From a CSV of orders: what share of each month's new customers is back in the months after.
+# Compute the monthly retention of customer cohorts from a CSV of orders.
 let months_shown = 6
 
 fn order_line(n :: Int, size :: Int) -> String do

@@ -1,4 +1,4 @@
-# In how many ways an amount can be paid; what is known is passed along.
+# Count the ways to make change for an amount, passing a memo table through the recursion.
 fn ways(0, _, known) = (1, known)
 fn ways(_, [], known) = (0, known)
 fn ways(amount, _, known) when amount < 0 = (0, known)

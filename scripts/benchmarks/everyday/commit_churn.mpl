@@ -1,4 +1,4 @@
-# The history of a repository: the files that change most, and who knows each of them best.
+# Find the most frequently changed files in a repository, and the main author of each.
 let authors = ["Ada Byron", "Ben Okri", "Cleo Laine", "Dev Patel", "Eva Hesse"]
 
 let folders = ["src/core", "src/web", "tests", "docs"]

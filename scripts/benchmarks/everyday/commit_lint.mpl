@@ -1,4 +1,4 @@
-# Commit messages are held against the house rules, and release notes are made of those that pass.
+# Lint commit messages, and generate release notes from those that pass.
 let headings = %{"feat" => "New", "fix" => "Mended", "perf" => "Faster", "docs" => "Documented"}
 
 let kinds = ["feat", "fix", "fix", "docs", "perf", "feat", "wip"]

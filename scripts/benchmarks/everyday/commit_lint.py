@@ -1,5 +1,4 @@
-"""Commit messages are held against the house rules, and release notes are made of those that
-pass."""
+"""Lint commit messages, and generate release notes from those that pass."""
 
 import sys
 from collections import Counter, defaultdict

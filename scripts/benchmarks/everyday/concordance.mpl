@@ -1,4 +1,4 @@
-# A concordance: every telling word of a text, lined up with the words before and after it.
+# Build a keyword-in-context concordance of the significant words in a text.
 let vocabulary = "the river of a miller and his daughter ran in old stone bridge to winter market under lantern".words()
 
 let stop_words = Set.from_list(["the", "of", "a", "and", "his", "in", "to", "under"])

@@ -1,4 +1,4 @@
-# The merge conflicts in a long file are settled where that is safe; the others keep their markers.
+# Resolve the safe merge conflicts in a long file, and leave the markers of the others.
 let opening = "<<<<<<< ours\n"
 
 let middle = "||||||| base\n"
@@ -41,7 +41,7 @@ fn settle(ours :: String, base :: String, theirs :: String) -> (String, String) 
   end
 end
 
-# A piece begins behind an opening marker and goes on to the next one.
+# A chunk extends from just after one opening marker to the next one.
 fn resolve(piece :: String) -> (String, String) do
   let (ours, rest) = piece.split_once(middle).unwrap()
   let (base, rest) = rest.split_once(divider).unwrap()

@@ -1,5 +1,4 @@
-"""The merge conflicts in a long file are settled where that is safe; the others keep their
-markers."""
+"""Resolve the safe merge conflicts in a long file, and leave the markers of the others."""
 
 import sys
 from collections import Counter
@@ -51,7 +50,7 @@ def settle(ours: str, base: str, theirs: str) -> tuple[str, str]:
 
 
 def resolve(piece: str) -> tuple[str, str]:
-    """A piece begins behind an opening marker and goes on to the next one."""
+    """A chunk extends from just after one opening marker to the next one."""
     ours, _, rest = piece.partition(MIDDLE)
     base, _, rest = rest.partition(DIVIDER)
     theirs, _, context = rest.partition(CLOSING)

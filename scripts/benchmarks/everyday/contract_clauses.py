@@ -1,5 +1,4 @@
-"""A long contract gets its clauses numbered, its cross-references and parties filled in, and a
-table of contents."""
+"""Number a contract's clauses, fill in references and parties, and add a table of contents."""
 
 import re
 import sys

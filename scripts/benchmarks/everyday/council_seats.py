@@ -1,4 +1,4 @@
-"""From a CSV of polling stations, the seats of each district are shared out by D'Hondt's method."""
+"""Allocate each district's seats by the D'Hondt method from a CSV of polling station results."""
 
 import csv
 import io

@@ -1,4 +1,4 @@
-# Stack traces collected from a log and grouped by their error and their first frame of our own.
+# Group the stack traces in a log by error and by first application frame.
 struct Crash do
   host :: String
   error :: String

@@ -1,4 +1,4 @@
-# The jobs of a building project wait for each other: when it ends, which jobs must not slip, and who has slack.
+# Compute the finish date, critical path and slack of the jobs in a building project.
 let trades = ["masons", "roofers", "plumbers", "electricians", "painters"]
 
 struct Task do
@@ -8,7 +8,7 @@ struct Task do
   needs :: List<Int>
 end
 
-# A job needs only jobs with lower numbers.
+# A job depends only on jobs with lower numbers.
 fn job(id :: Int) -> Task do
   let earlier = [id - 3 - id * 7 % 11, id - 1 - id * id % 29, id - 17]
   Task {

@@ -1,5 +1,4 @@
-"""The jobs of a building project wait for each other: when it ends, which jobs must not slip, and
-who has slack."""
+"""Compute the finish date, critical path and slack of the jobs in a building project."""
 
 import sys
 from collections import defaultdict
@@ -17,7 +16,7 @@ class Task:
 
 
 def make_job(n: int) -> Task:
-    """A job needs only jobs with lower numbers."""
+    """A job depends only on jobs with lower numbers."""
     earlier = [n - 3 - n * 7 % 11, n - 1 - n * n % 29, n - 17]
     needs = [other for other in earlier[: 1 + n % 3] if other >= 0]
     return Task(n, TRADES[n * 3 % 5], 1 + n * n // 3 % 9, needs)

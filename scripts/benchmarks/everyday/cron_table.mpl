@@ -1,4 +1,4 @@
-# The lines of a crontab parsed, and the busiest minutes of a week found.
+# Parse a crontab and find the busiest minutes of the week.
 struct Entry do
   minutes :: List<Int>
   hours :: List<Int>

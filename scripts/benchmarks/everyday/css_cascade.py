@@ -1,5 +1,4 @@
-"""A style sheet is parsed, and each element gets its style by specificity and order of the
-rules."""
+"""Parse a style sheet and compute each element's style by specificity and rule order."""
 
 import re
 import sys

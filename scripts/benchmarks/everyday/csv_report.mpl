@@ -1,4 +1,4 @@
-# What was sold in each month, from a table of sales.
+# Summarize a table of sales by month.
 fn table(size :: Int) -> String do
   let rows = for n in 0..size do
     let month = "${n * 7 % 12 + 1}".pad_start(2, "0")

@@ -1,4 +1,4 @@
-# The most that an amount buys of every currency in up to five exchanges, and by which route.
+# Find the best route of up to five exchanges from one currency to every other.
 let most_exchanges = 5
 
 struct Offer do

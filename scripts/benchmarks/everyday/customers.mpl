@@ -1,4 +1,4 @@
-# What the customers of each country have bought, in one pipe.
+# Total customer purchases by country in a single pipeline.
 struct Purchase do
   product :: String
   cents :: Int

@@ -1,4 +1,4 @@
-# For each score in darts, the fewest darts that end on a double and in how many ways; memoised.
+# For each darts score, find and count the shortest finishes on a double, with memoization.
 struct Throw do
   name :: String
   points :: Int

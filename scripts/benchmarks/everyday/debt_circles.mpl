@@ -1,4 +1,4 @@
-# A clearing house looks for circles of firms that owe each other money, and cancels what goes round.
+# Find cycles of debt between firms and cancel the amount common to each cycle.
 type Debts = Map<Int, Map<Int, Int>>
 
 fn invoices(firms :: Int) -> Debts do
@@ -19,7 +19,7 @@ fn trail(reached_from :: Map<Int, Int>, firm :: Int, later :: List<Int>) -> List
   end
 end
 
-# The shortest circle from a firm back to itself, by a search in breadth.
+# Find the shortest cycle from a firm back to itself by breadth-first search.
 fn circle(debts :: Debts, start :: Int, waiting :: Queue<Int>, reached_from :: Map<Int, Int>) -> List<Int>? do
   let (firm, rest) = waiting.try_pop()?
   let owed = debts.get(firm)

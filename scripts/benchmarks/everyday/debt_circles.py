@@ -1,5 +1,4 @@
-"""A clearing house looks for circles of firms that owe each other money, and cancels what goes
-round."""
+"""Find cycles of debt between firms and cancel the amount common to each cycle."""
 
 import sys
 from collections import deque
@@ -29,7 +28,7 @@ def trail(reached_from: dict[int, int], firm: int) -> list[int]:
 
 
 def circle(debts: Debts, start: int) -> list[int] | None:
-    """The shortest circle from a firm back to itself, by a search in breadth."""
+    """Find the shortest cycle from a firm back to itself by breadth-first search."""
     waiting = deque([start])
     reached_from: dict[int, int] = {}
     while waiting:

@@ -1,4 +1,4 @@
-# A decision tree that learns which fruit is ripe, and is tried on fruit that it has not seen.
+# Train a decision tree to classify fruit as ripe, and test it on unseen data.
 struct Sample do
   features :: List<Float>
   ripe :: Bool

@@ -1,4 +1,4 @@
-# Formulas as trees: differentiated, simplified and written out.
+# Differentiate, simplify and print expression trees.
 type Term do
   Constant(Int)
   X

@@ -1,4 +1,4 @@
-# The chance to take a country in a board game of armies and dice; each state of a battle is worked out once.
+# Compute the odds of winning a dice battle in a board game, memoizing each battle state.
 type Memo = Map<(Int, Int), Float>
 
 struct Outcome do
@@ -10,7 +10,7 @@ end
 fn rolls(0) = [[]]
 fn rolls(dice) = rolls(dice - 1).flat_map(fn roll -> (1..7).map(fn pips -> pips :: roll end) end)
 
-# The different throws of some dice, the highest die first, and how often each comes up.
+# Return the distinct rolls, each sorted with the highest die first, and their frequencies.
 fn throws(dice :: Int) -> List<(List<Int>, Int)> do
   rolls(dice).map(fn roll -> roll.sort().reverse().take(2) end).frequencies().to_list()
 end

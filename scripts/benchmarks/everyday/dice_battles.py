@@ -1,5 +1,4 @@
-"""The chance to take a country in a board game of armies and dice; each state of a battle is worked
-out once."""
+"""Compute the odds of winning a dice battle in a board game, memoizing each battle state."""
 
 import sys
 from collections import Counter
@@ -16,7 +15,7 @@ class Outcome:
 
 
 def throws(dice: int) -> Counter[tuple[int, ...]]:
-    """The different throws of some dice, the highest die first, and how often each comes up."""
+    """Return the distinct rolls, each sorted with the highest die first, and their frequencies."""
     rolls = product(range(1, 7), repeat=dice)
     return Counter(tuple(sorted(roll, reverse=True)[:2]) for roll in rolls)
 

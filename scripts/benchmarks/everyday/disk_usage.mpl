@@ -1,4 +1,4 @@
-# Paths of files are put into a tree of folders, which is listed with the largest first.
+# Build a directory tree from file paths, and list it with the largest entries first.
 struct Folder do
   files :: Map<String, Int>
   folders :: Map<String, Folder>

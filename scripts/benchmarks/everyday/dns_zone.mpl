@@ -1,4 +1,4 @@
-# The lines of a DNS zone file are parsed into records; those that are wrong are reported.
+# Parse a DNS zone file into records, and report invalid lines.
 let origin = "example.org."
 
 let units = %{"s" => 1, "m" => 60, "h" => 3600, "d" => 86_400}

@@ -1,4 +1,4 @@
-"""The lines of a DNS zone file are parsed into records; those that are wrong are reported."""
+"""Parse a DNS zone file into records, and report invalid lines."""
 
 import sys
 from collections import namedtuple

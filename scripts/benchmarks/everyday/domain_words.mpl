@@ -1,4 +1,4 @@
-# Names of domains cut into the words that they most likely consist of.
+# Segment domain names into their most likely words.
 struct Cut do
   cost :: Int
   words :: List<String>

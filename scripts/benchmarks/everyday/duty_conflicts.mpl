@@ -1,4 +1,4 @@
-# An audit of access rights: who can both enter and approve in the same company, and which rights nobody used.
+# Audit access rights for separation-of-duties conflicts and unused rights.
 let roles = %{
   "buyer" => [("enter", "order"), ("enter", "supplier"), ("read", "invoice")],
   "clerk" => [("enter", "invoice"), ("enter", "payment"), ("read", "order")],

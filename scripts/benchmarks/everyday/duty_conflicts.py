@@ -1,5 +1,4 @@
-"""An audit of access rights: who can both enter and approve in the same company, and which rights
-nobody used."""
+"""Audit access rights for separation-of-duties conflicts and unused rights."""
 
 import sys
 from collections import Counter, defaultdict

@@ -1,4 +1,4 @@
-# Purchase orders in EDIFACT are read character by character, with its escapes, then checked and totalled.
+# Parse EDIFACT orders character by character, with escapes, then validate and total them.
 let buyers = ["O?'Neill Stores", "Salt ?+ Pepper", "Corner Shop", "Why Not?? Ltd", "Depot?: North"]
 
 type Segment = List<List<String>>

@@ -1,5 +1,4 @@
-"""Purchase orders in EDIFACT are read character by character, with its escapes, then checked and
-totalled."""
+"""Parse EDIFACT orders character by character, with escapes, then validate and total them."""
 
 import sys
 

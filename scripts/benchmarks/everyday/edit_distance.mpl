@@ -1,4 +1,4 @@
-# How many letters must change to make one text of another, row by row.
+# Compute the edit distance between strings, one table row at a time.
 fn row([], _, _, done) = done.reverse()
 fn row((other :: others), (diagonal :: above), letter, (left :: done)) do
   let cost = if letter == other do

@@ -1,4 +1,4 @@
-# An elevator that keeps its direction while somebody needs it there, simulated tick by tick.
+# Simulate an elevator that continues in one direction while it has requests there.
 struct Rider do
   called :: Int
   from :: Int

@@ -1,4 +1,4 @@
-# An illness spreads from day to day among people who meet, and those who had it are immune a while.
+# Simulate the daily spread of an epidemic through contacts, with temporary immunity.
 type Health do
   Healthy
   Ill(days_left :: Int)

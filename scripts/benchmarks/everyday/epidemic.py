@@ -36,7 +36,7 @@ def run(size):
     town = population(size)
     curve = []
     for day in range(40):
-        # All are judged by today's town before anyone changes.
+        # Compute all changes from today's state before applying any of them.
         changes = [tomorrow(person, town, day) for person in town]
         for person, health in zip(town, changes, strict=False):
             person.state, person.days_left = health

@@ -1,4 +1,4 @@
-# A row of test files is cut into shards for several machines so that the slowest ends soonest, by a table.
+# Split test files into shards that minimize the longest run time, by dynamic programming.
 let machines = 6
 
 let setup_seconds = 45
@@ -18,7 +18,7 @@ fn running_totals(seconds :: List<Int>) -> List<Int> do
   seconds.reduce([0], fn totals, next -> totals.append(totals.last() + next) end)
 end
 
-# For each number of files, where the last shard best starts if there is one machine more.
+# For each number of files, find the best start of the last shard with one more machine.
 fn next_row(previous :: List<Cut>, totals :: List<Int>) -> List<Cut> do
   for stop in 0..totals.length() do
     let choices = for start in 0..stop + 1 do

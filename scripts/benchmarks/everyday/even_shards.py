@@ -1,5 +1,4 @@
-"""A row of test files is cut into shards for several machines so that the slowest ends soonest, by
-a table."""
+"""Split test files into shards that minimize the longest run time, by dynamic programming."""
 
 import sys
 from dataclasses import dataclass
@@ -20,7 +19,7 @@ def duration(n: int) -> int:
 
 
 def next_row(previous: list[Cut], totals: list[int]) -> list[Cut]:
-    """For each number of files, where the last shard best starts if there is one machine more."""
+    """For each number of files, find the best start of the last shard with one more machine."""
     row = []
     for stop in range(len(totals)):
         slowest, start = min(

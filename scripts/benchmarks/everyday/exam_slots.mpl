@@ -1,4 +1,4 @@
-# Exams put into time slots so that no student has two at once, by colouring a graph greedily.
+# Schedule exams by greedy graph colouring so that no student has two at the same time.
 type Clashes = Map<String, Set<String>>
 
 fn enrolments(size :: Int) -> List<List<String>> do
@@ -27,7 +27,7 @@ fn first_free(taken :: Set<Int>, slot :: Int) -> Int do
 end
 
 fn schedule(clashes :: Clashes) -> Map<String, Int> do
-  # The exams with most clashes are the hardest to place, so they choose first.
+  # Exams with the most conflicts are the hardest to schedule, so they are assigned first.
   clashes.keys()
     |> List.sort_by(fn course -> (-clashes.get(course).size(), course) end)
     |> List.reduce(%{}, fn slots, course ->

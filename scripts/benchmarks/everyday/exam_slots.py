@@ -21,7 +21,7 @@ def find_clashes(students):
 
 def schedule(clashes):
     slots = {}
-    # The exams with most clashes are the hardest to place, so they choose first.
+    # Exams with the most conflicts are the hardest to schedule, so they are assigned first.
     for course in sorted(clashes, key=lambda course: (-len(clashes[course]), course)):
         taken = {slots[other] for other in clashes[course] if other in slots}
         slot = 1

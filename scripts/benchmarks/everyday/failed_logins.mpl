@@ -1,4 +1,4 @@
-# Addresses that fail to log in three times within two minutes, found in a log of keys and values.
+# Find addresses with three failed logins within two minutes in a key=value log.
 struct Watch do
   failures :: Map<String, List<Int>>
   alerts :: List<String>

@@ -1,4 +1,4 @@
-"""Blocks fall into a well, each where it lies lowest; full rows vanish, a full well is emptied."""
+"""Drop blocks into a well at the lowest position, clearing full rows and resetting when full."""
 
 import sys
 from collections import Counter

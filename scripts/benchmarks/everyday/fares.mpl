@@ -1,4 +1,4 @@
-# The cheapest flights from one airport to all others, by Dijkstra's method.
+# Find the cheapest flights from one airport to all others with Dijkstra's algorithm.
 struct Flight do
   to :: String
   price :: Int

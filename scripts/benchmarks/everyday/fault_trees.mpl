@@ -1,4 +1,4 @@
-# Fault trees of plants: how likely a breakdown is, the fewest faults that cause it, and what to renew.
+# Analyze fault trees for failure probability, minimal cut sets and the best parts to replace.
 let kinds = ["pump", "valve", "sensor", "relay", "fuse"]
 
 type Fault do
@@ -36,7 +36,7 @@ fn fewest(fault :: Fault) -> List<String> do
   end
 end
 
-# The tree with better parts of one kind, which fail a quarter as often.
+# Return the tree with the parts of one kind upgraded to fail a quarter as often.
 fn renew(fault :: Fault, kind :: String) -> Fault do
   case fault do
     Part(name, own) when name.starts_with(kind) -> Part(name, own / 4.0)

@@ -1,5 +1,4 @@
-"""Fault trees of plants: how likely a breakdown is, the fewest faults that cause it, and what to
-renew."""
+"""Analyze fault trees for failure probability, minimal cut sets and the best parts to replace."""
 
 import math
 import sys
@@ -51,7 +50,7 @@ def fewest(fault: Fault) -> list[str]:
 
 
 def renew(fault: Fault, kind: str) -> Fault:
-    """The tree with better parts of one kind, which fail a quarter as often."""
+    """Return the tree with the parts of one kind upgraded to fail a quarter as often."""
     if isinstance(fault, Part):
         return Part(fault.name, fault.chance / 4) if fault.name.startswith(kind) else fault
     causes = [renew(cause, kind) for cause in fault.causes]

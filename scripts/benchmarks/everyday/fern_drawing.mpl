@@ -1,4 +1,4 @@
-# Plants grow by rules that rewrite a long string; it is pruned, measured and set in lines of one width.
+# Grow plants with an L-system, then prune, measure and wrap the resulting string.
 let width = 72
 
 let idle_moves = [("+-", ""), ("-+", ""), ("+]", "]"), ("-]", "]"), ("[]", "")]
@@ -27,7 +27,7 @@ let plants = [
   }
 ]
 
-# Gives the first `size` symbols of the first generation that has so many, and its age.
+# Return the first `size` symbols of the first generation that is long enough, and its age.
 fn grow(plant :: Plant, text :: String, age :: Int, size :: Int) -> (String, Int) do
   if text.length() >= size do
     (text.slice(0, size), age)
@@ -37,7 +37,7 @@ fn grow(plant :: Plant, text :: String, age :: Int, size :: Int) -> (String, Int
   end
 end
 
-# Takes out the branches and turns that draw nothing, until none is left.
+# Repeatedly remove branches and turns that draw nothing.
 fn prune(text :: String) -> String do
   let shorter = idle_moves.reduce(text, fn (text, (idle, rest)) -> text.replace(idle, rest) end)
   if shorter == text do

@@ -1,5 +1,4 @@
-"""Plants grow by rules that rewrite a long string; it is pruned, measured and set in lines of one
-width."""
+"""Grow plants with an L-system, then prune, measure and wrap the resulting string."""
 
 import re
 import sys
@@ -24,7 +23,7 @@ PLANTS = [
 
 
 def grow(plant: Plant, size: int) -> tuple[str, int]:
-    """Gives the first `size` symbols of the first generation that has so many, and its age."""
+    """Return the first `size` symbols of the first generation that is long enough, and its age."""
     text, age = plant.seed, 0
     while len(text) < size:
         text = "".join(plant.rules.get(symbol, symbol) for symbol in text)
@@ -33,7 +32,7 @@ def grow(plant: Plant, size: int) -> tuple[str, int]:
 
 
 def prune(text: str) -> str:
-    """Takes out the branches and turns that draw nothing, until none is left."""
+    """Repeatedly remove branches and turns that draw nothing."""
     while True:
         shorter = text
         for idle, rest in IDLE_MOVES:

@@ -1,4 +1,4 @@
-# Tests that both passed and failed on one commit, found in the log of a build server.
+# Find tests that both passed and failed on the same commit in a CI log.
 let suites = ["api", "billing", "search", "upload"]
 
 let result_line = ~r/^\[(\w+)\] (\S+) \.\.\. (ok|FAILED) \((\d+) ms\)$/

@@ -1,4 +1,4 @@
-# A learner reviews flashcards day by day: known cards move up a box, forgotten ones start again.
+# Simulate daily flashcard reviews: known cards move up a box and forgotten cards start over.
 let pauses = [1, 2, 4, 8, 16]
 
 let new_per_day = 6

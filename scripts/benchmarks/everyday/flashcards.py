@@ -1,5 +1,4 @@
-"""A learner reviews flashcards day by day: known cards move up a box, forgotten ones start
-again."""
+"""Simulate daily flashcard reviews: known cards move up a box and forgotten cards start over."""
 
 import sys
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-# In a web of who eats whom: the species whose loss would starve the most others, one after another.
+# Find the species in a food web whose loss would cause the most cascading extinctions.
 type Web = Map<String, List<String>>
 
 let plants = 12
@@ -39,7 +39,7 @@ fn collapse(diets :: Web, predators :: Web, pending :: List<String>, lost :: Set
   end
 end
 
-# A plant is on level 1, an animal one above the highest that it eats.
+# Plants are on level 1. An animal is one level above its highest prey.
 fn trophic_levels(diets :: Web) -> Map<String, Int> do
   diets
     .to_list()

@@ -1,5 +1,4 @@
-"""In a web of who eats whom: the species whose loss would starve the most others, one after
-another."""
+"""Find the species in a food web whose loss would cause the most cascading extinctions."""
 
 import sys
 from collections import defaultdict
@@ -41,7 +40,7 @@ def collapse(diets: Web, predators: Web, first: str) -> set[str]:
 
 
 def trophic_levels(diets: Web) -> dict[str, int]:
-    """A plant is on level 1, an animal one above the highest that it eats."""
+    """Plants are on level 1. An animal is one level above its highest prey."""
     levels: dict[str, int] = {}
     for eater, diet in diets.items():
         levels[eater] = 1 + max(levels.get(prey, 1) for prey in diet)

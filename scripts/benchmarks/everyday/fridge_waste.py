@@ -1,5 +1,4 @@
-"""A family's fridge day by day, the oldest pack eaten first: what is thrown away and missed if they
-shop more or less often."""
+"""Simulate a FIFO fridge, and compare waste and shortages for several shopping frequencies."""
 
 import sys
 from dataclasses import dataclass, field

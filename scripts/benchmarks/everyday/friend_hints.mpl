@@ -1,4 +1,4 @@
-# People one may know: friends of friends, those with the most friends in common first.
+# Suggest friends of friends, ranked by the number of mutual friends.
 type Network = Map<String, Set<String>>
 
 fn person(n :: Int) -> String = "${["ada", "ben", "cleo", "dan", "eva"].get(n % 5)}${n}"
@@ -29,7 +29,7 @@ fn triangles(network :: Network) -> Int do
   let corners = for {_, friends} in network do
     friends.to_list().map(fn friend -> friends.intersection(network.get(friend)).size() end).sum()
   end
-  # Each is met at three corners, in two directions.
+  # Each triangle is counted six times: from three corners, in two directions.
   corners.sum() / 6
 end
 

@@ -28,7 +28,7 @@ def triangles(network):
     corners = sum(
         len(friends & network[friend]) for friends in network.values() for friend in friends
     )
-    # Each is met at three corners, in two directions.
+    # Each triangle is counted six times: from three corners, in two directions.
     return corners // 6
 
 

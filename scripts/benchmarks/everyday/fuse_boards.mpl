@@ -1,4 +1,4 @@
-# The wiring of houses as trees of fuses, timers and appliances: which fuses blow at which hour, and what stays on.
+# Model house wiring as trees to find which fuses blow at each hour and what stays powered.
 let appliances = [
   ("kettle", 2000),
   ("lamp", 40),

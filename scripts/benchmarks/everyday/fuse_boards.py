@@ -1,5 +1,4 @@
-"""The wiring of houses as trees of fuses, timers and appliances: which fuses blow at which hour,
-and what stays on."""
+"""Model house wiring as trees to find which fuses blow at each hour and what stays powered."""
 
 import sys
 from dataclasses import dataclass

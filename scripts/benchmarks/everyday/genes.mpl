@@ -1,4 +1,4 @@
-# Proteins encoded in a long strand of DNA, looked for in all six reading frames.
+# Find the proteins encoded in all six reading frames of a long DNA strand.
 fn strand(size :: Int) -> String do
   Iter.iterate(42, fn seed -> seed * 48271 % 2147483647 end)
     |> Iter.take(size)
@@ -30,7 +30,7 @@ end
 
 fn proteins(acids :: String) -> List<String> do
   let pieces = acids.split("*")
-  # The last piece has no stop codon behind it.
+  # The last fragment is not followed by a stop codon.
   pieces
     .take(pieces.length() - 1)
     .filter_map(fn piece ->

@@ -29,7 +29,7 @@ def translate(dna, frame, code):
 
 
 def proteins(acids):
-    # The last piece has no stop codon behind it.
+    # The last fragment is not followed by a stop codon.
     return [piece[piece.index("M") :] for piece in acids.split("*")[:-1] if "M" in piece]
 
 

@@ -1,4 +1,4 @@
-# Stones are put on a Go board in turn; groups without liberties are taken, suicide is refused.
+# Play stones on a Go board, capturing groups without liberties and rejecting suicide moves.
 let side = 13
 
 type Point = (Int, Int)
@@ -11,7 +11,7 @@ fn neighbours((x, y) :: Point) -> List<Point> do
   end)
 end
 
-# The stones of a group if it has no liberty, otherwise none.
+# Return the stones of a group that has no liberties, or an empty list otherwise.
 fn smothered(_, _, [], group) = Set.to_list(group)
 fn smothered(board :: Board, colour :: String, (point :: rest), group) do
   let around = neighbours(point)

@@ -1,4 +1,4 @@
-"""Stones are put on a Go board in turn; groups without liberties are taken, suicide is refused."""
+"""Play stones on a Go board, capturing groups without liberties and rejecting suicide moves."""
 
 import sys
 
@@ -12,7 +12,7 @@ def neighbours(point):
 
 
 def dead_group(board, point):
-    """The stones of a group if it has no liberty, otherwise none."""
+    """Return the stones of a group that has no liberties, or an empty list otherwise."""
     colour = board[point]
     group = {point}
     stack = [point]

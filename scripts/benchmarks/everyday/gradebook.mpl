@@ -1,4 +1,4 @@
-# A long table of marks becomes a wide one, with a line for each pupil, the best of a class first.
+# Pivot a table of marks to one row per pupil, ranked within each class.
 struct Mark do
   group :: String
   pupil :: String

@@ -1,4 +1,4 @@
-# Hashtags split into the fewest words of a dictionary, by dynamic programming over prefixes.
+# Split hashtags into the fewest dictionary words by dynamic programming over prefixes.
 fn vocabulary() -> List<String> do
   let short = "a an at in on no now here where the them me men sun day night to get her "
   let long = "together nowhere sunday tonight theme other mother moth art start star rain train"

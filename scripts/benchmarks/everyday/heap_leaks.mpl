@@ -1,4 +1,4 @@
-# The garbage collections in the log of several services: their pauses, and whose heap keeps growing.
+# Analyze the garbage collection logs of several services for pauses and heap growth.
 let services = ["billing", "search", "mailer", "gateway", "reports"]
 
 struct Collection do
@@ -36,7 +36,7 @@ fn parse(line :: String) -> Collection? do
   })
 end
 
-# The slope of the straight line that fits best, in megabytes an hour.
+# Return the slope of the best-fit line, in megabytes per hour.
 fn growth(collections :: List<Collection>) -> Int do
   let count = collections.length()
   let times = collections.map(fn c -> c.second end).sum()

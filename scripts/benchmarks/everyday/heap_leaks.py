@@ -1,5 +1,4 @@
-"""The garbage collections in the log of several services: their pauses, and whose heap keeps
-growing."""
+"""Analyze the garbage collection logs of several services for pauses and heap growth."""
 
 import re
 import sys
@@ -42,7 +41,7 @@ def parse(line: str) -> Collection | None:
 
 
 def growth(collections: list[Collection]) -> int:
-    """The slope of the straight line that fits best, in megabytes an hour."""
+    """Return the slope of the best-fit line, in megabytes per hour."""
     count = len(collections)
     times = sum(c.second for c in collections)
     heaps = sum(c.left for c in collections)

@@ -1,4 +1,4 @@
-# Heat flows through a metal plate with one hot edge, and the temperatures are drawn.
+# Simulate heat diffusion in a metal plate with one hot edge, and draw the temperatures.
 type Plate = List<List<Float>>
 
 fn cold_plate(side :: Int) -> Plate do

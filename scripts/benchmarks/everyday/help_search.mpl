@@ -1,4 +1,4 @@
-# The articles of a help desk are indexed by word and ranked for queries; rare words count more.
+# Index help articles by word and rank them for queries, weighting rare words more heavily.
 let topics = ["print", "scan", "mail", "login", "backup", "screen", "cable", "disk", "update"]
 
 let endings = ["", "er", "ing", "s", "box", "list", "log"]

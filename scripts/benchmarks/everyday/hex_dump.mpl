@@ -1,4 +1,4 @@
-# A long text becomes a hex dump, with repeated lines left out, and is read back from it.
+# Convert a long text to a hex dump that omits repeated lines, and parse it back.
 let per_line = 16
 
 fn record(n :: Int) -> String do

@@ -1,4 +1,4 @@
-# Which requests for a holiday cottage to accept so that none overlap and the rent is highest.
+# Choose the non-overlapping bookings for a holiday cottage that maximize the rent.
 struct Request do
   guest :: String
   arrival :: Int
@@ -17,7 +17,7 @@ fn request(n :: Int, days :: Int) -> Request do
   }
 end
 
-# For each day, the most that can be earned until then, and the stay that ends there to get it.
+# For each day, return the maximum income so far and the stay that ends on that day.
 fn plan(requests :: List<Request>, last_day :: Int) -> List<(Int, Request?)> do
   let leaving = requests.group_by(fn r -> r.departure end)
   (1..last_day + 1).to_list().reduce([(0, None)], fn best, day ->

@@ -18,7 +18,7 @@ def request(n, days):
 
 
 def plan(requests, last_day):
-    """For each day, the most that can be earned until then, and the stay that ends there."""
+    """For each day, return the maximum income so far and the stay that ends on that day."""
     leaving = defaultdict(list)
     for r in requests:
         leaving[r.departure].append(r)

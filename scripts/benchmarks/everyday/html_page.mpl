@@ -1,4 +1,4 @@
-# A page as a tree of elements: scripts and handlers are taken out, the rest is written indented.
+# Remove scripts and event handlers from an HTML tree, and print it with indentation.
 type Content do
   Text(String)
   Element(tag :: String, attributes :: Map<String, String>, children :: List<Content>)

@@ -1,4 +1,4 @@
-# A text is packed into bits by Huffman's code, and unpacked again.
+# Compress and decompress a text with Huffman coding.
 type Tree do
   Leaf(String)
   Branch(Tree, Tree)

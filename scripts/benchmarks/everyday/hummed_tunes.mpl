@@ -1,4 +1,4 @@
-# Hummed tunes are matched with known ones by dynamic time warping of their pitches.
+# Match hummed tunes to known tunes by dynamic time warping of their pitches.
 let titles = ["Greensleeves", "Frere Jacques", "Sakura", "Kalinka", "La Paloma"]
 
 let far = 1_000_000
@@ -9,7 +9,7 @@ fn melody(tune :: Int) -> List<Int> do
   end
 end
 
-# The tune in another key, with notes held for longer and some of them off.
+# Return the tune in another key, with some notes lengthened and some out of tune.
 fn hum(n :: Int) -> List<Int> do
   melody(n * 3 % 5).enumerate().flat_map(fn ((i, pitch)) ->
     let off = if (i + n) % 5 == 0 do

@@ -1,4 +1,4 @@
-"""Hummed tunes are matched with known ones by dynamic time warping of their pitches."""
+"""Match hummed tunes to known tunes by dynamic time warping of their pitches."""
 
 import sys
 
@@ -11,7 +11,7 @@ def melody(tune):
 
 
 def hum(n):
-    """The tune in another key, with notes held for longer and some of them off."""
+    """Return the tune in another key, with some notes lengthened and some out of tune."""
     pitches = []
     for i, pitch in enumerate(melody(n * 3 % 5)):
         off = 1 if (i + n) % 5 == 0 else 0

@@ -1,4 +1,4 @@
-# A long trail is cut into days from hut to hut, so that each day's walk is close to the hours wanted.
+# Split a long trail into daily stages between huts, each close to a target duration.
 let longest_day = 600
 
 struct Hut do
@@ -12,7 +12,7 @@ struct Plan do
   previous :: Int
 end
 
-# The minutes of a hut are those of the walk from the start of the trail, by Naismith's rule.
+# Each hut stores the walking time in minutes from the start, by Naismith's rule.
 fn make_trail(size :: Int) -> List<Hut> do
   let start = Hut {
     name: "Trailhead",

@@ -1,5 +1,4 @@
-"""A long trail is cut into days from hut to hut, so that each day's walk is close to the hours
-wanted."""
+"""Split a long trail into daily stages between huts, each close to a target duration."""
 
 import sys
 from dataclasses import dataclass
@@ -21,8 +20,7 @@ class Plan:
 
 
 def make_trail(size: int) -> list[Hut]:
-    """The minutes of a hut are those of the walk from the start of the trail, by Naismith's
-    rule."""
+    """Each hut stores the walking time in minutes from the start, by Naismith's rule."""
     huts = [Hut("Trailhead", 0, 0)]
     for n in range(1, size + 1):
         metres, climb = 1500 + n * 733 % 3500, n * n * 31 % 420

@@ -1,4 +1,4 @@
-# Groups of modules that import one another in a circle, by Kosaraju's two searches.
+# Find import cycles between modules with Kosaraju's algorithm.
 type Graph = Map<String, List<String>>
 
 type Search = (Set<String>, List<String>)

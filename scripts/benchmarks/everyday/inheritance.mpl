@@ -1,4 +1,4 @@
-# Estates divided down a family tree: the share of a child who has died goes on to that child's line.
+# Divide estates down a family tree. A deceased child's share passes to their descendants.
 struct Person do
   name :: String
   alive :: Bool

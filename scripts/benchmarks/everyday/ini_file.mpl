@@ -1,4 +1,4 @@
-# A file of settings in sections is read, and its values are told apart by type.
+# Parse an INI file and classify its values by type.
 type Value do
   Flag(Bool)
   Whole(Int)

@@ -1,4 +1,4 @@
-# Claims settled against health insurance policies with a deductible and a yearly limit.
+# Settle health insurance claims against policies with a deductible and a yearly limit.
 type Treatment do
   Doctor
   Dental

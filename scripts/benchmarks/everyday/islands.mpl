@@ -1,4 +1,4 @@
-# The islands on a chart, each with its area and the length of its coast.
+# Find the islands on a grid, with the area and perimeter of each.
 type Place = (Int, Int)
 
 fn chart(size :: Int) -> List<String> do

@@ -1,4 +1,4 @@
-# Lock files in JSON are checked against security advisories, and the upgrades due written as JSON.
+# Check JSON lock files against security advisories, and write the required upgrades as JSON.
 let libraries = "yaml zip http crypto image xml logger mailer cache router forms".words()
 
 struct Advisory do

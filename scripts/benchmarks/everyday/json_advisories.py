@@ -1,5 +1,4 @@
-"""Lock files in JSON are checked against security advisories, and the upgrades due written as
-JSON."""
+"""Check JSON lock files against security advisories, and write the required upgrades as JSON."""
 
 import json
 import sys

@@ -1,4 +1,4 @@
-# Nested bookmarks in JSON are tidied: repeated links and empty folders go, the rest is sorted.
+# Clean up nested JSON bookmarks: remove duplicate links and empty folders, and sort the rest.
 struct Link do
   title :: String
   url :: String

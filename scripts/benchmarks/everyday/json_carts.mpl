@@ -1,4 +1,4 @@
-# The events of a web shop, in JSON, are replayed; the carts that were left behind are written as JSON.
+# Replay the JSON events of a web shop, and write the abandoned carts as JSON.
 struct Event do
   user :: String
   action :: String

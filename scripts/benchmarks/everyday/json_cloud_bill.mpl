@@ -1,4 +1,4 @@
-# A cloud bill in JSON is charged to teams by its tags; what has no tag is shared out. Statements as JSON.
+# Allocate a JSON cloud bill to teams by tag, share untagged costs, and write JSON statements.
 let products = [("compute", 9), ("storage", 2), ("database", 21), ("traffic", 5)]
 
 let teams = ["shop", "search", "data", "mobile", "support", "platform", "finance"]

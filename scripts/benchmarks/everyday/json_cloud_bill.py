@@ -1,5 +1,4 @@
-"""A cloud bill in JSON is charged to teams by its tags; what has no tag is shared out. Statements
-as JSON."""
+"""Allocate a JSON cloud bill to teams by tag, share untagged costs, and write JSON statements."""
 
 import json
 import sys

@@ -1,4 +1,4 @@
-# The diaries of teams are read from JSON, and the times when all members are free written as JSON.
+# Read team calendars from JSON, and write the times when all members are free as JSON.
 let day_start = 8 * 60
 
 let day_end = 18 * 60

@@ -1,4 +1,4 @@
-# Feature flags and users read from JSON, and the flags that each user gets written as JSON.
+# Read feature flags and users from JSON, and write each user's enabled flags as JSON.
 struct Flag do
   name :: String
   percent :: Int

@@ -1,5 +1,4 @@
-"""Journeys by air are read from JSON; their hours in the air and doubtful connections are written
-as JSON."""
+"""Read flight itineraries from JSON, and write flight times and risky connections as JSON."""
 
 import json
 import sys

@@ -1,4 +1,4 @@
-# Orders read from JSON, those that are large written back with a discount.
+# Read orders from JSON, and write the large ones back with a discount.
 struct Item do
   name :: String
   cents :: Int

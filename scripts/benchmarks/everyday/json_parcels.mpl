@@ -1,4 +1,4 @@
-# Parcels read from JSON, each given the cheapest carrier that takes it, and the labels as JSON.
+# Read parcels from JSON, choose the cheapest eligible carrier, and write the labels as JSON.
 struct Address do
   country :: String
   zip :: String

@@ -1,4 +1,4 @@
-# Access policies and requests, both in JSON: a denial beats a permission; verdicts as JSON.
+# Evaluate JSON requests against JSON access policies, where deny overrides allow.
 let verbs = ["file:read", "file:write", "file:delete", "mail:send", "mail:read"]
 
 struct Rule do

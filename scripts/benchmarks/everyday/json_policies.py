@@ -1,4 +1,4 @@
-"""Access policies and requests, both in JSON: a denial beats a permission; verdicts as JSON."""
+"""Evaluate JSON requests against JSON access policies, where deny overrides allow."""
 
 import json
 import sys

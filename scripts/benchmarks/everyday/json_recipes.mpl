@@ -1,4 +1,4 @@
-# A shopping list in JSON for recipes in JSON, scaled to the guests, less what is in the pantry.
+# Build a JSON shopping list from JSON recipes, scaled to the guests, minus the pantry stock.
 struct Ingredient do
   name :: String
   amount :: Int

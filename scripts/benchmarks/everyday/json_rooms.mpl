@@ -1,4 +1,4 @@
-# Flats with the outlines of their rooms are read from JSON; a decorator's quotes are written as JSON.
+# Read the room outlines of flats from JSON, and write a decorator's quotes as JSON.
 let floorings = ["oak", "tile", "carpet"]
 
 let cents_per_square_metre = %{"oak" => 6400, "tile" => 4100, "carpet" => 2300}

@@ -1,5 +1,4 @@
-"""Flats with the outlines of their rooms are read from JSON; a decorator's quotes are written as
-JSON."""
+"""Read the room outlines of flats from JSON, and write a decorator's quotes as JSON."""
 
 import json
 import sys

@@ -1,4 +1,4 @@
-# The animations of a game are read from JSON, their frames packed onto shelves, and the atlas written as JSON.
+# Read game animations from JSON, shelf-pack their frames, and write the atlas as JSON.
 let moves = ["idle", "walk", "jump", "attack"]
 
 let sheet_width = 512

@@ -1,4 +1,4 @@
-# The answers to a survey, one JSON document a line, summed up by team and question.
+# Summarize survey responses in JSON Lines format by team and question.
 struct Response do
   team :: String
   scores :: Map<String, Int>

@@ -1,4 +1,4 @@
-# Nested comments read from JSON; what was voted down is dropped, the best replies come first.
+# Read nested comments from JSON, drop the downvoted ones, and sort the replies by score.
 struct Comment do
   author :: String
   votes :: Int

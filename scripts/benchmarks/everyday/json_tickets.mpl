@@ -1,4 +1,4 @@
-# Tickets, one JSON document to a line, summed up for each assignee and written as JSON.
+# Summarize tickets in JSON Lines format by assignee, and write the result as JSON.
 struct Ticket do
   id :: Int
   assignee :: String?

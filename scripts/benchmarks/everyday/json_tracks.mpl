@@ -1,4 +1,4 @@
-# Tours recorded as JSON: how long each is and how much it climbs, written as JSON again.
+# Read recorded tours from JSON, and write the distance and ascent of each as JSON.
 struct Fix do
   lat :: Float
   lon :: Float

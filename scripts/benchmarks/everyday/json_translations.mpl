@@ -1,4 +1,4 @@
-# Catalogues of translations in JSON, checked against the English one for gaps and wrong fields.
+# Check JSON translation catalogues against English for missing entries and wrong fields.
 struct Catalogue do
   language :: String
   messages :: Map<String, String>

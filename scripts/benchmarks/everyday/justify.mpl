@@ -1,4 +1,4 @@
-# A text in lines of one width, with straight edges on both sides.
+# Justify a text to a fixed line width.
 fn wrapped([], _, line, lines) = lines.append(line)
 fn wrapped((word :: rest), width, line, lines) do
   let longer = if line == "" do

@@ -1,4 +1,4 @@
-# The most that things are worth which fit into a bag together.
+# Solve the knapsack problem.
 struct Thing do
   weight :: Int
   value :: Int

@@ -1,10 +1,10 @@
-# An interpreter of knitting patterns with nested repeats: it knits the rows and draws the chart.
+# Interpret knitting patterns with nested repeats, and draw the resulting chart.
 type Step do
   Stitch(name :: String)
   Repeat(steps :: List<Step>, times :: Int)
 end
 
-# What a stitch takes from the left needle, what it puts on the right one, and its sign.
+# For each stitch: loops taken from the left needle, loops added to the right, and its symbol.
 let stitches = %{
   "k" => (1, 1, "|"),
   "p" => (1, 1, "-"),

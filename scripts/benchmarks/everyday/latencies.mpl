@@ -1,4 +1,4 @@
-# Percentiles of the time that each route of a service takes, read from a log by a pattern.
+# Compute latency percentiles for each route from a log that is parsed with a regex.
 struct Call do
   verb :: String
   route :: String

@@ -1,4 +1,4 @@
-# The table of a league: by points, then goal difference, then goals, then name.
+# Rank a league table by points, then goal difference, then goals, then name.
 struct Game do
   home :: String
   away :: String

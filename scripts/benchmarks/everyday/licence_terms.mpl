@@ -1,4 +1,4 @@
-# Licence expressions such as "MIT OR (GPL AND Zlib)" are parsed, and the mildest way to comply is chosen.
+# Parse licence expressions like "MIT OR (GPL AND Zlib)" and pick the most permissive option.
 let burdens = %{
   "MIT" => 1,
   "Zlib" => 1,

@@ -1,5 +1,4 @@
-"""Licence expressions such as "MIT OR (GPL AND Zlib)" are parsed, and the mildest way to comply is
-chosen."""
+"""Parse licence expressions like "MIT OR (GPL AND Zlib)" and pick the most permissive option."""
 
 import sys
 from collections import Counter, deque

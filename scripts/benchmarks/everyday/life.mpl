@@ -1,4 +1,4 @@
-# The game of life; what lives is a set of places.
+# Run Conway's Game of Life on a set of live cells.
 fn neighbours((x, y)) do
   [
     (x - 1, y - 1),

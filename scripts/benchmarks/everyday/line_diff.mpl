@@ -1,4 +1,4 @@
-# The lines that were added to a file and removed from it, by the longest common subsequence.
+# Compute a line diff of two files by longest common subsequence.
 type Change do
   Kept(String)
   Added(String)

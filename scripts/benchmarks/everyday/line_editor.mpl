@@ -1,4 +1,4 @@
-# An interpreter for the scripts of a line editor: go, find, insert, delete, replace and undo.
+# Interpret line editor scripts: go, find, insert, delete, replace and undo.
 let fruits = ["apple", "pear", "plum", "fig", "lime", "date", "quince"]
 
 struct Editor do

@@ -1,4 +1,4 @@
-# A little Lisp with functions of whole numbers is read and run.
+# Parse and evaluate a small Lisp with integer functions.
 type Form do
   Num(Int)
   Symbol(String)

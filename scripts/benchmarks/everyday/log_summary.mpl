@@ -1,4 +1,4 @@
-# A server's log, summed up by status.
+# Summarize a server log by status code.
 struct Summary do
   requests :: Int
   bytes :: Int

@@ -1,4 +1,4 @@
-# An interpreter for lists of logic gates, which runs a circuit that adds two bytes.
+# Simulate a netlist of logic gates that adds two bytes.
 type Gate do
   And(String, String)
   Or(String, String)

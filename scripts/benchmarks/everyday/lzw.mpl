@@ -1,4 +1,4 @@
-# A long text compressed by the method of Lempel, Ziv and Welch, and restored.
+# Compress and decompress a long text with Lempel-Ziv-Welch (LZW).
 fn story(size :: Int) -> String do
   let words = "the quick river runs under an old stone bridge and past seven mills".words()
   (0..size).map(fn n -> words.get((n * n + n / 7) % words.length()) end).join(" ")
@@ -23,7 +23,7 @@ fn restore(codes :: List<Int>, alphabet :: List<String>) -> String do
   let first = alphabet.get(codes.head())
   let (_, pieces) = codes.tail().reduce((alphabet, [first]), fn ((table, pieces), code) ->
     let previous = pieces.last()
-    # A code may stand for the very phrase that it is about to define.
+    # A code may refer to the phrase that it is about to define.
     let phrase = case table.at(code) do
       Some(known) -> known
       None -> previous <> previous.slice(0, 1)

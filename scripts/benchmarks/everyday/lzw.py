@@ -41,7 +41,7 @@ def restore(codes, alphabet):
     pieces = [table[codes[0]]]
     for code in codes[1:]:
         previous = pieces[-1]
-        # A code may stand for the very phrase that it is about to define.
+        # A code may refer to the phrase that it is about to define.
         phrase = table[code] if code < len(table) else previous + previous[0]
         table.append(previous + phrase[0])
         pieces.append(phrase)

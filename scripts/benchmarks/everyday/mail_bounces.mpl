@@ -1,4 +1,4 @@
-# The log of a mail server: how well each domain takes our mail, and which addresses to stop writing to.
+# Analyze a mail server log for delivery rates per domain and addresses to suppress.
 let domains = ["example.com", "post.example", "mail.test", "firm.example", "school.test"]
 
 let delivery = ~r/smtp\[\d+\]: (\w+): to=<([^@>]+)@([^>]+)>, delay=(\d+), dsn=(\d)\.\d\.\d/

@@ -1,5 +1,4 @@
-"""The log of a mail server: how well each domain takes our mail, and which addresses to stop
-writing to."""
+"""Analyze a mail server log for delivery rates per domain and addresses to suppress."""
 
 import re
 import sys

@@ -1,4 +1,4 @@
-# A long letter encoded as quoted-printable, with lines of at most 76 characters, and decoded again.
+# Encode a long message as quoted-printable with 76-character lines, and decode it again.
 fn letter(size :: Int) -> String do
   let words = [
     "Grüße",

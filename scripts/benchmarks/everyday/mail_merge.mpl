@@ -1,4 +1,4 @@
-# One long text of letters, each made from a template with fields and filters.
+# Generate letters from a template with fields and filters, and join them into one string.
 type Part do
   Literal(String)
   Field(name :: String, filters :: List<String>)

@@ -1,5 +1,5 @@
-# Games of Kalah, in which seeds are sown round a board: a greedy player meets one who plays by chance.
-# A board is seen by the player whose turn it is: six pits, the store, and the same of the other.
+# Play Kalah (mancala) with a greedy player against a random player.
+# A board lists the current player's six pits and store, followed by those of the opponent.
 let store = 6
 
 let other_store = 13
@@ -17,7 +17,7 @@ fn capture(board :: List<Int>, last :: Int) -> List<Int> do
   end
 end
 
-# Gives the board after the move, and whether the player moves again.
+# Return the board after the move, and whether the player moves again.
 fn sow(board :: List<Int>, pit :: Int) -> (List<Int>, Bool) do
   let places = (1..board.get(pit) + 1).map(fn k -> (pit + k) % other_store end)
   let sown = places.reduce(board.set(pit, 0), fn (board, place) ->
@@ -33,7 +33,7 @@ fn promise(board :: List<Int>, pit :: Int) -> Int do
   end
 end
 
-# Gives the seeds of the greedy player and of the other.
+# Return the seed counts of the greedy player and the opponent.
 fn play(board :: List<Int>, greedy :: Bool, seed :: Int) -> (Int, Int) do
   let pits = (0..store).filter(fn pit -> board.get(pit) > 0 end)
   if pits.is_empty() do

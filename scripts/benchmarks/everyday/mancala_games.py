@@ -1,10 +1,9 @@
-"""Games of Kalah, in which seeds are sown round a board: a greedy player meets one who plays by
-chance."""
+"""Play Kalah (mancala) with a greedy player against a random player."""
 
 import sys
 from functools import partial
 
-# A board is seen by the player whose turn it is: six pits, the store, and the same of the other.
+# A board lists the current player's six pits and store, followed by those of the opponent.
 STORE = 6
 OTHER_STORE = 13
 WORTH_OF_A_TURN = 3
@@ -18,7 +17,7 @@ def capture(board: list[int], last: int) -> None:
 
 
 def sow(board: list[int], pit: int) -> tuple[list[int], bool]:
-    """Gives the board after the move, and whether the player moves again."""
+    """Return the board after the move, and whether the player moves again."""
     places = [(pit + k) % OTHER_STORE for k in range(1, board[pit] + 1)]
     sown = board.copy()
     sown[pit] = 0
@@ -34,7 +33,7 @@ def promise(board: list[int], pit: int) -> int:
 
 
 def play(board: list[int], greedy: bool, seed: int) -> tuple[int, int]:
-    """Gives the seeds of the greedy player and of the other."""
+    """Return the seed counts of the greedy player and the opponent."""
     while pits := [pit for pit in range(STORE) if board[pit] > 0]:
         pit = max(pits, key=partial(promise, board)) if greedy else pits[seed % len(pits)]
         seed = (seed * 75 + 74) % 65537

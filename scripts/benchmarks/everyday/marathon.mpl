@@ -1,4 +1,4 @@
-# The results of a marathon by class of age, and the clubs ranked by their three fastest runners.
+# Rank marathon results by age group, and rank clubs by their three fastest runners.
 struct Runner do
   name :: String
   club :: String

@@ -1,4 +1,4 @@
-# Headings, lists, paragraphs and bold words of Markdown, turned into HTML.
+# Convert Markdown headings, lists, paragraphs and bold text to HTML.
 type Block do
   Heading(level :: Int, text :: String)
   Bullets(items :: List<String>)

@@ -1,4 +1,4 @@
-# Matrices, as lists of rows, multiplied.
+# Multiply matrices that are represented as lists of rows.
 fn matrix(size :: Int, step :: Int) -> List<List<Int>> do
   for row in 0..size do
     for column in 0..size do

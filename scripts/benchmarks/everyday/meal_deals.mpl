@@ -1,5 +1,5 @@
-# The cheapest way to pay for orders at a snack bar with meal deals; each rest is priced only once.
-# Amounts are those of burgers, fries, drinks and ice creams.
+# Find the cheapest combination of meal deals for each order, with memoization.
+# Amounts are the quantities of burgers, fries, drinks and ice creams.
 let prices = [590, 320, 260, 240]
 
 struct Deal do

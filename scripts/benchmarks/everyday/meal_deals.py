@@ -1,12 +1,11 @@
-"""The cheapest way to pay for orders at a snack bar with meal deals; each rest is priced only
-once."""
+"""Find the cheapest combination of meal deals for each order, with memoization."""
 
 import sys
 from collections import Counter
 from dataclasses import dataclass
 from functools import cache
 
-# Amounts are those of burgers, fries, drinks and ice creams.
+# The quantities of burgers, fries, drinks and ice creams.
 Amounts = tuple[int, ...]
 PRICES = (590, 320, 260, 240)
 

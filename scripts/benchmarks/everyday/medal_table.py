@@ -1,4 +1,4 @@
-"""From a CSV of results: the medals of each event, and the table of the teams with shared ranks."""
+"""Award medals from a CSV of results, and build a team medal table with tied ranks."""
 
 import csv
 import io

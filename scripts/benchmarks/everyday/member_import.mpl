@@ -1,4 +1,4 @@
-# A table of members is checked and cleaned; the lines that are wrong are listed with reasons.
+# Validate and clean a table of members, and list the invalid rows with reasons.
 struct Member do
   name :: String
   email :: String

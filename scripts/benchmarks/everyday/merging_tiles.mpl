@@ -1,4 +1,4 @@
-# The game 2048, played by always taking the move that leaves the most free cells.
+# Play 2048 by always choosing the move that leaves the most free cells.
 type Board = List<List<Int>>
 
 type Direction do

@@ -1,4 +1,4 @@
-# Electricity bills from a CSV of meter readings, with a tariff in steps.
+# Compute electricity bills from a CSV of meter readings with a tiered tariff.
 struct Reading do
   meter :: String
   address :: String

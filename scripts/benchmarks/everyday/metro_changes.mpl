@@ -1,4 +1,4 @@
-# Trips through a metro with the fewest changes, found by a search in breadth over its lines.
+# Find the metro trips with the fewest transfers by breadth-first search over the lines.
 let station_count = 240
 
 struct Ride do

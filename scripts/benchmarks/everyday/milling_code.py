@@ -1,5 +1,4 @@
-"""An interpreter for the G-code of a milling machine: how far each tool cuts, and how long it all
-takes."""
+"""Interpret G-code for a milling machine, and report each tool's cut length and the total time."""
 
 import math
 import sys

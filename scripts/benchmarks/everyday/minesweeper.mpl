@@ -1,4 +1,4 @@
-# A board of Minesweeper opened click by click, and drawn.
+# Reveal a Minesweeper board one click at a time, and draw it.
 struct Cell do
   row :: Int
   column :: Int

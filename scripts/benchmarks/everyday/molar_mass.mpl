@@ -1,4 +1,4 @@
-# Chemical formulas with nested brackets, parsed into counts of atoms and weighed.
+# Parse chemical formulas with nested brackets, and compute their molar masses.
 type Atoms = Map<String, Int>
 
 fn formula(n :: Int) -> String do

@@ -1,4 +1,4 @@
-# Mortgages paid off month by month, with and without a yearly extra payment.
+# Amortize mortgages month by month, with and without a yearly extra payment.
 struct Loan do
   principal :: Float
   yearly_rate :: Float

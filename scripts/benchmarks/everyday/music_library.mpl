@@ -1,4 +1,4 @@
-# Tracks sorted by artist (without "The"), newest album, disc and number, and listed by album.
+# Sort tracks by artist (ignoring "The"), newest album, disc and number, and list by album.
 struct Track do
   artist :: String
   album :: String

@@ -1,4 +1,4 @@
-# Essays that were copied from each other, found by the runs of three words that they share.
+# Detect copied essays by the word trigrams that they share.
 fn essay(n :: Int) -> String do
   let vocabulary = "the river town grew mill trade bridge old king built a wall and market fell war came".words()
   let source = n - n % 3

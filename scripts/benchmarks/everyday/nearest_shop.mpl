@@ -1,4 +1,4 @@
-# The nearest shop for each of many homes, looked up in a k-d tree.
+# Find the nearest shop to each of many homes with a k-d tree.
 struct Point do
   x :: Float
   y :: Float

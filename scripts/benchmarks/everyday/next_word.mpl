@@ -1,4 +1,4 @@
-# Which word follows each pair of words in a text, and a new text made from that.
+# Build a Markov chain from the word pairs in a text, and generate new text from it.
 type Model = Map<(String, String), Map<String, Int>>
 
 fn corpus(size :: Int) -> String do

@@ -1,4 +1,4 @@
-# In how many ways the blocks of a nonogram fit a partly known row, by recursion with a memo.
+# Count the ways that nonogram blocks fit a partly known row, by memoized recursion.
 type Memo = Map<(Int, Int), Int>
 
 fn puzzle(n :: Int) -> String do

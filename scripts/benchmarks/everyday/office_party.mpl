@@ -1,4 +1,4 @@
-# From a company's chart, the merriest party at which nobody meets their own boss.
+# Choose the best guest list from an org chart so that no guest's direct manager attends.
 let first_names = ["Ada", "Ben", "Cleo", "Dev", "Eva", "Finn", "Gus"]
 
 struct Person do
@@ -29,7 +29,7 @@ fn together(parties :: List<Party>) -> Party do
   }
 end
 
-# The best party of a person's department, and the best one without that person.
+# Return the best party for a person's department, and the best party without that person.
 fn plan(person :: Person) -> (Party, Party) do
   let (best, headless) = person.reports.map(plan).unzip()
   let absent = together(best)

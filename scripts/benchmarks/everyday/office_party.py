@@ -1,4 +1,4 @@
-"""From a company's chart, the merriest party at which nobody meets their own boss."""
+"""Choose the best guest list from an org chart so that no guest's direct manager attends."""
 
 import sys
 from collections import defaultdict
@@ -35,7 +35,7 @@ def together(parties):
 
 
 def plan(person):
-    """The best party of a person's department, and the best one without that person."""
+    """Return the best party for a person's department, and the best party without that person."""
     plans = [plan(other) for other in person.reports]
     absent = together([best for best, _ in plans])
     present = together([Party(person.fun, [person.name])] + [headless for _, headless in plans])

@@ -1,4 +1,4 @@
-# Planets that circle a sun and pull at each other, in small steps of time.
+# Simulate the orbits of planets under mutual gravity in small time steps.
 struct Body do
   id :: Int
   mass :: Float

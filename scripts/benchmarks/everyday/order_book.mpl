@@ -1,4 +1,4 @@
-# A stock exchange matches orders to buy and to sell, the best price first and then the oldest.
+# Match buy and sell orders on a stock exchange by price-time priority.
 struct Order do
   id :: Int
   buys :: Bool
@@ -6,7 +6,7 @@ struct Order do
   shares :: Int
 end
 
-# The orders that wait on one side, by their price.
+# The resting orders on one side of the book, keyed by price.
 type Side = Map<Int, List<Order>>
 
 fn order(n :: Int) -> Order do

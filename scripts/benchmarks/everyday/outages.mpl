@@ -1,4 +1,4 @@
-# Outages of services, found in a log of health checks whose lines are key=value pairs.
+# Find service outages in a key=value log of health checks.
 struct Check do
   time :: Int
   host :: String

@@ -1,4 +1,4 @@
-# Payments set against each customer's oldest invoices, and what stays open listed by its age.
+# Apply payments to each customer's oldest invoices, and list the open balances by age.
 struct Invoice do
   customer :: String
   due :: Int

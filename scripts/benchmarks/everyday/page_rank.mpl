@@ -1,4 +1,4 @@
-# The most important pages of a site, by the links that lead to them.
+# Rank the pages of a site with PageRank.
 type Links = Map<String, List<String>>
 
 type Ranks = Map<String, Float>

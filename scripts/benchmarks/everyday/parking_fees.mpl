@@ -1,4 +1,4 @@
-# The log of a car park's barriers: cars going in are paired with those going out, and charged.
+# Pair the entries and exits in a car park's barrier log, and compute the fees.
 struct Park do
   inside :: Map<String, Int>
   takings :: Map<String, Int>

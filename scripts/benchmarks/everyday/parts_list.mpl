@@ -1,4 +1,4 @@
-# The cost and the lead time of products made of shared assemblies, each worked out only once.
+# Compute the cost and lead time of products with shared subassemblies, with memoization.
 type Part do
   Bought(cents :: Int, days :: Int)
   Built(labour :: Int, components :: List<(String, Int)>)

@@ -1,4 +1,4 @@
-# The pay slips of a month, with overtime, commission and tax in brackets, summed by department.
+# Compute monthly pay with overtime, commission and tax brackets, totalled by department.
 type Contract do
   Salaried(monthly :: Int)
   Hourly(rate :: Int, weeks :: List<Int>)

@@ -1,4 +1,4 @@
-# Moths breed for generations while soot darkens the trees and fades again; birds eat those that stand out.
+# Simulate natural selection in peppered moths as soot darkens the trees and then fades.
 let population = 60
 
 type Allele do
@@ -11,7 +11,7 @@ struct Moth do
   father :: Allele
 end
 
-# A number from 0 to 9999 that looks random, for one decision about one moth of a generation.
+# Return a pseudorandom number from 0 to 9999 for one decision about one moth.
 fn chance(generation :: Int, moth :: Int, decision :: Int) -> Int do
   let n = (generation * 7919 + moth * 613 + decision * 104_729) % 65521
   (n * n + 12345) % 1_000_003 % 10000

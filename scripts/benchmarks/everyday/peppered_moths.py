@@ -1,5 +1,4 @@
-"""Moths breed for generations while soot darkens the trees and fades again; birds eat those that
-stand out."""
+"""Simulate natural selection in peppered moths as soot darkens the trees and then fades."""
 
 import sys
 from dataclasses import dataclass
@@ -23,8 +22,7 @@ class Moth:
 
 
 def chance(generation: int, moth: int, decision: int) -> int:
-    """A number from 0 to 9999 that looks random, for one decision about one moth of a
-    generation."""
+    """Return a pseudorandom number from 0 to 9999 for one decision about one moth."""
     n = (generation * 7919 + moth * 613 + decision * 104_729) % 65521
     return (n * n + 12345) % 1_000_003 % 10000
 

@@ -1,4 +1,4 @@
-# An interpreter for the script of a hotline's phone menu, run for many callers: where they end up, and how soon.
+# Interpret a phone menu script for many callers, and report their destinations and times.
 let script = """
   main: say 9 Press 1 for orders, 2 for bills
   menu 1=orders 2=bills

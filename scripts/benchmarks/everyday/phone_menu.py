@@ -1,5 +1,4 @@
-"""An interpreter for the script of a hotline's phone menu, run for many callers: where they end up,
-and how soon."""
+"""Interpret a phone menu script for many callers, and report their destinations and times."""
 
 import sys
 from collections import defaultdict

@@ -1,4 +1,4 @@
-# The most water that a network of pipes can carry, found along shortest paths with room left.
+# Compute the maximum flow through a pipe network using shortest augmenting paths.
 type Room = Map<(Int, Int), Int>
 
 type Links = Map<Int, List<Int>>

@@ -1,4 +1,4 @@
-# Passengers walk down the aisle of a plane and stow their bags; orders of boarding are compared.
+# Simulate passengers boarding a plane and stowing bags, and compare boarding orders.
 struct Passenger do
   row :: Int
   seat :: Int
@@ -19,7 +19,7 @@ fn passengers(rows :: Int) -> List<Passenger> do
   end
 end
 
-# One tick for those in the aisle, the foremost first; whoever has stowed the bag sits down.
+# Advance the aisle by one tick, front to back. Passengers sit once their bags are stowed.
 fn advance(aisle :: List<Passenger>, rows :: Int) -> List<Passenger> do
   let (moved, _) = aisle.reduce(([], rows), fn ((moved, blocked), person) ->
     case person do

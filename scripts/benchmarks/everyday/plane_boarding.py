@@ -1,5 +1,4 @@
-"""Passengers walk down the aisle of a plane and stow their bags; orders of boarding are
-compared."""
+"""Simulate passengers boarding a plane and stowing bags, and compare boarding orders."""
 
 import sys
 from collections import deque
@@ -23,7 +22,7 @@ def passengers(rows: int) -> list[Passenger]:
 
 
 def advance(aisle: list[Passenger], rows: int) -> list[Passenger]:
-    """One tick for those in the aisle, the foremost first; whoever has stowed the bag sits down."""
+    """Advance the aisle by one tick, front to back. Passengers sit once their bags are stowed."""
     moved = []
     blocked = rows
     for person in aisle:

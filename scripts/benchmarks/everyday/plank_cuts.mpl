@@ -1,4 +1,4 @@
-# The cheapest order in which to saw a plank at its marks; each piece is worked out only once.
+# Find the cheapest order in which to saw a plank at its marks, with memoization.
 type Known = Map<(Int, Int), Int>
 
 fn marks(size :: Int) -> List<Int> do

@@ -1,4 +1,4 @@
-# Hands of poker are dealt and ranked, and each kind of hand is counted.
+# Deal and rank poker hands, and count each kind of hand.
 struct Card do
   rank :: Int
   suit :: Int
@@ -16,7 +16,7 @@ type Kind do
 end
 
 fn deal(n :: Int) -> List<Card> do
-  # 53 is prime, so no step comes to the same card twice.
+  # 53 is prime, so no step size selects the same card twice.
   let step = n * 7 % 52 + 1
   let numbers = (0..6).map(fn i -> (n * 31 + i * step) % 53 end).filter(fn k -> k < 52 end)
   numbers.take(5).map(fn k ->

@@ -13,7 +13,7 @@ class Card:
 
 
 def deal(n):
-    # 53 is prime, so no step comes to the same card twice.
+    # 53 is prime, so no step size selects the same card twice.
     step = n * 7 % 52 + 1
     numbers = [k for i in range(6) if (k := (n * 31 + i * step) % 53) < 52]
     return [Card(k % 13 + 2, k // 13) for k in numbers[:5]]

@@ -1,4 +1,4 @@
-# Addresses as customers typed them are tidied into postal labels; those that are no use are counted.
+# Normalize customer-entered addresses into postal labels, and count the unusable ones.
 let people = ["ada lovell", "BEN OKAFOR", "cleo  smith-jones", "Dr. dan Weiss", "eve MARSH"]
 
 let streets = ["mill rd", "HIGH ST.", "station ave", "Old  Church Ln", "park road", "kings sq."]

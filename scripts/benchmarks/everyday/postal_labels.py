@@ -1,5 +1,4 @@
-"""Addresses as customers typed them are tidied into postal labels; those that are no use are
-counted."""
+"""Normalize customer-entered addresses into postal labels, and count the unusable ones."""
 
 import re
 import sys

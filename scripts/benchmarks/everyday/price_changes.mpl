@@ -1,4 +1,4 @@
-# Two price lists in CSV compared, and what has changed written as CSV.
+# Compare two CSV price lists, and write the changes as CSV.
 struct Offer do
   title :: String
   cents :: Int

@@ -1,4 +1,4 @@
-# Primes by trial, and the numbers that are the sum of their divisors.
+# Find primes by trial division, and find perfect numbers.
 fn has_divisor(n, divisor) do
   if divisor * divisor > n do
     return false

@@ -1,4 +1,4 @@
-# The key=value log of a print server: jobs are followed to their end and charged to people.
+# Track jobs to completion in a print server's key=value log, and charge them to users.
 let printers = ["hall", "lab", "library"]
 
 struct PrintJob do

@@ -1,4 +1,4 @@
-# Pictures in black and white kept as trees of quarters, which are turned, overlaid and measured.
+# Rotate, overlay and measure black-and-white images that are stored as quadtrees.
 type Picture do
   Plain(black :: Bool)
   Split(Picture, Picture, Picture, Picture)

@@ -1,4 +1,4 @@
-# In how many ways as many queens as a board has rows can stand on it in peace.
+# Count the solutions to the N-queens problem.
 fn safe(_, [], _) = true
 fn safe(column, (queen :: rest), distance) do
   column != queen and Math.abs(column - queen) != distance and safe(column, rest, distance + 1)

@@ -1,4 +1,4 @@
-# Queries in the style of GraphQL are parsed, and priced by how many values they may return.
+# Parse GraphQL-style queries, and estimate their cost by the number of values returned.
 let names = ["author", "posts", "comments", "tags", "friends", "albums", "likes"]
 
 struct Field do

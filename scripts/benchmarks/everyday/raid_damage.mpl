@@ -1,4 +1,4 @@
-# The combat log of a game: each player's damage, critical hits, best spell and strongest ten seconds.
+# Summarize a combat log: each player's damage, critical hits, best spell and best 10 seconds.
 let players = ["Aldric", "Brenna", "Corvin", "Dagny", "Elowen", "Fenris"]
 
 let spells = ["Fire Bolt", "Frost Lance", "Backstab", "Whirlwind", "Smite"]

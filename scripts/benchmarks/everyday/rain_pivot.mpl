@@ -1,4 +1,4 @@
-# Daily rainfall in a CSV file, turned into a table of stations by months and written as CSV.
+# Pivot a CSV of daily rainfall into a CSV table of stations by months.
 struct Reading do
   station :: String
   month :: String

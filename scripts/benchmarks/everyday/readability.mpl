@@ -1,4 +1,4 @@
-# How hard each paragraph of a text is to read, by Flesch's formula of words and syllables.
+# Compute the Flesch readability score of each paragraph of a text.
 fn sentence(n :: Int) -> String do
   let vocabulary = "we take the little boat across an unusually beautiful lake while everybody considers simple alternatives to rain".words()
   let words = for i in 0..4 + n * 7 % 11 do

@@ -1,4 +1,4 @@
-# Two tables, of invoices and of payments, joined into a third of what does not add up.
+# Join a table of invoices with a table of payments, and list the discrepancies.
 fn invoices(size :: Int) -> String do
   let lines = for n in 0..size do
     "INV-${n},\"Firm ${n % 40}, Ltd\",${1000 + n * 7919 % 9000}"

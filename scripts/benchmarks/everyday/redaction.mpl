@@ -1,4 +1,4 @@
-# A long transcript made anonymous: addresses get aliases, and valid card numbers are masked.
+# Redact a long transcript: replace addresses with aliases and mask valid card numbers.
 fn message(n :: Int) -> String do
   let user = ["ada", "ben.k", "cleo", "dan_w", "eva"].get(n % 5)
   let group = 1000 + n * 7919 % 9000

@@ -1,4 +1,4 @@
-# A regatta: races are ranked by corrected time, each boat drops its worst, and ties go to the better places.
+# Score a regatta by corrected time, drop each boat's worst race, and break ties by placings.
 let classes = [("Laser", 1100), ("Finn", 1050), ("Solo", 1140), ("Topper", 1365)]
 
 let races = 6

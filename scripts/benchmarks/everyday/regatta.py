@@ -1,5 +1,4 @@
-"""A regatta: races are ranked by corrected time, each boat drops its worst, and ties go to the
-better places."""
+"""Score a regatta by corrected time, drop each boat's worst race, and break ties by placings."""
 
 import sys
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-# Releases of packages sorted by their version numbers, and the newest stable one of each series.
+# Sort package releases by version, and find the latest stable release of each series.
 type Stage do
   Alpha(Int)
   Beta(Int)

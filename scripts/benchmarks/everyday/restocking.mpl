@@ -1,4 +1,4 @@
-# In which weeks to order an article so that deliveries and storage together cost the least.
+# Choose the weeks in which to order an article to minimize delivery and storage costs.
 let weeks = 26
 
 struct Article do
@@ -20,7 +20,7 @@ fn article(n :: Int) -> Article do
   }
 end
 
-# For each number of weeks: the least cost of covering them, and the week of the last order.
+# For each number of weeks, return the minimum cost and the week of the last order.
 fn best_plans(article :: Article) -> List<(Int, Int)> do
   (1..weeks + 1).to_list().reduce([(0, 0)], fn best, stop ->
     let options = for start in 0..stop do

@@ -1,4 +1,4 @@
-"""The rhyme scheme of each stanza of a long poem, and the schemes that it uses most."""
+"""Find the rhyme scheme of each stanza of a long poem, and the most common schemes."""
 
 import re
 import sys

@@ -1,4 +1,4 @@
-# Cars on a ring road speed up, brake and dawdle, until jams come out of nothing.
+# Simulate spontaneous traffic jams as cars on a ring road accelerate, brake and dawdle.
 struct Car do
   place :: Int
   speed :: Int

@@ -1,4 +1,4 @@
-# A river as a tree of its tributaries: Strahler's order, the longest course, and what a drought leaves of it.
+# Compute the Strahler order, longest course and drought survival of a tree of tributaries.
 type River do
   Spring(name :: String, km :: Int, litres :: Int)
   Confluence(km :: Int, left :: River, right :: River)
@@ -39,7 +39,7 @@ end
 fn lengthened(Spring(name, km, litres), more) = Spring(name, km + more, litres)
 fn lengthened(Confluence(km, left, right), more) = Confluence(km + more, left, right)
 
-# Every spring gives less; where a branch has dried up, the other one simply runs on.
+# Reduce the flow of every spring. If one branch dries up, only the other remains.
 fn in_drought(river :: River, loss :: Int) -> River? do
   case river do
     Spring(name, km, litres) when litres > loss -> Some(Spring(name, km, litres - loss))

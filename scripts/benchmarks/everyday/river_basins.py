@@ -1,5 +1,4 @@
-"""A river as a tree of its tributaries: Strahler's order, the longest course, and what a drought
-leaves of it."""
+"""Compute the Strahler order, longest course and drought survival of a tree of tributaries."""
 
 import sys
 from dataclasses import dataclass, replace
@@ -51,7 +50,7 @@ def longest_course(river: River) -> tuple[int, str]:
 
 
 def in_drought(river: River, loss: int) -> River | None:
-    """Every spring gives less; where a branch has dried up, the other one simply runs on."""
+    """Reduce the flow of every spring. If one branch dries up, only the other remains."""
     if isinstance(river, Spring):
         return Spring(river.name, river.km, river.litres - loss) if river.litres > loss else None
     left, right = in_drought(river.left, loss), in_drought(river.right, loss)

@@ -1,16 +1,16 @@
-# Strands of RNA are folded so that their bonds are strongest, by Nussinov's table of all stretches.
+# Fold RNA strands to maximize bond strength with the Nussinov algorithm.
 let shortest_loop = 3
 
 let bonds = %{"GC" => 3, "CG" => 3, "AU" => 2, "UA" => 2, "GU" => 1, "UG" => 1}
 
-# The strength of the best fold of each stretch, by its start and its end; short ones have none.
+# The best fold strength for each (start, end) interval. Short intervals have no entry.
 type Table = Map<(Int, Int), Int>
 
 fn strand(n :: Int) -> List<String> do
   (0..24 + n % 9).map(fn k -> ["A", "C", "G", "U"].get((k * k * (n + 3) + k * 7 + n) % 31 % 4) end)
 end
 
-# The bases with which the first of a stretch can pair, each with the best strength that gives.
+# Return the bases that can pair with the interval's first base, with their best strengths.
 fn pairings(bases :: List<String>, table :: Table, start :: Int, stop :: Int) -> List<(Int, Int)> do
   (start + shortest_loop + 1..stop)
     .to_list()

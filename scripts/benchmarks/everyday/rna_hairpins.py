@@ -1,12 +1,11 @@
-"""Strands of RNA are folded so that their bonds are strongest, by Nussinov's table of all
-stretches."""
+"""Fold RNA strands to maximize bond strength with the Nussinov algorithm."""
 
 import sys
 
 SHORTEST_LOOP = 3
 BONDS = {"GC": 3, "CG": 3, "AU": 2, "UA": 2, "GU": 1, "UG": 1}
 
-# The strength of the best fold of each stretch, by its start and its end; short ones have none.
+# The best fold strength for each (start, end) interval. Short intervals have no entry.
 Table = dict[tuple[int, int], int]
 
 
@@ -15,8 +14,7 @@ def strand(n: int) -> str:
 
 
 def pairings(bases: str, table: Table, start: int, stop: int) -> list[tuple[int, int]]:
-    """The bases with which the first of a stretch can pair, each with the best strength that
-    gives."""
+    """Return the bases that can pair with the interval's first base, with their best strengths."""
     return [
         (partner, bond + table.get((start + 1, partner), 0) + table.get((partner + 1, stop), 0))
         for partner in range(start + SHORTEST_LOOP + 1, stop)

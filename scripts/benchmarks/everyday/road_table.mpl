@@ -1,4 +1,4 @@
-# The table of distances between all towns (Floyd and Warshall), and the best town for a depot.
+# Compute all distances between towns with Floyd-Warshall, and find the best depot location.
 type Table = List<List<Int>>
 
 fn roads(size :: Int) -> Map<(Int, Int), Int> do

@@ -1,4 +1,4 @@
-# Requests for meeting rooms are granted by rank unless they clash, and billed to their teams.
+# Grant meeting room requests by priority unless they conflict, and bill the teams.
 struct Booking do
   team :: String
   rank :: Int

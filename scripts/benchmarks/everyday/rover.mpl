@@ -1,4 +1,4 @@
-# A rover follows its orders among rocks, and notes where it has been and what stopped it.
+# Move a rover among rocks by command, recording its path and the obstacles that it hits.
 type Heading do
   North
   East

@@ -1,4 +1,4 @@
-# Letters that repeat are written once, behind their number, and back.
+# Encode and decode a string with run-length encoding.
 fn add(runs, letter) do
   case runs do
     (count, same) :: rest when same == letter -> (count + 1, same) :: rest

@@ -1,4 +1,4 @@
-# An election with ranked ballots: the weakest candidate drops out until one has a majority.
+# Run an instant-runoff election, eliminating the last candidate until one has a majority.
 type Ballot = List<String>
 
 fn ballot(voter :: Int, candidates :: List<String>) -> Ballot do

@@ -1,4 +1,4 @@
-# Cards of an address book that share a mail address or a phone number are merged, by union and find.
+# Merge contacts that share an email address or phone number, using union-find.
 struct Card do
   name :: String
   handles :: List<String>

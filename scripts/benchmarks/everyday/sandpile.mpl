@@ -1,4 +1,4 @@
-# Grains are dropped on a table; a heap of four topples onto its neighbours, and so on.
+# Simulate a sandpile in which a cell with four grains topples onto its neighbours.
 type Place = (Int, Int)
 
 type Pile = Map<Place, Int>

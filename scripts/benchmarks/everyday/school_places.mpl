@@ -1,4 +1,4 @@
-# Pupils given places at schools by deferred acceptance: the nearest applicants keep their seats.
+# Assign pupils to schools by deferred acceptance, with priority for the nearest applicants.
 struct Pupil do
   id :: Int
   home :: Int

@@ -1,4 +1,4 @@
-# Nested rows and columns of labels measured, and each label given its place on the screen.
+# Measure nested rows and columns of labels, and compute each label's screen position.
 type Widget do
   Label(String)
   Padded(Int, Widget)

@@ -1,4 +1,4 @@
-# A picture is made narrower by taking out, again and again, the path that shows least.
+# Narrow an image by seam carving, repeatedly removing the least visible path.
 type Grid = List<List<Int>>
 
 fn picture(size :: Int) -> Grid do

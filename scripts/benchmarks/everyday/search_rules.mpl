@@ -1,4 +1,4 @@
-# Rules such as "price < 40 and not stock = 0" are parsed, and tried on the rows of a catalogue.
+# Parse rules such as "price < 40 and not stock = 0", and evaluate them on catalogue rows.
 type Rule do
   Test(field :: String, operator :: String, limit :: Int)
   Not(Rule)

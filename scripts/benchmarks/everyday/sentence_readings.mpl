@@ -1,4 +1,4 @@
-# In how many ways a grammar can read each sentence, by a chart of all its spans (the CYK algorithm).
+# Count the parses of each sentence under a grammar with the CYK algorithm.
 let rules = [
   ("S", "NP", "VP"),
   ("VP", "V", "NP"),

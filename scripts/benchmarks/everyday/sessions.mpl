@@ -1,4 +1,4 @@
-# The clicks in a log, cut into sessions wherever a visitor has paused for long.
+# Split a click log into sessions at long periods of inactivity.
 struct Click do
   second :: Int
   user :: String

@@ -1,4 +1,4 @@
-# Shapes of several types behind one interface.
+# Use shapes of several types through one interface.
 interface Shape do
   fn area(self) -> Float
   fn name(self) -> String

@@ -1,4 +1,4 @@
-# What friends have paid for each other, read from CSV, and the transfers that make them even.
+# Read shared expenses from CSV, and compute the transfers that settle them.
 fn person(n :: Int) -> String do
   ["Ada", "Ben", "Cleo", "Dan", "Eva", "Finn", "Gus", "Hana", "Ivo", "Jo", "Kim"].get(n % 11)
 end

@@ -1,4 +1,4 @@
-# Command lines split into words as a shell does it, with quotes, backslashes and comments.
+# Split command lines into words like a shell, handling quotes, backslashes and comments.
 type Mode do
   Between
   Bare

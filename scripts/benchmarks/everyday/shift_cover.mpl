@@ -1,4 +1,4 @@
-# As many shifts as possible get a volunteer each week; those placed earlier move to make room.
+# Assign volunteers to as many shifts as possible each week, reassigning them to make room.
 let days = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"]
 
 let posts = ["desk", "kitchen", "van", "phone", "store"]
@@ -22,7 +22,7 @@ fn offers_for(week :: Int) -> Offers do
   Map.from_list(pairs)
 end
 
-# The rota with the person in one of the shifts, if that can be done, and the shifts that were tried.
+# Return the rota with the person assigned to a shift, if possible, and the shifts tried.
 fn place(
   offers :: Offers,
   rota :: Rota,

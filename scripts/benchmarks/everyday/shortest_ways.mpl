@@ -1,4 +1,4 @@
-# How far every node of a graph is from the first: a search in breadth.
+# Compute the distance from the first node of a graph to all others by breadth-first search.
 fn graph(size :: Int) -> Map<Int, List<Int>> do
   Map.from_list(for n in 0..size do
     (n, [(n + 1) % size, n * 2 % size, (n * 3 + 7) % size])

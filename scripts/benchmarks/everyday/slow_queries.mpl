@@ -1,4 +1,4 @@
-# The log of a database boiled down to the kinds of statement that take the most time.
+# Find the kinds of statement that take the most time in a database log.
 struct Entry do
   user :: String
   millis :: Int

@@ -1,5 +1,4 @@
-"""A manuscript gets curly quotes, dashes and ellipses; paragraphs that leave a quote open are
-listed."""
+"""Add curly quotes, dashes and ellipses to a manuscript, and list unclosed quotations."""
 
 import sys
 from itertools import pairwise

@@ -1,4 +1,4 @@
-# A round on which a snow plough clears every lane of a town exactly once, by Hierholzer's method.
+# Find a snow plough route that covers every lane exactly once, with Hierholzer's algorithm.
 let avenues = 12
 
 # Every street has a lane in each direction; some of the cross streets were never built.

@@ -1,5 +1,4 @@
-"""A round on which a snow plough clears every lane of a town exactly once, by Hierholzer's
-method."""
+"""Find a snow plough route that covers every lane exactly once, with Hierholzer's algorithm."""
 
 import sys
 from collections import defaultdict, deque

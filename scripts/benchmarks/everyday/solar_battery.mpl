@@ -1,4 +1,4 @@
-# A house with solar panels is simulated hour by hour, to see what batteries of several sizes save.
+# Simulate a solar-powered house hourly, and compare the savings for several battery sizes.
 let capacities = [0, 2500, 5000, 10000]
 
 let most_watts = 2000

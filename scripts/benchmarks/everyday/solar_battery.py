@@ -1,5 +1,4 @@
-"""A house with solar panels is simulated hour by hour, to see what batteries of several sizes
-save."""
+"""Simulate a solar-powered house hourly, and compare the savings for several battery sizes."""
 
 import sys
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-# A long songbook with chords in brackets is put into another key, the chords set above the words.
+# Transpose a songbook with bracketed chords, and print the chords above the lyrics.
 let notes = ["C", "C#", "D", "Eb", "E", "F", "F#", "G", "Ab", "A", "Bb", "B"]
 
 let flavours = ["", "m", "7", "", "m7", "sus4"]

@@ -1,4 +1,4 @@
-# People sorted by city, then the oldest first, then by name.
+# Sort people by city, then by descending age, then by name.
 struct Person do
   name :: String
   city :: String

@@ -1,4 +1,4 @@
-# The surnames of a parish register are grouped by their sound (Soundex), under the usual spelling.
+# Group the surnames in a parish register by Soundex code, under the most common spelling.
 let beginnings = "Ash Asch Rob Rup Mey Mai Schm Sm Ph F Cl Kl Tym".words()
 
 let middles = ["a", "er", "i", "ow", "ey", "ar", "el"]

@@ -1,5 +1,4 @@
-"""The surnames of a parish register are grouped by their sound (Soundex), under the usual
-spelling."""
+"""Group the surnames in a parish register by Soundex code, under the most common spelling."""
 
 import sys
 from collections import Counter, defaultdict

@@ -1,4 +1,4 @@
-# The cheapest cables that connect all towns, by Kruskal's method.
+# Find the cheapest cable network that connects all towns, with Kruskal's algorithm.
 struct Cable do
   from :: Int
   to :: Int
@@ -38,7 +38,7 @@ fn consider(network :: Network, cable :: Cable) -> Network do
   end
   let size_a = network.sizes.get_or(a, 1)
   let size_b = network.sizes.get_or(b, 1)
-  # The smaller group goes under the larger, so that the ways to the roots stay short.
+  # Union by size: attach the smaller group to the larger so that root paths stay short.
   let (small, large) = if size_a < size_b do
     (a, b)
   else

@@ -30,7 +30,7 @@ def cheapest(cables):
         if a == b:
             continue
         size_a, size_b = sizes.get(a, 1), sizes.get(b, 1)
-        # The smaller group goes under the larger, so that the ways to the roots stay short.
+        # Union by size: attach the smaller group to the larger so that root paths stay short.
         small, large = (a, b) if size_a < size_b else (b, a)
         parents[small] = large
         sizes[large] = size_a + size_b

@@ -1,4 +1,4 @@
-# Misspelt words, corrected to the most common known word that is one edit away.
+# Correct each misspelt word to the most common known word that is one edit away.
 fn word(n :: Int) -> String do
   let syllables = ["ba", "ker", "lo", "min", "su", "tra", "ve", "don"]
   syllables.get(n % 8) <> syllables.get(n / 8 % 8) <> syllables.get(n / 64 % 8)

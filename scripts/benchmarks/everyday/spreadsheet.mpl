@@ -1,4 +1,4 @@
-# The cells of a sheet refer to each other; each is worked out once, when it is first needed.
+# Evaluate spreadsheet cells that refer to each other, lazily and with memoization.
 type Sheet = Map<String, String>
 
 type Values = Map<String, Int>

@@ -1,4 +1,4 @@
-# A machine with a stack and variables runs a program that adds up squares.
+# Run a program that sums squares on a stack machine with variables.
 type Instruction do
   Push(Int)
   Load(String)

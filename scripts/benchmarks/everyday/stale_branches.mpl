@@ -1,4 +1,4 @@
-# In a graph of commits: how far each branch is ahead of the trunk and behind it, and where it forked.
+# Find each branch's fork point in a commit graph, and how far it is ahead of and behind trunk.
 let branch_names = "trunk login search billing themes export upgrade docs hotfix metrics".words()
 
 struct History do

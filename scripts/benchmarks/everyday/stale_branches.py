@@ -1,5 +1,4 @@
-"""In a graph of commits: how far each branch is ahead of the trunk and behind it, and where it
-forked."""
+"""Find each branch's fork point in a commit graph, and how far it is ahead of and behind trunk."""
 
 import sys
 from dataclasses import dataclass

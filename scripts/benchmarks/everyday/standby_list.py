@@ -1,5 +1,4 @@
-"""Travellers on standby get the free seats by cause, status, fare and time; parties stay
-together."""
+"""Assign standby seats by reason, status, fare and time, without splitting parties."""
 
 import sys
 from collections import defaultdict

@@ -1,4 +1,4 @@
-# The stars on a new plate of the sky are matched with a catalogue, cell by cell, to find what is new or has changed.
+# Match observed stars to a catalogue, one grid cell at a time, to find new or changed stars.
 let cell_size = 40
 
 let tolerance = 6

@@ -1,5 +1,4 @@
-"""The stars on a new plate of the sky are matched with a catalogue, cell by cell, to find what is
-new or has changed."""
+"""Match observed stars to a catalogue, one grid cell at a time, to find new or changed stars."""
 
 import sys
 from collections import defaultdict

@@ -1,4 +1,4 @@
-# The least related ram for each young ewe of a flock; the kinship of two animals is worked out once.
+# Find the least related ram for each young ewe in a flock, memoizing kinship coefficients.
 let per_year = 12
 
 type Parents = Map<Int, (Int, Int)>

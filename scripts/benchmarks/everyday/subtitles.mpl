@@ -1,4 +1,4 @@
-# Subtitles read from SubRip text, slowed down for another frame rate, and written back.
+# Parse SubRip subtitles, retime them for another frame rate, and write them back.
 struct Cue do
   start :: Int
   stop :: Int

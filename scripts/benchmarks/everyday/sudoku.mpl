@@ -1,4 +1,4 @@
-# Sudokus solved by trying digits and taking them back.
+# Solve Sudoku puzzles by backtracking.
 type Cell = (Int, Int)
 
 type Board = Map<Cell, Int>

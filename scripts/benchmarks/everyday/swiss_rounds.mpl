@@ -1,4 +1,4 @@
-# A chess tournament in the Swiss system: equals are paired, never twice, and ties broken by opponents.
+# Run a Swiss-system chess tournament without rematches, breaking ties by opponents' scores.
 let rounds = 7
 
 struct Player do

@@ -1,4 +1,4 @@
-# Bids for the lots of a public tender are ranked by validity, score, price, delivery and time of arrival.
+# Rank the bids for each lot of a tender by validity, score, price, delivery and arrival time.
 let firms = "Acorn Birch Cedar Delta Ember Flint Grove Heath Ivory Juno Kite".words()
 
 let sections = ["roads", "cleaning", "catering", "printing"]

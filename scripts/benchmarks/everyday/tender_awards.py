@@ -1,5 +1,4 @@
-"""Bids for the lots of a public tender are ranked by validity, score, price, delivery and time of
-arrival."""
+"""Rank the bids for each lot of a tender by validity, score, price, delivery and arrival time."""
 
 import sys
 from collections import defaultdict

@@ -1,4 +1,4 @@
-# The chance to win a race of tennis games from any score, by recursion that remembers scores.
+# Compute the probability of winning a tennis match from any score, by memoized recursion.
 struct Score do
   mine :: Int
   theirs :: Int

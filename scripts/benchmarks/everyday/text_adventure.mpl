@@ -1,4 +1,4 @@
-# An interpreter for the commands of a text adventure: walking, taking, dropping, and doors that need keys.
+# Interpret text adventure commands: walking, taking, dropping and unlocking doors.
 let rooms = ["hall", "library", "cellar", "garden", "tower", "crypt"]
 
 let things = ["lamp", "key", "rope", "book", "coin"]

@@ -1,5 +1,4 @@
-"""An interpreter for the commands of a text adventure: walking, taking, dropping, and doors that
-need keys."""
+"""Interpret text adventure commands: walking, taking, dropping and unlocking doors."""
 
 import sys
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-# A processor gives waiting tasks their turns, round robin; slices of several lengths are compared.
+# Simulate round-robin CPU scheduling, and compare several time slice lengths.
 let switch_cost = 1
 
 struct Task do

@@ -1,4 +1,4 @@
-# An interpreter for a BASIC with numbered lines, running a program that sums digits.
+# Interpret a line-numbered BASIC program that sums digits.
 type Operand do
   Literal(Int)
   Variable(String)

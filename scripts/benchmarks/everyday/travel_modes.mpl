@@ -1,4 +1,4 @@
-# The likeliest way of travelling behind each reading of a speedometer, by Viterbi's algorithm.
+# Infer the travel mode for each speedometer reading with the Viterbi algorithm.
 struct Mode do
   name :: String
   speed :: Float

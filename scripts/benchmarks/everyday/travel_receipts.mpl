@@ -1,4 +1,4 @@
-# Receipts in foreign money, from CSV, converted at the last known rate and refunded up to a daily cap.
+# Convert a CSV of foreign receipts at the last known rate, and refund them up to a daily cap.
 let currencies = ["USD", "GBP", "CHF", "SEK"]
 
 let kinds = ["meal", "hotel", "taxi"]

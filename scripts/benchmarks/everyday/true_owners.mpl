@@ -1,4 +1,4 @@
-# The people who own a quarter or more of each company through chains of holdings; each company is worked out once.
+# Find people who own at least 25% of a company through chains of holdings, with memoization.
 let surnames = "Adler Brandt Costa Dahl Evans Fischer Gupta Horvat Ito".words()
 
 type Holder do

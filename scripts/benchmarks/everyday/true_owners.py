@@ -1,5 +1,4 @@
-"""The people who own a quarter or more of each company through chains of holdings; each company is
-worked out once."""
+"""Find people who own at least 25% of a company through chains of holdings, with memoization."""
 
 import math
 import sys
@@ -8,7 +7,7 @@ from functools import cache
 
 SURNAMES = ["Adler", "Brandt", "Costa", "Dahl", "Evans", "Fischer", "Gupta", "Horvat", "Ito"]
 
-# A person has a name, a company a number.
+# A person is identified by a name, and a company by a number.
 Holder = str | int
 Stakes = dict[str, float]
 

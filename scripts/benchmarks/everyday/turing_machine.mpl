@@ -1,4 +1,4 @@
-# A Turing machine, read from its table of rules, that turns a row of strokes into binary.
+# Parse and run a Turing machine that converts a unary number to binary.
 struct Rule do
   write :: String
   shift :: Int

@@ -1,4 +1,4 @@
-# A program for a drawing turtle, with nested repetitions, parsed and run.
+# Parse and run a turtle graphics program with nested loops.
 type Order do
   Forward(Float)
   Turn(Int)

@@ -1,4 +1,4 @@
-# Formulas checked for their physical units: metres may not be added to seconds.
+# Check the physical units of formulas. For example, metres cannot be added to seconds.
 type Formula do
   Quantity(String)
   Plus(Formula, Formula)

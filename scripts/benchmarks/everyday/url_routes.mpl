@@ -1,4 +1,4 @@
-# Requests matched against the routes of a web site, with the parameters of path and query.
+# Match requests against URL routes, extracting path and query parameters.
 type Params = Map<String, String>
 
 fn segments(path :: String) -> List<String> = path.split("/").filter(fn part -> part != "" end)

@@ -1,4 +1,4 @@
-# From a CSV of sales and purchases with gross amounts, the VAT return of each quarter, to the exact cent.
+# Compute exact quarterly VAT returns from a CSV of gross sales and purchases.
 let percents = %{"standard" => 19, "reduced" => 7, "exempt" => 0}
 
 let rates = ["standard", "reduced", "standard", "exempt", "standard"]

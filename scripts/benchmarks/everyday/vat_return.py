@@ -1,5 +1,4 @@
-"""From a CSV of sales and purchases with gross amounts, the VAT return of each quarter, to the
-exact cent."""
+"""Compute exact quarterly VAT returns from a CSV of gross sales and purchases."""
 
 import csv
 import io

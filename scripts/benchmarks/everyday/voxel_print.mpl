@@ -1,4 +1,4 @@
-# A model made of small cubes is readied for a 3D printer: its surface, and the supports that it needs.
+# Compute the surface of a voxel model and the supports that it needs for 3D printing.
 type Cube = (Int, Int, Int)
 
 let sides = [(1, 0, 0), (-1, 0, 0), (0, 1, 0), (0, -1, 0), (0, 0, 1), (0, 0, -1)]

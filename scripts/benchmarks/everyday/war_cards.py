@@ -1,4 +1,4 @@
-"""Games of the card game War are played from shuffled decks: who wins, and how long it takes."""
+"""Play the card game War with shuffled decks, and report the winners and game lengths."""
 
 import sys
 from collections import defaultdict, deque

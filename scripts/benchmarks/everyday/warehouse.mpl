@@ -1,4 +1,4 @@
-# Goods are received, shipped and moved between depots; the stock is kept by depot and article.
+# Track stock by depot and article as goods are received, shipped and transferred.
 struct Slot do
   depot :: String
   article :: Int

@@ -1,4 +1,4 @@
-# The fewest moves that measure an amount of water with two jugs.
+# Find the fewest moves that measure an amount of water with two jugs.
 struct Jugs do
   small :: Int
   large :: Int

@@ -1,4 +1,4 @@
-# The cables of a network whose failure would cut it in two, found by one search in depth.
+# Find the bridges of a network (cables whose failure splits it) with one depth-first search.
 type Network = Map<Int, List<Int>>
 
 struct Search do
@@ -23,7 +23,7 @@ fn build(size :: Int) -> Network do
   end)
 end
 
-# Gives the earliest router that can be reached from this one or from below it.
+# Return the earliest router that is reachable from this router or its descendants.
 fn visit(network :: Network, router :: Int, parent :: Int, search :: Search) -> (Int, Search) do
   let number = search.order.size()
   let entered = %{search | order: search.order.put(router, number)}

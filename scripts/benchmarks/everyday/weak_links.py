@@ -21,7 +21,7 @@ def find_bridges(network):
     bridges = []
 
     def visit(router, parent):
-        """Gives the earliest router that can be reached from this one or from below it."""
+        """Return the earliest router that is reachable from this router or its descendants."""
         number = low = order[router] = len(order)
         for other in network[router]:
             if other not in order:

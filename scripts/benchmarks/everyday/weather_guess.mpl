@@ -1,4 +1,4 @@
-# The likeliest weather behind a diary of activities (Viterbi's algorithm).
+# Infer the most likely weather from a diary of activities with the Viterbi algorithm.
 type Weather do
   Sunny
   Cloudy

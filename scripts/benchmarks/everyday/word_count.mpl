@@ -1,4 +1,4 @@
-# The ten most frequent words of a text.
+# Find the ten most frequent words in a text.
 fn text(size :: Int) -> String do
   let words = for n in 0..size do
     "Word${n * n % 997},"

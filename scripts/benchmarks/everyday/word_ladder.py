@@ -1,4 +1,4 @@
-"""The shortest ladders from one word to another, changing one letter at each step."""
+"""Find the shortest word ladders, changing one letter at each step."""
 
 import sys
 from collections import defaultdict, deque

@@ -1,4 +1,4 @@
-# Words hidden in a square of letters, in any of eight directions; other letters are blanked out.
+# Find words in a letter grid in any of eight directions, and mask the other letters.
 type Grid = List<List<String>>
 
 type Cell = (Int, Int)

@@ -1,4 +1,4 @@
-# A podcast feed in XML is parsed into a tree by hand, and its episodes are listed by season.
+# Parse an XML podcast feed with a handwritten parser, and list its episodes by season.
 struct Element do
   name :: String
   attributes :: Map<String, String>

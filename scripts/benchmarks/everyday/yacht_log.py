@@ -1,5 +1,4 @@
-"""The instrument log of a yacht: sentences with a wrong checksum are dropped, the rest summed up by
-the hour."""
+"""Drop sentences with bad checksums from a yacht's instrument log, and summarize it by hour."""
 
 import sys
 from collections import defaultdict

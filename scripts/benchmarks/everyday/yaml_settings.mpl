@@ -1,4 +1,4 @@
-# Settings nested by indentation, as in YAML, are parsed and written as variables of the environment.
+# Parse YAML-style indented settings, and write them as environment variables.
 type Value do
   Text(String)
   Items(List<String>)

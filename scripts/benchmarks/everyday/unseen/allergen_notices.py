@@ -1,5 +1,4 @@
-"""The ingredients of a bakery's goods get their allergens in capitals, and claims such as "vegan"
-are checked."""
+"""Capitalize the allergens in a bakery's ingredient lists, and check claims such as "vegan"."""
 
 import re
 import sys

@@ -1,5 +1,4 @@
-"""An interpreter for the instruction list of a programmable controller, which runs a bottling line
-scan by scan."""
+"""Interpret the PLC instruction list that controls a bottling line, one scan at a time."""
 
 import sys
 from dataclasses import dataclass, field

@@ -1,4 +1,4 @@
-# A saving is shared out down the tree of a city's budget, sparing what the law requires; the hardest hit are listed.
+# Distribute a cut over a city's budget tree, sparing mandatory items, and list the worst hit.
 type Budget do
   Item(name :: String, euros :: Int, required :: Int)
   Heading(name :: String, parts :: List<Budget>)

@@ -1,4 +1,4 @@
-# When a shop should lower its prices to earn the most from a season's stock; each state is worked out only once.
+# Find the markdown schedule that maximizes revenue from seasonal stock, with memoization.
 struct Article do
   name :: String
   price :: Int
@@ -6,7 +6,7 @@ struct Article do
   appeal :: Int
 end
 
-# The takings from some week on, and the discount of each of these weeks.
+# The revenue from a given week onward, and the discount in each of those weeks.
 type Outcome = (Int, List<Int>)
 
 type Memo = Map<(Int, Int, Int), Outcome>
@@ -28,7 +28,7 @@ fn demand(article :: Article, week :: Int, discount :: Int) -> Int do
   article.appeal * (2 * weeks - week) * (100 + discount * 4) / (200 * weeks)
 end
 
-# A price that was lowered never rises again; what is left at the end fetches a tenth.
+# A lowered price never rises again. Leftover stock sells for a tenth of the price.
 fn best(article :: Article, week :: Int, stock :: Int, step :: Int, memo :: Memo) -> (Outcome, Memo) do
   if week == weeks or stock == 0 do
     return ((stock * article.price / 10, []), memo)

@@ -1,5 +1,4 @@
-"""When a shop should lower its prices to earn the most from a season's stock; each state is worked
-out only once."""
+"""Find the markdown schedule that maximizes revenue from seasonal stock, with memoization."""
 
 import sys
 from dataclasses import dataclass
@@ -8,7 +7,7 @@ from functools import cache
 DISCOUNTS = [0, 15, 30, 50]
 WEEKS = 10
 
-# The takings from some week on, and the discount of each of these weeks.
+# The revenue from a given week onward, and the discount in each of those weeks.
 Outcome = tuple[int, list[int]]
 
 
@@ -36,7 +35,7 @@ def demand(article: Article, week: int, discount: int) -> int:
 def advice(article: Article) -> str:
     @cache
     def best(week: int, stock: int, step: int) -> Outcome:
-        """A price that was lowered never rises again; what is left at the end fetches a tenth."""
+        """A lowered price never rises again. Leftover stock sells for a tenth of the price."""
         if week == WEEKS or stock == 0:
             return stock * article.price // 10, []
         options = []

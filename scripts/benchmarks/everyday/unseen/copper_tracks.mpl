@@ -1,4 +1,4 @@
-# The tracks of a circuit board with two layers are laid on a grid, and checked for short circuits and narrow gaps.
+# Lay out a two-layer circuit board on a grid, and check for short circuits and narrow gaps.
 type Cell = (Int, Int, Int)
 
 struct Track do

@@ -1,5 +1,4 @@
-"""The most profitable order of crops for each field, where a harvest depends on the two crops
-before it."""
+"""Find each field's most profitable crop rotation, where yield depends on the last two crops."""
 
 import sys
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-# A helper for cryptic crosswords finds answers that hide in a clue: forwards, backwards or in its initials.
+# Find cryptic crossword answers hidden in a clue forwards, backwards or in its initials.
 let prose = "Grand opera, terribly often sad: the artist's rapid rawhide album; near the old inn"
 
 let lexicon = "dope rate heart strap draw ideal earth tens ton tot rot tar oat star tea art hear"

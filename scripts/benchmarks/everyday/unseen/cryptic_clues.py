@@ -1,5 +1,4 @@
-"""A helper for cryptic crosswords finds answers that hide in a clue: forwards, backwards or in its
-initials."""
+"""Find cryptic crossword answers hidden in a clue forwards, backwards or in its initials."""
 
 import re
 import sys

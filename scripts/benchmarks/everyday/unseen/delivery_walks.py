@@ -1,5 +1,4 @@
-"""A post office sorts letters into the order of each walk: street by street, up the odd side and
-down the even."""
+"""Sort letters into delivery order: street by street, up the odd side and down the even side."""
 
 import sys
 from collections import Counter

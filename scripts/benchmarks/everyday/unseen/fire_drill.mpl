@@ -1,4 +1,4 @@
-# Everyone leaves a building by the nearest exit: the busiest door, and what a blocked exit costs.
+# Evacuate a building by the nearest exits, and report the busiest door and blocked-exit costs.
 struct Room do
   name :: String
   people :: Int
@@ -41,7 +41,7 @@ fn spread(rooms :: List<Room>, queue :: Queue<Int>, signs :: Map<Int, Sign>) -> 
   spread(rooms, fresh.reduce(rest, Queue.push), signed)
 end
 
-# The way out of each room that has one, the nearest rooms first.
+# Find the escape route from each room that has one, starting with the nearest rooms.
 fn signpost(rooms :: List<Room>, exits :: List<Int>) -> Map<Int, Sign> do
   let signs = exits.map(fn n ->
     (n, Sign {

@@ -1,5 +1,4 @@
-"""Everyone leaves a building by the nearest exit: the busiest door, and what a blocked exit
-costs."""
+"""Evacuate a building by the nearest exits, and report the busiest door and blocked-exit costs."""
 
 import sys
 from collections import defaultdict, deque
@@ -32,7 +31,7 @@ def make_rooms(size: int) -> list[Room]:
 
 
 def signpost(rooms: list[Room], exits: list[int]) -> dict[int, Sign]:
-    """The way out of each room that has one, the nearest rooms first."""
+    """Find the escape route from each room that has one, starting with the nearest rooms."""
     signs = {n: Sign(None, 0) for n in exits}
     queue = deque(exits)
     while queue:

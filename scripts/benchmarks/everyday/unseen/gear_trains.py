@@ -1,5 +1,4 @@
-"""Wheels that mesh, share a shaft or are belted form a graph: how fast each machine's last wheel
-turns, or that it jams."""
+"""Propagate speeds through a graph of gears, shafts and belts to find the output speed or a jam."""
 
 import math
 import sys

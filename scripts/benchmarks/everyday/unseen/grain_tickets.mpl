@@ -1,4 +1,4 @@
-# The weighbridge tickets of a grain store, in CSV, are corrected for moisture and dirt, and the farms paid.
+# Correct a CSV of grain weighbridge tickets for moisture and dirt, and compute farm payments.
 struct Terms do
   moisture :: Float
   price :: Float

@@ -1,4 +1,4 @@
-# A long piece for guitar is written out as six long lines of tablature, which are then broken into systems at bar lines.
+# Render a guitar piece as six lines of tablature, and break them into systems at bar lines.
 let strings = [("e", 64), ("B", 59), ("G", 55), ("D", 50), ("A", 45), ("E", 40)]
 
 let scale = [40, 43, 45, 47, 50, 52, 55, 57, 59, 62, 64, 67, 69, 71, 74, 76]
@@ -35,7 +35,7 @@ fn staff_line(bars :: List<List<Note>>, string :: String) -> String do
   bars.map(fn bar -> "-${bar.map(fn note -> cell(note, string) end).join("")}|" end).join("")
 end
 
-# Where each system begins and ends: behind the last bar line that still fits on the page.
+# Return the start and end of each system, breaking after the last bar line that fits.
 fn breaks(line :: String, start :: Int, found :: List<(Int, Int)>) -> List<(Int, Int)> do
   if start >= line.length() do
     return found

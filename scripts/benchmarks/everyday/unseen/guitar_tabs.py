@@ -1,5 +1,4 @@
-"""A long piece for guitar is written out as six long lines of tablature, which are then broken into
-systems at bar lines."""
+"""Render a guitar piece as six lines of tablature, and break them into systems at bar lines."""
 
 import sys
 from dataclasses import dataclass
@@ -33,7 +32,7 @@ def staff_line(bars: list[list[Note]], string: str) -> str:
 
 
 def breaks(line: str) -> list[tuple[int, int]]:
-    """Where each system begins and ends: behind the last bar line that still fits on the page."""
+    """Return the start and end of each system, breaking after the last bar line that fits."""
     found = []
     start = 0
     while start < len(line):

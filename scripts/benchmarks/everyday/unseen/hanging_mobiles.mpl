@@ -1,4 +1,4 @@
-# Mobiles of rods and ornaments, as trees: where to tie each rod so that it balances, and how much room the whole needs.
+# Compute the balance point of each rod in a hanging mobile, and the space that it needs.
 type Design do
   Ornament(grams :: Int)
   Rod(length :: Int, left :: Design, right :: Design)
@@ -29,7 +29,7 @@ end
 fn weight(Weight(grams)) = grams
 fn weight(Beam(grams, _, _, _, _)) = grams
 
-# A rod weighs a gram for every 50 mm, and that pulls at its middle.
+# A rod weighs one gram per 50 mm, and its weight acts at its midpoint.
 fn balance(design :: Design) -> Mobile do
   case design do
     Ornament(grams) -> Weight(grams)
@@ -52,7 +52,7 @@ fn radius(Beam(_, left_arm, right_arm, left, right)) = Math.max(
 fn drop(Weight(_)) = string_length + 2 * ornament_radius
 fn drop(Beam(_, _, _, left, right)) = string_length + Math.max(drop(left), drop(right))
 
-# The rods whose two sides can knock against each other as they turn, by the way that leads to them.
+# Return the paths to the rods whose two sides can collide as they turn.
 fn clashes(mobile :: Mobile, path :: String) -> List<String> do
   case mobile do
     Weight(_) -> []

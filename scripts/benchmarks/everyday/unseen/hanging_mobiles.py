@@ -1,5 +1,4 @@
-"""Mobiles of rods and ornaments, as trees: where to tie each rod so that it balances, and how much
-room the whole needs."""
+"""Compute the balance point of each rod in a hanging mobile, and the space that it needs."""
 
 import sys
 from dataclasses import dataclass
@@ -45,7 +44,7 @@ def make_design(seed: int, depth: int) -> Design:
 
 
 def balance(design: Design) -> Mobile:
-    """A rod weighs a gram for every 50 mm, and that pulls at its middle."""
+    """A rod weighs one gram per 50 mm, and its weight acts at its midpoint."""
     if isinstance(design, Ornament):
         return design
     left = balance(design.left)
@@ -69,8 +68,7 @@ def drop(mobile: Mobile) -> int:
 
 
 def clashes(mobile: Mobile, path: str) -> list[str]:
-    """The rods whose two sides can knock against each other as they turn, by the way that leads to
-    them."""
+    """Return the paths to the rods whose two sides can collide as they turn."""
     if isinstance(mobile, Ornament):
         return []
     below = clashes(mobile.left, path + "L") + clashes(mobile.right, path + "R")

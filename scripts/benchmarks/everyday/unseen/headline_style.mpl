@@ -1,4 +1,4 @@
-# The headlines of a newspaper are put into title case by its house style, and cut to fit their column.
+# Convert headlines to title case by a style guide, and truncate them to fit their column.
 let minor = Set.from_list(["a", "an", "the", "and", "but", "of", "in", "on", "to", "for", "at"])
 
 let spellings = %{"uefa" => "UEFA", "tv" => "TV", "ebay" => "eBay", "mclaren" => "McLaren"}
@@ -26,7 +26,7 @@ fn styled(word :: String, stressed :: Bool) -> String do
   end
 end
 
-# The first and the last word get a capital even if they are minor ones.
+# The first and last words are capitalized even if they are minor words.
 fn title_words(words :: List<String>) -> List<String> do
   let last = words.length() - 1
   for (i, word) in words.enumerate() do

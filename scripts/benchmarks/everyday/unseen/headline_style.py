@@ -1,5 +1,4 @@
-"""The headlines of a newspaper are put into title case by its house style, and cut to fit their
-column."""
+"""Convert headlines to title case by a style guide, and truncate them to fit their column."""
 
 import sys
 
@@ -27,7 +26,7 @@ def styled(word: str, stressed: bool) -> str:
 
 
 def title_words(words: list[str]) -> list[str]:
-    """The first and the last word get a capital even if they are minor ones."""
+    """The first and last words are capitalized even if they are minor words."""
     last = len(words) - 1
     return [styled(word, i in (0, last)) for i, word in enumerate(words)]
 

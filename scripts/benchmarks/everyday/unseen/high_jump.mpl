@@ -1,4 +1,4 @@
-# High jumpers are ranked in their groups by best height, then by tries at it, then by all failures; equals share a place.
+# Rank high jumpers per group by best height, attempts at it and total failures, allowing ties.
 let heights = [165, 170, 175, 180, 184, 188, 191, 194, 197]
 
 let groups = ["U18", "U20", "senior", "masters"]

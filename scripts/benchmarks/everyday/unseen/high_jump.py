@@ -1,5 +1,4 @@
-"""High jumpers are ranked in their groups by best height, then by tries at it, then by all
-failures; equals share a place."""
+"""Rank high jumpers per group by best height, attempts at it and total failures, allowing ties."""
 
 import sys
 from collections import defaultdict

@@ -1,4 +1,4 @@
-# An interpreter for the rules of a housing benefit, kept as formulas, is run for households before and after a reform.
+# Interpret housing benefit formulas for a set of households, before and after a reform.
 type Formula do
   Amount(Int)
   Fact(String)

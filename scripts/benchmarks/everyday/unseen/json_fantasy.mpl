@@ -1,4 +1,4 @@
-# A week of fantasy football: players' figures and managers' teams are read from JSON, the scores written as JSON.
+# Read fantasy football statistics and teams from JSON, and write the week's scores as JSON.
 let positions = ["keeper", "back", "back", "middle", "middle", "forward"]
 
 let goal_points = %{"keeper" => 8, "back" => 6, "middle" => 5, "forward" => 4}

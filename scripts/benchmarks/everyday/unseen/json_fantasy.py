@@ -1,5 +1,4 @@
-"""A week of fantasy football: players' figures and managers' teams are read from JSON, the scores
-written as JSON."""
+"""Read fantasy football statistics and teams from JSON, and write the week's scores as JSON."""
 
 import json
 import sys

@@ -1,4 +1,4 @@
-# Portfolios are read from JSON, and the trades that bring them back to their target mix are written as JSON.
+# Read portfolios from JSON, and write the trades that rebalance them as JSON.
 let funds = [
   ("WRLD", "shares"),
   ("GOVT", "bonds"),
@@ -52,7 +52,7 @@ end
 
 fn worth(holdings :: List<Holding>) -> Int = holdings.map(fn h -> h.units * h.price end).sum()
 
-# A kind that has drifted too far is corrected with its largest holding.
+# An asset class that has drifted too far is rebalanced through its largest holding.
 fn advise(portfolio :: Portfolio) -> Advice do
   let total = worth(portfolio.holdings)
   let allowed = total * portfolio.tolerance.unwrap_or(5) / 100

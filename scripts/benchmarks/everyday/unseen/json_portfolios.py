@@ -1,5 +1,4 @@
-"""Portfolios are read from JSON, and the trades that bring them back to their target mix are
-written as JSON."""
+"""Read portfolios from JSON, and write the trades that rebalance them as JSON."""
 
 import json
 import sys
@@ -42,7 +41,7 @@ def worth(holdings: list[Holding]) -> int:
 
 
 def advise(portfolio: dict[str, Any]) -> dict[str, Any]:
-    """A kind that has drifted too far is corrected with its largest holding."""
+    """An asset class that has drifted too far is rebalanced through its largest holding."""
     everything = [Holding(**fields) for fields in portfolio["holdings"]]
     total = worth(everything)
     allowed = total * portfolio.get("tolerance", 5) // 100

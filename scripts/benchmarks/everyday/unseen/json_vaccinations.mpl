@@ -1,4 +1,4 @@
-# Children's vaccination records in JSON are held against the schedule, and the reminders written as JSON.
+# Check JSON vaccination records against the schedule, and write reminders as JSON.
 struct Dose do
   vaccine :: String
   month :: Int

@@ -1,4 +1,4 @@
-# Patients whose own donors do not suit them swap kidneys in rings of two or three, the neediest rings first.
+# Match incompatible kidney donor pairs in cycles of two or three, most urgent cycles first.
 struct Couple do
   id :: Int
   patient_blood :: String
@@ -40,7 +40,7 @@ fn graph_of(couples :: List<Couple>) -> Graph do
   Map.from_list(edges)
 end
 
-# The rings in which no couple has a lower number than the first.
+# Return the cycles in which the first pair has the lowest number.
 fn rings_from(graph :: Graph, a :: Int) -> List<List<Int>> do
   graph.get(a).to_list().filter(fn b -> b > a end).flat_map(fn b ->
     let threes = for c in graph.get(b) when c > a and graph.get(c).contains(a) do

@@ -1,5 +1,4 @@
-"""Patients whose own donors do not suit them swap kidneys in rings of two or three, the neediest
-rings first."""
+"""Match incompatible kidney donor pairs in cycles of two or three, most urgent cycles first."""
 
 import sys
 from collections.abc import Iterator
@@ -45,7 +44,7 @@ def graph_of(couples: list[Couple]) -> Graph:
 
 
 def rings_from(graph: Graph, a: int) -> Iterator[Ring]:
-    """The rings in which no couple has a lower number than the first."""
+    """Return the cycles in which the first pair has the lowest number."""
     for b in graph[a]:
         if b > a:
             if a in graph[b]:

@@ -1,5 +1,4 @@
-"""The log of a milking robot: cows whose yield has dropped, or one of whose teats gives salty
-milk."""
+"""Find cows with a reduced yield, or salty milk from one teat, in a milking robot's log."""
 
 import sys
 from collections import Counter, defaultdict

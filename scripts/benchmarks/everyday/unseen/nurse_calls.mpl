@@ -1,4 +1,4 @@
-# The log of a hospital's call buttons: how long patients wait for a nurse, by ward and shift.
+# Compute patient waiting times by ward and shift from a log of nurse call buttons.
 let wards = ["cardiology", "maternity", "oncology", "surgery", "geriatrics"]
 
 let entry = ~r/^(\d\d):(\d\d):(\d\d) \[(\w+)\] bed (\d+) (called|answered|cancelled)/

@@ -1,4 +1,4 @@
-# Opening hours such as "Mo-Fr 08:00-12:30,14:00-18:00; We off" are parsed, to tell which shops are open when.
+# Parse opening hours like "Mo-Fr 08:00-12:30,14:00-18:00; We off" to find the open shops.
 type Span = (Int, Int)
 
 type Week = Map<Int, List<Span>>
@@ -59,7 +59,7 @@ fn parse_rule(text :: String) -> Week ! String do
   Ok(Map.from_list(days.map(fn day -> (day, spans) end)))
 end
 
-# A later rule replaces what earlier ones say about its days.
+# A later rule overrides earlier rules for the same days.
 fn parse(text :: String) -> Week ! String do
   Ok(Result.all(text.split(";").map(parse_rule))?.reduce(%{}, Map.merge))
 end

@@ -1,5 +1,4 @@
-"""Opening hours such as "Mo-Fr 08:00-12:30,14:00-18:00; We off" are parsed, to tell which shops are
-open when."""
+"""Parse opening hours like "Mo-Fr 08:00-12:30,14:00-18:00; We off" to find the open shops."""
 
 import sys
 from collections import Counter
@@ -59,7 +58,7 @@ def parse_rule(text: str) -> Week:
 
 
 def parse(text: str) -> Week:
-    """A later rule replaces what earlier ones say about its days."""
+    """A later rule overrides earlier rules for the same days."""
     week: Week = {}
     for rule in text.split(";"):
         week |= parse_rule(rule)

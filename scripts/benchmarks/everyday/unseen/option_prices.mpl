@@ -1,4 +1,4 @@
-# Options on a share are priced backwards through a lattice of its ups and downs, with and without early exercise.
+# Price stock options on a binomial lattice, with and without early exercise.
 type Right do
   Call
   Put

@@ -1,4 +1,4 @@
-# A herd is moved from paddock to paddock while the grass grows back; herds of several sizes are compared.
+# Simulate rotational grazing with grass regrowth, and compare several herd sizes.
 struct Paddock do
   hectares :: Float
   cover :: Float
@@ -12,7 +12,7 @@ struct Farm do
   hay :: Float
 end
 
-# Kilograms of dry grass: on a hectare after grazing and at the most, and what a cow eats in a day.
+# In kg of dry grass: the minimum and maximum per hectare, and a cow's daily intake.
 let stubble = 1500.0
 
 let ceiling = 4200.0

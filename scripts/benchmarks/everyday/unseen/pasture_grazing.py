@@ -1,10 +1,9 @@
-"""A herd is moved from paddock to paddock while the grass grows back; herds of several sizes are
-compared."""
+"""Simulate rotational grazing with grass regrowth, and compare several herd sizes."""
 
 import sys
 from dataclasses import dataclass
 
-# Kilograms of dry grass: on a hectare after grazing and at the most, and what a cow eats in a day.
+# In kg of dry grass: the minimum and maximum per hectare, and a cow's daily intake.
 STUBBLE = 1500.0
 CEILING = 4200.0
 APPETITE = 16.0

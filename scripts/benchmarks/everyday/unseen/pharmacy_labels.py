@@ -1,5 +1,4 @@
-"""Doctors' shorthand such as "2 tab po tid pc" is spelled out and wrapped for the labels of a
-pharmacy."""
+"""Expand prescription shorthand such as "2 tab po tid pc", and wrap it for pharmacy labels."""
 
 import sys
 

@@ -1,4 +1,4 @@
-# On which laps of a motor race to change tyres, and to which, by a table of the best time to the end of each lap.
+# Choose the pit stop laps and tyres for a motor race by dynamic programming over laps.
 struct Tyre do
   name :: String
   pace :: Int

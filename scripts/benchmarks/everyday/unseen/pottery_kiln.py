@@ -1,11 +1,10 @@
-"""A controller fires a pottery kiln along a schedule of ramps and holds; its settings are compared
-by how well it follows."""
+"""Simulate a kiln controller on a ramp-and-hold schedule, and compare its settings by error."""
 
 import sys
 from dataclasses import dataclass
 
 ROOM = 20.0
-# Each segment goes to a temperature in so many minutes.
+# Each segment is a target temperature and a duration in minutes.
 SEGMENTS = [(100.0, 60), (100.0, 30), (600.0, 200), (1000.0, 160), (1000.0, 30), (800.0, 120)]
 
 

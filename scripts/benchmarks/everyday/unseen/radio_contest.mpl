@@ -1,4 +1,4 @@
-# The logs of an amateur radio contest are checked against each other; only confirmed contacts score.
+# Cross-check the logs of an amateur radio contest, and score only confirmed contacts.
 let prefixes = ["DL", "G", "F", "OH", "EA", "JA", "VK"]
 
 let bands = [80, 40, 20, 15]

@@ -1,5 +1,4 @@
-"""The logs of an amateur radio contest are checked against each other; only confirmed contacts
-score."""
+"""Cross-check the logs of an amateur radio contest, and score only confirmed contacts."""
 
 import re
 import sys

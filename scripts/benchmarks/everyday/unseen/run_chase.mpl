@@ -1,11 +1,11 @@
-# The chance that a cricket side gets its runs if it picks the best approach for every ball; each state is worked out once.
+# Compute the odds of a cricket run chase with optimal tactics for each ball, with memoization.
 struct Outcome do
   chance :: Float
   runs :: Int
   wickets :: Int
 end
 
-# Balls to come, wickets in hand, runs needed.
+# Balls remaining, wickets in hand, runs needed.
 type State = (Int, Int, Int)
 
 type Memo = Map<State, Float>

@@ -1,5 +1,4 @@
-"""The chance that a cricket side gets its runs if it picks the best approach for every ball; each
-state is worked out once."""
+"""Compute the odds of a cricket run chase with optimal tactics for each ball, with memoization."""
 
 import sys
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-# From a school's register in CSV: each pupil's attendance and spells of absence, and whose parents get a letter.
+# Compute attendance, absence spells and warning letters from a school register in CSV.
 let surnames = ["Okafor", "Lindqvist", "Brown", "Haddad", "Novak", "Tanaka", "O'Neill"]
 
 let first_names = ["Ada", "Ben", "Cleo", "Dev", "Emil"]

@@ -1,5 +1,4 @@
-"""From a school's register in CSV: each pupil's attendance and spells of absence, and whose parents
-get a letter."""
+"""Compute attendance, absence spells and warning letters from a school register in CSV."""
 
 import csv
 import io

@@ -1,11 +1,11 @@
-# The cheapest mix of day, week and month tickets for the days on which each commuter travels, by a table of days.
+# Find each commuter's cheapest mix of day, week and month tickets by dynamic programming.
 struct Ticket do
   name :: String
   days :: Int
   cents :: Int
 end
 
-# What the days up to one cost at the least, and the ticket that ends on it.
+# The minimum cost of travel up to a given day, and the ticket that expires on that day.
 struct Entry do
   cents :: Int
   ticket :: Ticket?

@@ -1,5 +1,4 @@
-"""The cheapest mix of day, week and month tickets for the days on which each commuter travels, by a
-table of days."""
+"""Find each commuter's cheapest mix of day, week and month tickets by dynamic programming."""
 
 import sys
 from collections import Counter
@@ -15,7 +14,7 @@ class Ticket:
 
 @dataclass
 class Entry:
-    """What the days up to one cost at the least, and the ticket that ends on it."""
+    """The minimum cost of travel up to a given day, and the ticket that expires on that day."""
 
     cents: int
     ticket: Ticket | None

@@ -1,4 +1,4 @@
-# An interpreter for the orders of a goods yard: an engine pulls wagons from tracks, pushes them and sends trains off.
+# Interpret shunting orders for a freight yard: pull wagons, push them and dispatch trains.
 struct Yard do
   tracks :: Map<String, List<String>>
   engine :: List<String>

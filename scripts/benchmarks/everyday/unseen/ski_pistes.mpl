@@ -1,4 +1,4 @@
-# The lifts and pistes of a ski area as a graph: where skiers of each skill can get to, and where they would be stuck.
+# Search a graph of lifts and pistes for reachable areas and dead ends at each skill level.
 type Grade do
   Lift
   Blue

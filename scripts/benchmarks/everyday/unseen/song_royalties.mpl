@@ -1,4 +1,4 @@
-# A CSV of streams is priced by country and plan, and shared among each song's writers from a second CSV.
+# Price a CSV of streams by country and plan, and split royalties among writers from another.
 let countries = ["US", "DE", "BR", "IN", "JP"]
 
 let writers = [
@@ -13,7 +13,7 @@ let writers = [
 
 let splits = [[100], [50, 50], [60, 25, 15], [40, 30, 20, 10]]
 
-# What a thousand streams of paying listeners earn, in cents; free listeners bring a quarter.
+# Cents per 1,000 streams by paying listeners. Free listeners earn a quarter of this rate.
 let rates = %{"US" => 420, "DE" => 390, "BR" => 130, "IN" => 60, "JP" => 350}
 
 fn credits_table(songs :: Int) -> String do

@@ -1,5 +1,4 @@
-"""A CSV of streams is priced by country and plan, and shared among each song's writers from a
-second CSV."""
+"""Price a CSV of streams by country and plan, and split royalties among writers from another."""
 
 import csv
 import io
@@ -9,7 +8,7 @@ from collections import defaultdict
 COUNTRIES = ["US", "DE", "BR", "IN", "JP"]
 WRITERS = ['"Lane, Ada"', "Ben Okoro", '"Diaz, Cleo"', "Dev Rao", "Eli Stone", "Fay Wu", "Gus Berg"]
 SPLITS = [[100], [50, 50], [60, 25, 15], [40, 30, 20, 10]]
-# What a thousand streams of paying listeners earn, in cents; free listeners bring a quarter.
+# Cents per 1,000 streams by paying listeners. Free listeners earn a quarter of this rate.
 RATES = {"US": 420, "DE": 390, "BR": 130, "IN": 60, "JP": 350}
 
 

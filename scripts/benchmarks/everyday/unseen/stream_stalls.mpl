@@ -1,4 +1,4 @@
-# The log of a video player: for each delivery network, how long viewings stalled and how often the quality fell.
+# Compute stall times and quality drops for each CDN from a video player's log.
 let networks = ["north", "east", "south", "west", "island"]
 
 let bitrates = [800, 1800, 3500, 6000]

@@ -1,4 +1,4 @@
-# The lessons of absent teachers are covered by colleagues who are free, those of the same subject first.
+# Assign free teachers to cover for absent colleagues, preferring the same subject.
 struct Lesson do
   day :: Int
   period :: Int

@@ -1,5 +1,4 @@
-"""A swimming coach's shorthand such as "3x(100 free @95, 2x50 kick)" is parsed, and each session's
-metres and time added up."""
+"""Parse swim workouts such as "3x(100 free @95, 2x50 kick)", and total the distance and time."""
 
 import re
 import sys

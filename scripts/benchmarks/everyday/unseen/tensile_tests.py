@@ -1,5 +1,4 @@
-"""From a CSV of steel rods pulled until they break: the stiffness, strength and toughness of each,
-as CSV."""
+"""Compute stiffness, strength and toughness from a CSV of tensile tests, and write them as CSV."""
 
 import csv
 import io

@@ -1,5 +1,4 @@
-"""The day's journal of a till, one long text, is cut into receipts, checked, and set two abreast
-for the archive."""
+"""Split a till journal into receipts, validate them, and print them in two columns."""
 
 import re
 import sys
