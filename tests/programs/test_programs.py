@@ -1,18 +1,19 @@
-"""Whole programs: compiled, run, and compared with what they must print.
+"""End-to-end tests that compile and run Mesh programs and check their output.
 
-Below `tests/programs`, in any directory:
+Test cases may be in any directory under `tests/programs`:
 
-* `x.mpl` with `x.out`: a program and its standard output. `x.err` lists lines that standard
-  error must contain (without it, standard error must be empty), `x.status` is the exit
-  status (0 without it), `x.args` holds the program's arguments, one a line, and `x.in` is
-  its standard input (empty without it).
-* `x.mpl` with `x.codes`: a program that does not compile. Each line is `CODE LINE`, with
-  `FILE:` before the line for other files than the program's own, in the order in which they
-  are reported; a line that begins with `"` is text that the report must contain.
-* a directory with `main.mpl` and `expected.out`, `expected.err`, `expected.status`,
-  `expected.args`, `expected.in` or `expected.codes`: the same for a project of several files.
+* `x.mpl` with `x.out`: a program and its expected standard output. Optional files:
+  * `x.err`: lines that standard error must contain (by default it must be empty).
+  * `x.status`: the exit status (default 0).
+  * `x.args`: the command-line arguments, one per line.
+  * `x.in`: the standard input (default empty).
+* `x.mpl` with `x.codes`: a program and its expected diagnostics, in the order in which they are
+  reported. Each line is `CODE LINE`, or `CODE FILE:LINE` in a multi-file project. A line that
+  starts with `"` is text that the rendered diagnostics must contain.
+* A directory with `main.mpl` and `expected.out`, `expected.err`, `expected.status`,
+  `expected.args`, `expected.in` or `expected.codes`: the same for a multi-file project.
 
-One in each directory is run a second time, from the code cache. With `--all`, every program
+One program in each directory is run a second time, from the code cache. With `--all`, every program
 also runs with `--no-optimize`.
 """
 
@@ -85,22 +86,21 @@ def _meshc(
     )
 
 
-ALONE = {program.parent: program for program in reversed(_programs(".out"))}.values()
-"""Those that are also run from the cache, as from a shell, by a Python that has loaded nothing: one
-in each directory."""
+RERUN_FROM_CACHE = {program.parent: program for program in reversed(_programs(".out"))}.values()
+"""One program per directory that is also run from the cache in a fresh Python interpreter."""
 
-TELLS = PROGRAMS / "python/without_processes.mpl"
-"""It prints what is loaded."""
+PRINTS_MODULES = PROGRAMS / "python/without_processes.mpl"
+"""A program that prints which modules are loaded, so it cannot run in a forked interpreter."""
 
 
 SLOW = {
     "actors/behaviour/stack_overflow.mpl",
     "actors/cores/failures.mpl",
     "actors/cores/results.mpl",
-    "actors/interrupted_library.mpl",
-    "lowering/floods_arrive_in_order.mpl",
+    "actors/preemption_in_callbacks.mpl",
+    "lowering/message_flood_order.mpl",
     "patterns/many_literals.mpl",
-    "python/processes/among_busy_ones.mpl",
+    "python/processes/with_busy_processes.mpl",
     "recursion/closures.mpl",
     "recursion/cycles.mpl",
     "recursion/deep_values.mpl",
@@ -125,29 +125,29 @@ def _run(
     program: Path, options: list[str], cache_home: Path, *, forked: bool
 ) -> subprocess.CompletedProcess[str]:
     arguments = (_expected(program, ".args") or "").splitlines()
-    given = _expected(program, ".in") or ""
+    stdin = _expected(program, ".in") or ""
     command = ["run", *options, program.name, "--", *arguments]
     if forked:
-        return forking.meshc(command, program.parent, _environment(cache_home), given)
-    return _meshc(command, program.parent, cache_home, given)
+        return forking.meshc(command, program.parent, _environment(cache_home), stdin)
+    return _meshc(command, program.parent, cache_home, stdin)
 
 
-def _check_run(program: Path, done: subprocess.CompletedProcess[str], run: str) -> None:
+def _check_run(program: Path, result: subprocess.CompletedProcess[str], run: str) -> None:
     errors = _expected(program, ".err")
-    assert done.stdout == _expected(program, ".out"), (run, done.stderr)
+    assert result.stdout == _expected(program, ".out"), (run, result.stderr)
     if errors is None:
-        assert done.stderr == "", run
+        assert result.stderr == "", run
     else:
         for line in errors.splitlines():
-            assert line in done.stderr, run
-    assert done.returncode == int(_expected(program, ".status") or 0), run
-    assert "Traceback" not in done.stderr, run
+            assert line in result.stderr, run
+    assert result.returncode == int(_expected(program, ".status") or 0), run
+    assert "Traceback" not in result.stderr, run
 
 
 @pytest.mark.parametrize("program", _cases(), ids=_name)
 def test_program(program: Path, tmp_path: Path) -> None:
-    _check_run(program, _run(program, [], tmp_path, forked=program != TELLS), "compiled")
-    if program in {TELLS, *ALONE}:
+    _check_run(program, _run(program, [], tmp_path, forked=program != PRINTS_MODULES), "compiled")
+    if program in {PRINTS_MODULES, *RERUN_FROM_CACHE}:
         _check_run(program, _run(program, [], tmp_path, forked=False), "from the cache")
 
 
@@ -156,7 +156,7 @@ NEED_THE_OPTIMIZER = {
     "recursion/callbacks_in_lists.mpl",
     "recursion/closures.mpl",
 }
-"""Programs that test how little memory or stack optimized code needs. Other code exhausts it."""
+"""Programs that test the memory or stack use of optimized code, and fail without the optimizer."""
 
 
 @pytest.mark.slow
@@ -164,26 +164,26 @@ NEED_THE_OPTIMIZER = {
     "program", [p for p in _programs(".out") if _name(p) not in NEED_THE_OPTIMIZER], ids=_name
 )
 def test_program_behaves_the_same_without_the_optimizer(program: Path, tmp_path: Path) -> None:
-    done = _run(program, ["--no-optimize"], tmp_path, forked=program != TELLS)
-    _check_run(program, done, "not optimized")
+    result = _run(program, ["--no-optimize"], tmp_path, forked=program != PRINTS_MODULES)
+    _check_run(program, result, "not optimized")
 
 
-def _place(program: Path, report: dict[str, Any]) -> str:
+def _location(program: Path, report: dict[str, Any]) -> str:
     line = str(report["spans"][0]["line"])
     if program.is_dir():
         return f"{report['file'].removeprefix(program.name + '/')}:{line}"
     return line
 
 
-def _compare(program: Path, reports: list[dict[str, Any]], shown: str) -> None:
-    """Compare reports in both forms with what the program must get."""
+def _compare(program: Path, reports: list[dict[str, Any]], rendered: str) -> None:
+    """Compare the JSON and rendered diagnostics with the program's `.codes` file."""
     expected = (_expected(program, ".codes") or "").splitlines()
     codes = [line for line in expected if not line.startswith('"')]
-    assert [f"{report['code']} {_place(program, report)}" for report in reports] == codes
+    assert [f"{report['code']} {_location(program, report)}" for report in reports] == codes
     for line in expected:
         if line.startswith('"'):
-            assert line[1:] in shown
-    assert "\x1b" not in shown
+            assert line[1:] in rendered
+    assert "\x1b" not in rendered
 
 
 @pytest.mark.parametrize("program", _programs(".codes"), ids=_name)
@@ -195,11 +195,11 @@ def test_rejected_program(program: Path, monkeypatch: pytest.MonkeyPatch) -> Non
         fatal = ""
     except CompilationFailed as failed:
         diagnostics = failed.diagnostics
-    # As the command does, each report is shown once.
+    # Remove duplicate diagnostics, as `meshc check` does.
     lines = list(dict.fromkeys(render_json(diagnostic) for diagnostic in diagnostics))
-    shown = "".join(render(diagnostic) + "\n" for diagnostic in diagnostics) + fatal
+    rendered = "".join(render(diagnostic) + "\n" for diagnostic in diagnostics) + fatal
     reports = [json.loads(line) for line in lines]
-    _compare(program, reports, shown)
+    _compare(program, reports, rendered)
     for report in reports:
         size = Path(report["file"]).stat().st_size
         for span in report["spans"]:
@@ -208,7 +208,7 @@ def test_rejected_program(program: Path, monkeypatch: pytest.MonkeyPatch) -> Non
             assert report["code"] == "P0001" or span["end"] - span["start"] < size
 
 
-SEPARATE = (
+CHECKED_VIA_CLI = (
     "rejected/types.mpl",
     "rejected/warning.mpl",
     "rejected/unclosed.mpl",
@@ -216,22 +216,22 @@ SEPARATE = (
 )
 
 
-@pytest.mark.parametrize("name", SEPARATE)
-def test_rejected_by_the_command(name: str, tmp_path: Path) -> None:
+@pytest.mark.parametrize("name", CHECKED_VIA_CLI)
+def test_check_command_reports_expected_diagnostics(name: str, tmp_path: Path) -> None:
     program = PROGRAMS / name
-    done = _meshc(["check", "--json", program.name], program.parent, tmp_path)
-    assert done.stdout == ""
-    reports = [json.loads(line) for line in done.stderr.splitlines()]
+    result = _meshc(["check", "--json", program.name], program.parent, tmp_path)
+    assert result.stdout == ""
+    reports = [json.loads(line) for line in result.stderr.splitlines()]
     fatal = any(report["severity"] == "error" for report in reports)
-    assert done.returncode == (1 if fatal else 0)
-    assert [report["code"] for report in reports].count("C0001") == done.returncode
-    shown = _meshc(["check", "--no-color", program.name], program.parent, tmp_path)
-    assert shown.returncode == done.returncode
-    assert "Traceback" not in shown.stderr
-    _compare(program, [report for report in reports if report["code"] != "C0001"], shown.stderr)
+    assert result.returncode == (1 if fatal else 0)
+    assert [report["code"] for report in reports].count("C0001") == result.returncode
+    rendered = _meshc(["check", "--no-color", program.name], program.parent, tmp_path)
+    assert rendered.returncode == result.returncode
+    assert "Traceback" not in rendered.stderr
+    _compare(program, [report for report in reports if report["code"] != "C0001"], rendered.stderr)
 
 
-def test_there_are_programs() -> None:
+def test_programs_are_discovered() -> None:
     assert len(_programs(".out")) >= 40
     assert {_name(program) for program in _programs(".out")} >= SLOW | NEED_THE_OPTIMIZER
     assert len(_programs(".codes")) >= 180

@@ -1,4 +1,4 @@
-# An actor that never waits is a value as any other: bound, passed, chosen and captured.
+# An actor that never suspends is an ordinary value: it can be bound, passed, chosen and captured.
 actor adds(to :: Pid, n :: Int) do
   tell(to, n + 1)
 end

@@ -1,4 +1,4 @@
-# The manual's form, without a module.
+# `monitor` can be called without a module qualifier.
 actor short_lived() do
   receive do
     n -> println("${100 / n}")

@@ -1,4 +1,4 @@
-# A crash goes along the links, with the text of its origin; an ordered stop does not.
+# A crash propagates along links with its original reason. An orderly shutdown does not.
 actor head() do
   receive do
     text -> panic(text)

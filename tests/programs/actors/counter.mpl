@@ -1,4 +1,4 @@
-# An actor's state is its argument; a request carries the pid that wants the answer.
+# An actor's state is its argument. A request carries the pid to reply to.
 type Request do
   Add(Int)
   Read(Pid)

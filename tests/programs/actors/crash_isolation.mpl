@@ -1,4 +1,4 @@
-# A crash ends one actor, with one line; the others go on.
+# A crash terminates one actor and prints one line. The other actors continue.
 actor fragile() do
   receive do
     n -> println("${100 / n}")

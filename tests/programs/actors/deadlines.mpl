@@ -1,5 +1,5 @@
-# `after`: 0 polls, a negative time never comes, and messages that nobody wants do not
-# put the deadline off.
+# `after 0` polls, and a negative timeout never expires. Unmatched messages do not extend the
+# deadline.
 actor nagger(target :: Pid) do
   Timer.sleep(3)
   send(target, :nag)

@@ -1,4 +1,4 @@
-# How processes end, as those that watch them hear it.
+# Exit reasons, as seen by the processes that observe the exit.
 actor returns() do
   ()
 end

@@ -1,5 +1,5 @@
-# What goes on after main has returned, one after the other: a program lives while a process
-# computes, sleeps or waits with a timeout, and while a message is under way.
+# A program stays alive after main returns while a process computes, sleeps or waits with a timeout,
+# and while a message is in flight. Each case is tested in turn.
 actor busy(n :: Int) do
   if n == 0 do
     println("worked")

@@ -1,4 +1,4 @@
-# A crash that reaches main by a link ends the program.
+# A crash that propagates to main through a link terminates the program.
 actor bomb() do
   panic("boom")
 end

@@ -1,4 +1,4 @@
-# The crash of one process takes those linked to it along, and nobody else.
+# A crash terminates the linked processes and no others.
 actor bomb() do
   receive do
     _ -> panic("boom")

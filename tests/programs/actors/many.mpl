@@ -1,4 +1,4 @@
-# A hundred thousand actors, spawned by a recursive function, one message each.
+# A recursive function spawns 100,000 actors, with one message for each.
 actor worker(boss :: Pid) do
   receive do
     n -> send(boss, n)

@@ -1,4 +1,4 @@
-# Every monitor gives one message; giving it up takes a message back that has come already.
+# Each monitor delivers one message. Demonitoring flushes a message that has already arrived.
 actor short_lived() do
   receive do
     _ -> ()
@@ -27,7 +27,7 @@ fn main() do
     Timer.sleep(1)
   end
   send(self(), :kept)
-  # It has ended and the message is in the mailbox.
+  # The process has exited, and the DOWN message is in the mailbox.
   println("${Process.alive(other)} ${Process.demonitor(third)}")
   receive do
     :kept -> println("kept")

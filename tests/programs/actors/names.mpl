@@ -1,11 +1,11 @@
-# Names of processes on this node.
+# The local process name registry.
 actor clerk(boss :: Pid) do
   receive do
     (customer, n) -> send(customer, n + 1)
   end
 
   terminate do
-    # The name is still there.
+    # The name is still registered.
     send(boss, (:still, Process.whereis("clerk") == self()))
   end
 end

@@ -1,4 +1,4 @@
-# An actor that computes without end does not stop the others, nor their timers.
+# An actor in an infinite loop does not block other actors or their timers.
 fn spin(n) = spin(n + 1)
 
 actor busy() do

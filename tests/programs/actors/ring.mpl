@@ -1,4 +1,4 @@
-# A token goes round a ring of a thousand actors a few times.
+# A token circulates several times through a ring of 1,000 actors.
 actor link_of(next :: Pid) do
   receive do
     n -> send(next, n + 1)

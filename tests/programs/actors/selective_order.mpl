@@ -1,4 +1,4 @@
-# What is passed over keeps its order, also for messages handed to a waiting process.
+# Skipped messages stay in order, even when messages are handed directly to a waiting process.
 actor feeder(target :: Pid, n :: Int) do
   send(target, (:item, n))
   if n < 10 do

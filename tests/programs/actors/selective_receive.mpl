@@ -1,4 +1,4 @@
-# Messages that no arm wants stay in the mailbox, in order.
+# Messages that match no arm stay in the mailbox, in order.
 actor clerk(boss :: Pid) do
   receive do
     (:urgent, text) -> println("urgent: ${text}")

@@ -1,4 +1,4 @@
-# A self call that is not the last thing runs the body again and comes back.
+# A self call in non-tail position runs the actor body again and then returns.
 actor nested(depth :: Int, boss :: Pid) do
   receive do
     :down -> deeper(depth)

@@ -1,4 +1,4 @@
-# Not only actors can be spawned.
+# `spawn` also accepts functions that are not actors.
 fn report(boss :: Pid, text :: String) do
   send(boss, text)
 end

@@ -1,4 +1,4 @@
-# Actors that go on as one another: a state machine keeps its pid, its mailbox and its links.
+# A state machine of actors that tail-call each other retains its pid, mailbox and links.
 actor off(pressed :: Int, home) do
   receive do
     "press" -> on(pressed + 1, home)

@@ -1,4 +1,4 @@
-# Functions and closures that wait for messages, also under library functions.
+# Functions and closures that wait for messages, including standard library callbacks.
 actor echo() do
   receive do
     (customer, n) -> reply(customer, n)

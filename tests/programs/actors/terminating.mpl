@@ -1,4 +1,4 @@
-# A terminate clause runs on every exit but a kill, with the latest state.
+# A terminate clause runs with the latest state on every exit except a kill.
 actor counter(name :: String, total :: Int) do
   receive do
     (:stop, _) -> ()

@@ -1,4 +1,4 @@
-# Timers that repeat, and that can be cancelled.
+# Repeating timers and timer cancellation.
 service Clock do
   fn init() do
     Timer.send_every(self(), 1, "tick")
@@ -42,6 +42,6 @@ fn main() do
   end
   println("${Timer.cancel(often)} ${Timer.cancel(often)}")
 
-  # With its receiver a repeated message ends too, and no longer keeps the program up.
+  # A repeating timer stops when its receiver exits, and no longer keeps the program alive.
   Process.exit(clock, "kill")
 end

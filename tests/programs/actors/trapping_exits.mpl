@@ -1,4 +1,4 @@
-# A process that traps exits gets messages in place of exit signals, but for a kill.
+# A process that traps exits receives exit signals as messages, except for a kill.
 actor companion() do
   receive do
     :crash -> panic("crashed")

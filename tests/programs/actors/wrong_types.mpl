@@ -1,5 +1,5 @@
-# An untyped Pid takes anything; who gets what it was not written for ends with one line, and
-# everyone else goes on.
+# An untyped Pid accepts any message. A process that receives a message of the wrong type crashes
+# with a one-line report, and the others continue.
 struct Point do
   x :: Int
 end

@@ -1,4 +1,4 @@
-# Integer division truncates, the remainder has the sign of the dividend, and 64 bits wrap.
+# Integer division truncates, the remainder has the dividend's sign, and Ints wrap at 64 bits.
 fn main() do
   println("${7 + 3} ${7 - 10} ${6 * 7}")
   println("${7 / 2} ${-7 / 2} ${7 / -2} ${-7 / -2}")

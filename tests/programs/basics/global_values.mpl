@@ -1,4 +1,4 @@
-# Top-level values are made once, in order, before main runs.
+# Top-level values are initialized once, in order, before main runs.
 fn shout(text) do
   println("making ${text}")
   text <> "!"

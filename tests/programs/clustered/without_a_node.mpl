@@ -1,4 +1,4 @@
-# In a program that is no node, clustered work is the program's own.
+# If the program is not a cluster node, clustered work runs locally.
 @cluster pub fn nightly() -> Int = 42
 
 @cluster(3) pub fn resize(photo :: String) -> String = "small ${photo}"

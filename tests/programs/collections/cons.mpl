@@ -1,4 +1,4 @@
-# `x :: xs` is the list with `x` before the others.
+# `x :: xs` prepends `x` to the list `xs`.
 fn build(n, acc) = if n == 0 do
   acc
 else

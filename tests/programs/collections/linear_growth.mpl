@@ -1,4 +1,4 @@
-# Appending and putting one by one must not copy the collection each time.
+# Repeated `append` and `put` calls must not copy the collection each time.
 fn grow(n, list, map) do
   if n == 0 do
     (List.length(list), Map.size(map))

@@ -1,4 +1,4 @@
-# Steps of a pipe become one loop, unless somebody can notice that.
+# Pipeline stages are fused into one loop, unless the fusion would be observable.
 fn say(text, value) do
   println("${text} ${value}")
   value
@@ -18,14 +18,14 @@ fn last_kept(items :: List<Int>) -> Int do
 end
 
 fn main() do
-  # A list of one element that is written out.
+  # A list literal with one element.
   println(
     "${[7].filter(fn n -> n > 1 end).map(fn n -> n * 2 end).reduce(1, fn all, n -> all * n end)}"
   )
-  # Whoever prints does so in the order of the steps.
+  # Side effects occur in stage order.
   let printed = [1, 2, 3].filter(small).map(fn n -> say("twice", n) * 2 end)
   println("${printed}")
-  # If only one step prints, the others may run meanwhile.
+  # If only one stage prints, the other stages may be interleaved with it.
   println("${(0..5).filter(small).map(fn n -> n * n end)}")
   println("${(1..4).map(fn n -> (n, n * n) end).filter(fn ((_, square)) -> square > 1 end)}")
   let pairs = [[1, 2], [], [3]].flat_map(fn items ->

@@ -1,4 +1,4 @@
-# Loops that change a map or a list which nobody else has, and such as do keep the old one.
+# Loops that update an unshared map or list, and loops that retain the old version.
 fn count(words :: List<String>, counts :: Map<String, Int>) -> Map<String, Int> do
   case words do
     [] -> counts

@@ -1,4 +1,4 @@
-# Derived Eq and Ord go through fields of every type.
+# Derived Eq and Ord compare fields of every type.
 
 struct Box do
   items :: List<Int>

@@ -1,4 +1,4 @@
-# Without a clause structs get Debug, Eq, Ord and Hash, sum types Debug, Eq and Ord.
+# By default, structs derive Debug, Eq, Ord and Hash, and sum types derive Debug, Eq and Ord.
 
 struct P do
   x :: Int

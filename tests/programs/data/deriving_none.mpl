@@ -1,4 +1,4 @@
-# `deriving()` derives nothing: what is needed is written by hand.
+# `deriving()` derives nothing, so the required traits are implemented manually.
 
 struct Celsius do
   degrees :: Float

@@ -1,4 +1,4 @@
-# Derived code of generic types; the base name is printed.
+# Derived impls for generic types. Only the base name of the type is printed.
 
 struct Cell<T> do
   item :: T

@@ -1,4 +1,4 @@
-# Generic functions know what is raw JSON in the types that they are called with.
+# Generic functions know which parts of their type arguments are raw JSON.
 
 struct Cell<T> do
   item :: T

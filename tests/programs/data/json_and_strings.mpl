@@ -1,4 +1,4 @@
-# Json unifies with String both ways; the static type decides what is quoted.
+# Json and String unify in both directions. The static type determines whether a value is quoted.
 
 struct Envelope do
   body :: Json

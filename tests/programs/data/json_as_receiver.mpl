@@ -1,4 +1,4 @@
-# A Json is a String where one is wanted, as a receiver too.
+# A Json value can be used wherever a String is expected, including as a method receiver.
 fn main() do
   let j = json { a: 1 }
   println("${j.length()} ${j.to_upper()} ${j.contains("a")}")

@@ -1,5 +1,5 @@
-# `Json.decode` and `Json.find` give what is wanted where they are called, also by way of functions
-# whose callers know it.
+# `Json.decode` and `Json.find` return the type that the call site expects, even when that type
+# comes from the caller of a generic function.
 struct Row do
   id :: Int
   name :: String?

@@ -1,4 +1,4 @@
-# `Type.from_json`: conversions, defaults, and the texts of errors.
+# `Type.from_json`: conversions, defaults and error messages.
 
 struct Item do
   name :: String

@@ -1,4 +1,4 @@
-# A recursive document type both ways, and documents of mixed kinds.
+# Encoding and decoding a recursive document type, and heterogeneous documents.
 
 type Value do
   Null

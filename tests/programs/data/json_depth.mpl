@@ -1,4 +1,4 @@
-# Documents may be 127 levels deep; values to be encoded as deep as calls may be.
+# Decoding is limited to 127 nesting levels. Encoding is limited only by the call depth.
 
 struct Link do
   next :: Link?

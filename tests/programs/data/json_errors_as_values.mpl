@@ -1,4 +1,4 @@
-# Decoding errors travel with `?`, and convert.
+# `?` propagates and converts decoding errors.
 
 struct Config do
   port :: Int

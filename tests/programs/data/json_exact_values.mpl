@@ -1,4 +1,4 @@
-# Numbers and instants survive every path through JSON, or the result is an error.
+# Numbers and timestamps either round-trip through JSON exactly or produce an error.
 struct Reading do
   count :: Int
   level :: Float?

@@ -1,4 +1,4 @@
-# Field names that Python keeps for itself, aliases, and types declared later.
+# Field names that are reserved in Python, type aliases, and types that are declared later.
 
 type Id = Int
 

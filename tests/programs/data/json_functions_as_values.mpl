@@ -1,4 +1,4 @@
-# Encoders and decoders are function values that know their types.
+# Encoders and decoders used as function values retain their type information.
 
 struct P do
   x :: Int

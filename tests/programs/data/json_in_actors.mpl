@@ -1,4 +1,4 @@
-# Codecs in functions that wait: literals, decoders and regexes between receives.
+# JSON literals, decoders and regexes in suspending functions, between receives.
 
 struct Job do
   id :: Int

@@ -1,4 +1,4 @@
-# Actors are generic in what they write as JSON, or make a zero of: each gets what its types need.
+# A generic actor is passed the JSON encoders and zero values that its type arguments need.
 
 actor of_argument(boss :: Pid<String>, x) do
   receive do

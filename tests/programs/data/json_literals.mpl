@@ -1,4 +1,4 @@
-# `json { … }`: sorted keys, the last of several counts, rawness by static type.
+# `json { … }`: keys are sorted, the last duplicate wins, and static types determine raw values.
 
 fn noisy(name, value) do
   println("evaluates ${name}")

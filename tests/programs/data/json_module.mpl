@@ -1,4 +1,4 @@
-# The functions of `Json`, also called `JSON`.
+# The functions of the `Json` module, which is also available as `JSON`.
 
 fn show(result) do
   case result do

@@ -1,4 +1,4 @@
-# A `let` that names a library function means for each type what the direct call means.
+# A `let` alias of a standard library function behaves like the direct call at every type.
 
 struct Box<T> do
   item :: T

@@ -1,4 +1,4 @@
-# A closure that a `let` makes generic writes each type as that type is written.
+# A closure that is generalized by `let` uses the correct JSON encoder for each type.
 
 fn apply(f, x) = f(x)
 

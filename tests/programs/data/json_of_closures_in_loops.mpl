@@ -1,4 +1,4 @@
-# A loop whose value is a list holds its items under names of its own.
+# JSON encoding in closures inside comprehensions, which use separate variables for their items.
 
 fn main() do
   let all = for i in 0..2 do

@@ -1,4 +1,4 @@
-# Methods of generic types write what the type's argument is, however they are reached.
+# Methods of generic types encode according to the type argument, however they are called.
 
 struct Box<T> do
   item :: T

@@ -1,4 +1,4 @@
-# Functions in blocks that are generic, themselves and one another.
+# JSON encoding in generic local functions, including recursive and mutually recursive ones.
 
 fn main() do
   let j = json { a: 1 }

@@ -1,4 +1,4 @@
-# Escapes and numbers of the canonical text.
+# String escapes and number formats in canonical JSON output.
 
 fn main() do
   println(Json.encode("tab\there \"q\" back\\slash / nl\n cr\r"))

@@ -1,4 +1,4 @@
-# Derived order: fields and payloads from left to right, variants as declared.
+# Derived Ord compares variants in declaration order, and fields and payloads left to right.
 
 struct Version do
   major :: Int

@@ -1,4 +1,4 @@
-# All matches of a pattern, and replacements that are computed.
+# Finding all matches of a pattern, and computing replacements with a function.
 service Doubler do
   fn init() -> Int do
     0

@@ -1,4 +1,4 @@
-# `Regex.compile`: patterns that come at run time, and what is wrong with them.
+# `Regex.compile`: patterns compiled at run time, and their error messages.
 
 fn try_out(pattern :: String, text :: String) do
   case Regex.compile(pattern) do

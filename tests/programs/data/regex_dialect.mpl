@@ -1,4 +1,4 @@
-# The dialect: flags, groups, classes and their operations, repetition.
+# Regex syntax: flags, groups, character classes, class operations and repetition.
 
 fn show(regex, text) do
   case Regex.captures(regex, text) do

@@ -1,4 +1,4 @@
-# Empty matches: between all characters, but not directly behind another match.
+# Empty matches occur between all characters, but not directly after another match.
 
 fn main() do
   let empty = ~r//

@@ -1,4 +1,4 @@
-# The functions of `Regex`; the vectors of the library specification.
+# Test vectors for the functions of `Regex`.
 
 fn main() do
   let r1 = ~r/(\w+)@(\w+)/

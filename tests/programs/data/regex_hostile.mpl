@@ -1,4 +1,4 @@
-# Patterns and texts on which backtracking would take years.
+# Patterns and inputs that would cause catastrophic backtracking.
 
 fn repeat(text :: String, 0) = ""
 fn repeat(text, n) when n % 2 == 0 = repeat(text <> text, n / 2)

@@ -1,4 +1,4 @@
-# Classes, case and boundaries know Unicode.
+# Character classes, case folding and word boundaries are Unicode-aware.
 
 fn show(regex, text) do
   case Regex.captures(regex, text) do

@@ -1,4 +1,4 @@
-# `deriving(Row)`: structs out of maps of texts.
+# `deriving(Row)` builds structs from maps of strings.
 
 struct Person do
   id :: Int

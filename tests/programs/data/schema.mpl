@@ -1,4 +1,4 @@
-# `deriving(Schema)`: what a struct tells about its table.
+# `deriving(Schema)` provides metadata about a struct's table.
 
 struct Member do
   table "members"

@@ -1,4 +1,4 @@
-# `%{base | field: value}` keeps the rest, and the type.
+# `%{base | field: value}` preserves the other fields and the type.
 
 struct Rgb do
   red :: Int

@@ -1,4 +1,4 @@
-# A function that computes within a transaction leaves the others their turns.
+# A CPU-bound function inside a transaction does not starve other processes.
 
 actor other() do
   receive do

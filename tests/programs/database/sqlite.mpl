@@ -1,4 +1,4 @@
-# A program without other processes: the calls are made in place.
+# In a program without other processes, database calls run inline.
 
 fn count_ripe(path :: String) -> Int ! String do
   let db = Sqlite.open(path)?

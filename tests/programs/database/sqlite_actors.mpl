@@ -1,4 +1,4 @@
-# Processes share a connection: who asks waits, and the others go on.
+# Processes share a connection. A query blocks only the calling process.
 
 actor forgetful(db :: SqliteConn) do
   let _ = Sqlite.query(

@@ -1,4 +1,4 @@
-# The line of a failure is that of the `?`, not of the actor.
+# The error is reported at the line of the `?`, not at the line of the actor.
 fn half(n) do
   if n % 2 == 1 do
     Err("${n} is odd")

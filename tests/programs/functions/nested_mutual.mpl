@@ -1,4 +1,4 @@
-# Functions that stand one after another in a block may call one another.
+# Consecutive functions in a block may be mutually recursive.
 fn top(n) = "the file's ${n}"
 
 fn parity(limit :: Int) -> String do
@@ -13,14 +13,14 @@ fn parity(limit :: Int) -> String do
 end
 
 fn shadowed() -> String do
-  # `top` means the function of the file here: the one below comes later.
+  # Here `top` refers to the top-level function, because the local one is defined later.
   fn first(n) = top(n)
   fn top(n) = "the block's ${n}"
   "${first(1)}, ${top(2)}"
 end
 
 fn generic() -> String do
-  # A helper may stand behind its user, and keeps its general type.
+  # A helper may be defined after its caller and still be generic.
   fn both(a, b) = (twice(a), twice(b))
   fn twice<T>(x :: T) -> (T, T) do
     (x, x)

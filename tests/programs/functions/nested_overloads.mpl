@@ -1,4 +1,4 @@
-# A function in a block may call one of its name that follows, with other parameters.
+# A local function may call a later overload of its own name.
 
 fn main() do
   fn count(n) = count(n, 0)

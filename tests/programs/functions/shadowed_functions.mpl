@@ -1,5 +1,5 @@
-# A parameter, a local name, a field, a named argument or an overload that has the name of a
-# function is not that function: `wrap` stays generic, although `item` calls it.
+# A parameter, local, field, keyword argument or overload that shares a function's name is not a
+# reference to that function. `wrap` stays generic although `item` calls it.
 fn wrap<T>(item :: T) -> List<T> = [item]
 
 fn item() -> List<Int> = wrap(1)

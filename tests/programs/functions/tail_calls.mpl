@@ -1,4 +1,4 @@
-# A call of itself at the end is a loop; arguments are all evaluated before they are bound.
+# A self tail call becomes a loop. All arguments are evaluated before any is rebound.
 fn count(n, total) do
   if n == 0 do
     total

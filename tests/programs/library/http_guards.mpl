@@ -1,4 +1,4 @@
-# Middleware sees the path that the route has seen, and its fields are in every answer.
+# Middleware sees the same path as the router, and its headers appear in every response.
 fn guard(request :: Request, next) -> Response do
   if Request.path(request).starts_with("/admin/") do
     HTTP.response(403, "")

@@ -1,4 +1,4 @@
-# What holds on the right of `and` is not known on the right of an `or` around it.
+# Facts about the right operand of `and` do not hold in the right operand of an enclosing `or`.
 fn low(n) = -9223372036854775808 + n
 
 fn main() do

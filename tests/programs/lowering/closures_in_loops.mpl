@@ -1,4 +1,4 @@
-# A closure keeps the values it saw, in loops and in functions that jump to their start.
+# A closure retains the values it captured, in loops and in tail-recursive functions.
 fn adders(n, out) do
   if n == 0 do
     out

@@ -1,4 +1,4 @@
-# Closures keep the total of an inner loop as it was when they were made.
+# Closures capture the value that an inner loop's total had when they were created.
 
 fn later([], _, closures) = closures
 fn later((numbers :: rest), sum, closures) do

@@ -1,4 +1,4 @@
-# To compare a set takes no time for the elements that it has had, or this would take minutes.
+# The cost of set comparison must not depend on removed elements, or this would take minutes.
 fn main() do
   let all = Set.from_list(Range.to_list(0..300000))
   let left = Iter.reduce(1..300000, all, fn set, n -> Set.remove(set, n) end)

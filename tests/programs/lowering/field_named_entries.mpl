@@ -1,4 +1,4 @@
-# Emitted code has `table.entries or table` for maps, which this only looks like.
+# This field access resembles `table.entries or table`, which the compiler emits for maps.
 struct Shown do
   entries :: Bool
   totals :: Bool

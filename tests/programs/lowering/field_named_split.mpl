@@ -1,4 +1,4 @@
-# A field that is called like a method of texts is no such method.
+# A field named like a string method must not be treated as that method.
 struct C do
   split :: Fun(String) -> List<String>
 end

@@ -1,4 +1,4 @@
-# Parts of a value are read where they are needed, though the parameter that has it changes.
+# Fields are read at their point of use, even though the parameter that holds them changes.
 type Chain do
   Nil
   Link(Int, Chain)

@@ -1,4 +1,4 @@
-# Functions in fields that are named as methods of the runtime's own values.
+# Function-valued fields that have the same names as methods of runtime values.
 
 struct Steps do
   adopt :: Fun(List<Int>) -> List<Int>

@@ -1,5 +1,5 @@
-# What follows a filter and a map has what the map gives, also if that is a variable or the same parts in
-# another order.
+# The stage after a filter and a map receives the map's result, even if that result is a variable or
+# the same components in a different order.
 
 fn constant(text) = [1, 2].filter(fn n -> n > 1 end).map(fn _ -> text end).map(fn t -> t <> "!" end)
 

@@ -1,5 +1,5 @@
-# Named functions that loops call: short ones stand in the loop, unless they call themselves, or there are
-# too many one in another.
+# Short named functions are inlined into the loops that call them, unless they are recursive or
+# nested too deeply.
 
 struct Node do
   value :: Int

@@ -1,4 +1,4 @@
-# An Option of the library that is taken apart at once is not made, also where arms have guards.
+# A standard library Option that is matched immediately is not allocated, even with guards.
 fn next(queue :: Queue<Int>, patient :: Bool) -> String do
   case queue.try_pop() do
     None when patient -> "waits"

@@ -1,4 +1,4 @@
-# The size of a map less one is a key like any other, where of a list it is the last place.
+# `size - 1` is an ordinary key for a map, although it is the last index of a list.
 @python("counts[len(counts) - 1]", :here) fn latest(counts :: Map<Int, Int>) -> Int
 
 fn main() do

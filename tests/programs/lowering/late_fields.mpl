@@ -1,4 +1,4 @@
-# Fields that are read after the variable that they came from has got a new value.
+# Fields that are read after their source variable has been rebound.
 
 struct S do
   xs :: List<Int>

@@ -1,4 +1,4 @@
-# Lists that a loop puts together, and what else is done with them.
+# Lists that are built in a loop and also used in other ways.
 fn squares(n :: Int, out :: List<Int>) -> List<Int> do
   if n == 0 do
     out
@@ -49,7 +49,7 @@ fn parted(xs :: List<Int>, low :: List<Int>, high :: List<Int>) -> (List<Int>, L
   end
 end
 
-# The list is looked at while it grows.
+# The list is read while it grows.
 fn counted(n :: Int, out :: List<Int>) -> List<Int> do
   if List.length(out) >= n do
     out
@@ -58,7 +58,7 @@ fn counted(n :: Int, out :: List<Int>) -> List<Int> do
   end
 end
 
-# It begins anew.
+# The list is reset to empty.
 fn groups(xs :: List<Int>, group :: List<Int>, out :: List<List<Int>>) -> List<List<Int>> do
   case xs do
     [] -> out ++ [group]

@@ -1,4 +1,4 @@
-# Loops that take a list apart: by one element, by two, from several lists, and with what remains.
+# Loops that destructure lists: one or two elements at a time, several lists, and the remainder.
 fn sum([], acc) = acc
 fn sum((x :: rest), acc) = sum(rest, acc + x)
 
@@ -62,7 +62,7 @@ fn zipped([], _, out) = out
 fn zipped(_, [], out) = out
 fn zipped((x :: xs), (y :: ys), out) = zipped(xs, ys, List.append(out, (x, y)))
 
-# Changes places: neither is only gone through.
+# The lists are swapped, so neither is simply iterated over.
 fn alternating(xs :: List<Int>, ys :: List<Int>, text :: String) -> String do
   case xs do
     [] -> text
@@ -70,7 +70,7 @@ fn alternating(xs :: List<Int>, ys :: List<Int>, text :: String) -> String do
   end
 end
 
-# A round may leave the list alone.
+# An iteration may leave the list unchanged.
 fn runs(xs :: List<Int>, left :: Int, text :: String) -> String do
   case xs do
     [] -> text
@@ -135,7 +135,7 @@ fn skipped(xs :: List<Int>, n :: Int, total :: Int) -> Int do
   end
 end
 
-# The list is asked for its length while it is gone through, and appended to.
+# The list's length is read during iteration, and the list is appended to.
 fn lengths(xs :: List<Int>, text :: String) -> String do
   case xs do
     [] -> text

@@ -1,5 +1,5 @@
-# Loops by self tail calls: where they end, in which order their arguments are computed, and
-# numbers at the edge of 64 bits.
+# Loops written as self tail calls: termination, argument evaluation order, and numbers at the
+# limits of 64 bits.
 fn say(text :: String, n :: Int) -> Int do
   println("  ${text} ${n}")
   n

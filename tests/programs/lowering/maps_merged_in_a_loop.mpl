@@ -1,4 +1,4 @@
-# `Map.merge_with` of a closure: both maps stay as they were, and the closure gets the values in their order.
+# `Map.merge_with` with a closure leaves both maps unchanged and passes the values in order.
 struct Tally do
   sums :: Map<String, Int>
 end

@@ -1,4 +1,4 @@
-# Tables inside of others change in place only under the key that they are put back at.
+# A nested map is updated in place only if it is stored back under the same key.
 struct Spot do
   x :: Int
   y :: Int

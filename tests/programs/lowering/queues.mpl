@@ -1,4 +1,4 @@
-# Queues, and lists that loops change at both ends, where others have them too.
+# Queues and lists that loops update at both ends while they are shared.
 fn levels(neighbours :: Map<Int, List<Int>>, queue, seen) do
   case Queue.try_pop(queue) do
     None -> seen

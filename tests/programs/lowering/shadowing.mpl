@@ -1,4 +1,4 @@
-# Every `let` is a new binding with a block for its scope.
+# Every `let` creates a new block-scoped binding.
 fn main() do
   let x = 1
   let y = if x == 1 do

@@ -1,4 +1,4 @@
-# Lists that loops change at the front, where others have them too, and where the loop is left with a part.
+# Lists that loops update at the front, including shared lists and loops that return a part.
 fn reckon([], stack) = stack
 fn reckon((word :: words), stack) do
   case (word, stack) do

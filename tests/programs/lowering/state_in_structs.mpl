@@ -1,4 +1,4 @@
-# A loop has a variable for each field of a struct that it makes anew in every round.
+# A struct that a loop rebuilds in every iteration is replaced by one variable per field.
 
 struct Machine do
   at :: Int
@@ -42,7 +42,7 @@ fn noted(machine :: Machine) -> Int do
   machine.at
 end
 
-# It asks for the whole struct in each round.
+# This loop uses the whole struct in each iteration.
 fn told(machine) do
   if noted(machine) > 2 do
     machine

@@ -1,4 +1,4 @@
-# What a reduction begins with is no struct literal just because it has as many arguments as there are fields.
+# A call with one argument per field must not be mistaken for a struct literal in `reduce`.
 struct Span do
   low :: Int
   high :: Int

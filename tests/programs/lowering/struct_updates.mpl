@@ -1,4 +1,4 @@
-# The fields of structs are computed in the order in which they are written.
+# Struct fields are evaluated in source order.
 struct Point do
   x :: Int
   y :: Int

@@ -1,4 +1,4 @@
-# Two items change places without a copy of the list, and a queue without a box goes from function to function.
+# Two elements are swapped without copying the list, and an unboxed queue passes between functions.
 fn swapped(items :: List<Int>, i :: Int, j :: Int) -> List<Int> do
   items.set(i, items.get(j)).set(j, items.get(i))
 end

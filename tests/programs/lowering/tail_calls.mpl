@@ -1,4 +1,4 @@
-# Self tail calls take constant stack, and compute all arguments before any is replaced.
+# Self tail calls use constant stack space and evaluate all arguments before rebinding any.
 fn swap(n, a, b) do
   if n == 0 do
     "${a} ${b}"

@@ -1,4 +1,4 @@
-# Constants have no boxes where nobody needs one, and the compiler knows between which bounds their Ints lie.
+# Top-level constants are unboxed where possible, and the compiler knows the ranges of their Ints.
 let days = ["Mon", "Tue", "Wed", "Thu", "Fri"]
 
 let rows = [[1, 2], [3]]

@@ -1,4 +1,4 @@
-# Accumulators that stay as they are in some cases, and such whose parts are tuples themselves.
+# Tuple accumulators that are sometimes unchanged, and accumulators with nested tuples.
 
 fn main() do
   println(

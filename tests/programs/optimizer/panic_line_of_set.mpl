@@ -1,4 +1,4 @@
-# An update in place panics in the line of the call, like any other.
+# An in-place update panics at the line of the call, like any other update.
 fn main() do
   let numbers = [1, 2, 3]
   let changed = numbers

@@ -1,4 +1,4 @@
-# When a guard fails the next arm's pattern is tested, whatever the guarded one took.
+# When a guard fails, the next arm's pattern is tested, regardless of what the guarded arm matched.
 fn size(n :: Int) -> String do
   case n do
     n when n > 10 -> "large"

@@ -1,4 +1,4 @@
-# What a request says changes nothing, so a guard may ask.
+# Request accessors have no side effects, so a guard may call them.
 fn answer(request :: Request) -> Response do
   case request do
     r when Request.method(r) == "GET" and Request.header(r, "x") == None -> HTTP.response(

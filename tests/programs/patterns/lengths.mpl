@@ -1,4 +1,4 @@
-# List patterns by length, exact and open, in one choice.
+# Fixed-length and open-ended list patterns in the same `case`.
 fn shape(xs :: List<Int>) -> String do
   case xs do
     [a, b, c] when a == c -> "same ends around ${b}"

@@ -1,4 +1,4 @@
-# A choice between many variants, complete and with a default.
+# A `case` over many variants, both exhaustive and with a default arm.
 type Op do
   Op0
   Op1(Int)

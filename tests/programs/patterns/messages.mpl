@@ -1,4 +1,4 @@
-# Patterns of receive: what does not fit stays, and is looked at again by the next receive.
+# Receive patterns: an unmatched message stays queued and is tested again by the next receive.
 type Order do
   Stop
   Work(Int, String)

@@ -1,4 +1,4 @@
-# Nothing matches: through failed guards, and by a lone `h :: t`.
+# No arm matches, because of failed guards or a lone `h :: t` pattern.
 fn positive(n :: Int) -> String do
   case (n, n > 0) do
     (m, true) when m > 1 -> "many"

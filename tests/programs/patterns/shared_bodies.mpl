@@ -1,4 +1,4 @@
-# One body for several patterns, which bind its names to different parts.
+# Several patterns share one body and bind its names to different subvalues.
 type Expr do
   Num(Int)
   Add(Expr, Expr)

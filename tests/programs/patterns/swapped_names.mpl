@@ -1,5 +1,5 @@
-# Alternatives that bind the same names at other places: a guard may hold for the second where it
-# fails for the first.
+# Alternatives bind the same names at different positions. A guard may fail for the first
+# alternative and succeed for the second.
 type Shape do
   Rect(Int, Int)
   Pair(Shape, Shape)

@@ -1,4 +1,4 @@
-# `let (a, b) = …` in all its places.
+# `let (a, b) = …` in every position where it is allowed.
 module M do
   let (lo, hi) = (1, 10)
   pub fn range() = (lo, hi)

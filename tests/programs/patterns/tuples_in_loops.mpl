@@ -1,4 +1,4 @@
-# `for (a, b) in …` takes each item apart, as `let (a, b) = …` does wherever it stands.
+# `for (a, b) in …` destructures each element, in the same way as `let (a, b) = …`.
 struct P do
   x :: Int
   y :: Int

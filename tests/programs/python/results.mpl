@@ -1,4 +1,4 @@
-# Errors of Python code as results, and what counts as a value of a declared type.
+# Python exceptions as Results, and validation of return values against the declared type.
 
 struct Item do
   name :: String

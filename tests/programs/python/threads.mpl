@@ -1,4 +1,4 @@
-# Each process meets one thread; functions that Python code calls run in the process.
+# Each process always uses the same thread. Callbacks from Python code run in the process.
 
 @python("sqlite3.Connection") type Db
 @python("sqlite3.connect") fn connect(path :: String) -> Db

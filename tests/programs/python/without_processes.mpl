@@ -1,4 +1,4 @@
-# A program without processes makes all calls in place, and loads neither threads nor Trio for them.
+# A program without processes calls Python inline, and loads neither threads nor Trio to do so.
 
 @python("time.sleep") fn sleep(seconds :: Float)
 @python("threading.active_count") fn threads() -> Int

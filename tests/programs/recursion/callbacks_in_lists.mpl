@@ -1,4 +1,4 @@
-# Recursion through the functions given to List.reduce and List.map.
+# Recursion through the callbacks of List.reduce and List.map.
 type Box do
   Leaf(Int)
   Inside(List<Box>)

@@ -1,4 +1,4 @@
-# Through function values, nested functions and closures; then without end.
+# Recursion through function values, nested functions and closures, then infinite recursion.
 fn down(f :: Fun(Int) -> Int, n :: Int) -> Int = if n == 0 do
   0
 else

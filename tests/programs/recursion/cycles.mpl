@@ -1,4 +1,4 @@
-# Functions in a cycle that call each other in tail position take no stack.
+# Mutually recursive tail calls use constant stack space.
 fn even(n :: Int) -> Bool = if n == 0 do
   true
 else

@@ -1,4 +1,4 @@
-# Derived functions of values nested 100,000 deep.
+# Derived methods on values nested 100,000 levels deep.
 type Nat do
   Zero
   Next(Nat)

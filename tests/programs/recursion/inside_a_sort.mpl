@@ -1,4 +1,4 @@
-# A sort whose comparison sorts, without end.
+# Infinite recursion through a sort comparator that itself sorts.
 fn sorted(n :: Int) -> Int do
   1 + List.length(List.sort([n, 2], fn a, b -> sorted(n - 1) - a end))
 end

@@ -1,4 +1,4 @@
-# Lists taken apart to the last element, by calls that wait for the rest.
+# Non-tail-recursive functions that destructure a long list down to its last element.
 fn sum(xs :: List<Int>) -> Int do
   case xs do
     [] -> 0

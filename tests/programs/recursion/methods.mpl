@@ -1,4 +1,4 @@
-# Recursion through methods, and text forms that a method makes.
+# Recursion through methods, including user-defined string conversions.
 interface Size do
   fn size(self) -> Int
 end

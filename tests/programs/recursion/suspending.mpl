@@ -1,4 +1,4 @@
-# Functions that may wait recurse to a depth of about 15,000.
+# Suspending functions can recurse to a depth of about 15,000.
 fn wait(n :: Int) -> Int do
   if n == 0 do
     Timer.sleep(1)

@@ -1,4 +1,4 @@
-# A `let` in a loop is a new binding: the outer one keeps its value, and the compiler says so.
+# A `let` in a loop creates a new binding. The outer one is unchanged, and the compiler warns.
 fn main() do
   let n = 0
   for _ in 0..3 do

@@ -1,4 +1,4 @@
-# Bounds of the language's own traits in generic functions.
+# Bounds on built-in traits in generic functions.
 struct Countdown do
   start :: Int
 end

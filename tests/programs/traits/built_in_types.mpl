@@ -1,4 +1,4 @@
-# Impls for the types of the language, for an alias, and defaults that call one another.
+# Impls for built-in types and for an alias, and default methods that call each other.
 interface Loop do
   fn a(self, n)
   fn b(self, n) do

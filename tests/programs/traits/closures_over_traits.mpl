@@ -1,4 +1,4 @@
-# Receivers whose type becomes known only after the call has been read.
+# Receivers whose type is inferred only after the call has been checked.
 interface Price do
   fn cents(self) -> Int
   fn with_tax(self, percent :: Int) -> Int do

@@ -1,4 +1,4 @@
-# The parameters of an interface's methods may have their types behind one colon.
+# Parameters of interface methods may be annotated with a single colon.
 interface Scale do
   fn scale(self, by: Int) -> Int
   fn grow(self, by: Int, other :: Int) -> Int do

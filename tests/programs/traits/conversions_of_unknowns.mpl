@@ -1,4 +1,4 @@
-# What is converted is inferred where only one type can become the one that is wanted.
+# The source type of a conversion is inferred if only one type converts to the expected type.
 struct Money do
   cents :: Int
 end

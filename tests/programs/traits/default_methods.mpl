@@ -1,4 +1,4 @@
-# Default methods: inherited, replaced, calling one another, with further arguments, on fields.
+# Default methods: inherited, overridden, calling each other, with extra arguments, using fields.
 interface Entity do
   type Key
   fn id(self) -> Self.Key

@@ -1,5 +1,5 @@
-# A default method may use fields and traits that its interface does not mention: the types
-# that call it must have them.
+# A default method may use fields and traits that its interface does not mention. The types that
+# call it must provide them.
 interface Named do
   fn greeting(self) -> String do
     "hello ${self.name}"

@@ -1,4 +1,4 @@
-# `default()` takes its type from where it stands.
+# `default()` infers its type from the context.
 struct Settings do
   depth :: Int
   title :: String

@@ -1,4 +1,4 @@
-# Conversions to the type that is expected, wherever that is known from.
+# Conversions to the expected type, for every way in which that type can be inferred.
 struct A do
   n :: Int
 end deriving(Display)

@@ -1,4 +1,4 @@
-# Functions in blocks, closures and aliases that decide by the type of their result.
+# Local functions, closures and aliases that dispatch on their return type.
 
 interface Maker do
   fn make(n :: Int) -> Self

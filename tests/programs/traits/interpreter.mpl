@@ -60,7 +60,7 @@ impl Exec for Instr do
   end
 end
 
-# A program is itself something to execute.
+# A program is itself executable.
 impl Exec for List where T: Exec do
   fn exec(self, stack) do
     case self do

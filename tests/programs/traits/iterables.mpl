@@ -1,4 +1,4 @@
-# `for` over types of the program, and the library's functions on them.
+# `for` loops and standard library functions over user-defined types.
 struct Evens do
   items :: List<Int>
 end
@@ -25,7 +25,7 @@ impl Iterable for Pair do
   fn iter(self) = [self.first, self.second]
 end
 
-# An iterator that wraps a handle of the library.
+# An iterator that wraps a standard library iterator.
 struct Doubled do
   source :: Iter<Int>
 end
@@ -40,7 +40,7 @@ impl Iterator for Doubled do
   end
 end
 
-# An Iterable whose iterator is one of the program's own.
+# An Iterable with a user-defined iterator.
 struct Doubles do
   items :: List<Int>
 end

@@ -1,5 +1,5 @@
-# An impl of a trait of the language for a type of the library holds where a value of the type is
-# used; inside of collections the type keeps the text and the equality that it has in the library.
+# An impl of a built-in trait for a standard library type applies to direct uses of a value. Inside
+# collections, the type retains its standard string conversion and equality.
 impl Display for Queue do
   fn to_string(self) -> String do
     "a queue of ${Queue.size(self)}"
@@ -24,7 +24,7 @@ impl Display for HttpResponse do
   end
 end
 
-# Types whose values belong to the program, and those that have several classes.
+# Standard library types that the program constructs, and types with several runtime classes.
 interface Shown do
   fn shown(self) -> String
 end

@@ -1,4 +1,4 @@
-# A recursive generic sum type with traits of its own and of the language.
+# A recursive generic sum type that implements user-defined and built-in traits.
 type Chain<T> do
   Stop
   Link(T, Chain<T>)

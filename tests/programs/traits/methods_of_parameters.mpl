@@ -1,4 +1,4 @@
-# `T.method` where `T` is a type parameter: the callers know which type that is.
+# `T.method`, where `T` is a type parameter and the caller supplies the type.
 struct M do
   v :: Int
 end

@@ -1,4 +1,4 @@
-# The trait Not has its method by the operator's word; the operators stay with Bool.
+# The Not trait has a method named `not`. The operators themselves still apply only to Bool.
 
 struct Switch do
   on :: Bool

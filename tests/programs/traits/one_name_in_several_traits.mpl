@@ -1,4 +1,4 @@
-# A method that several traits and the library have: the class of the receiver decides.
+# If several traits and the standard library share a method name, the receiver's class decides.
 interface Sized do
   fn length(self) -> Int
 end

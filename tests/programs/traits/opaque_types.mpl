@@ -1,5 +1,5 @@
-# Methods that are looked up by class find the impls of types whose values have no class of
-# their own, or several.
+# Dispatch by runtime class also finds the impls for types that have no class of their own, or that
+# have several classes.
 interface Shown do
   fn shown(self) -> String
 end

@@ -1,5 +1,5 @@
-# The methods behind the operators, called by the name of their trait: an impl decides on the
-# result as it does for the operator.
+# Operator methods called through the name of their trait. The impl determines the result type, as
+# it does for the operator.
 
 struct Vec do
   x :: Int

@@ -1,4 +1,4 @@
-# Operators on a type of the program: arithmetic, negation, equality and order.
+# Operators on a user-defined type: arithmetic, negation, equality and ordering.
 struct Vec do
   x :: Int
   y :: Int
@@ -51,7 +51,7 @@ impl Neg for Vec do
   }
 end
 
-# Equality looks at one field, order at the other.
+# Equality compares one field, and ordering compares the other.
 impl Eq for Vec do
   fn eq(self, other :: Vec) -> Bool do
     self.x == other.x

@@ -1,4 +1,4 @@
-# Ord by hand, by `lt` or by `compare` too, in sorting, comparing and bounds.
+# Manual Ord impls, using `lt` or `compare`, in sorting, comparisons and bounds.
 struct Card do
   rank :: Int
   suit :: String

@@ -1,4 +1,4 @@
-# In generic code an operation has the type that the operands' impl chooses as `Output`.
+# In generic code, the result type of an operator is the `Output` of the operands' impl.
 struct Vec do
   x :: Int
   y :: Int

@@ -1,4 +1,4 @@
-# A panic inside a method says where it happened.
+# A panic inside a method reports its location.
 interface Risky do
   fn run(self) -> Int
 end

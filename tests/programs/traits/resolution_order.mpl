@@ -1,4 +1,4 @@
-# A field beats a method, a method beats the library, and names in scope beat both.
+# Resolution order: names in scope, then fields, then methods, then the standard library.
 interface Len do
   fn length(self) -> Int
   fn size(self) -> Int

@@ -1,5 +1,5 @@
-# An impl for DateTime beside one for Int, whose class is the same: the static type decides, also
-# in generic functions. So with Json and String.
+# DateTime and Int share a runtime class, so the static type selects the impl, even in generic
+# functions. The same applies to Json and String.
 interface Tag do
   fn tag(self) -> String
   fn twice(self) -> String do

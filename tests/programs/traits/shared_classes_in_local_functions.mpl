@@ -1,4 +1,4 @@
-# The static type tells Json and String, DateTime and Int apart, in whatever is generic in it.
+# Static types distinguish Json from String, and DateTime from Int, in generic local functions.
 
 interface Describe do
   fn describe(self) -> String

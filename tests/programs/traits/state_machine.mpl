@@ -1,4 +1,4 @@
-# An interface whose methods give other values of the same type, driven by a loop.
+# An interface whose methods return new values of the same type, driven by a loop.
 interface Machine do
   type Event
   fn step(self, event :: Self.Event) -> Self

@@ -1,4 +1,4 @@
-# Display has a method `to_string` too, but `T` is bound to be Printable, whose is a static function.
+# Display also has `to_string`, but the bound `T: Printable` selects Printable's static function.
 interface Printable do
   fn to_string(x: A) -> Self
 end

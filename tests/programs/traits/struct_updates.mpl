@@ -1,4 +1,4 @@
-# Methods that give changed copies, chained.
+# Chained methods that return updated copies.
 struct Query do
   source :: String
   fields :: List<String>

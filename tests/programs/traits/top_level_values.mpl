@@ -1,4 +1,4 @@
-# Top-level values made with methods, and methods that use top-level values.
+# Top-level values computed with methods, and methods that use top-level values.
 let scale = 3
 
 interface Shape do

@@ -1,4 +1,4 @@
-# Arithmetic whose results are of other types, in functions for any operands.
+# Generic arithmetic whose result type differs from the operand types.
 struct Meters do
   value :: Float
 end deriving(Display, Eq, Ord)

@@ -1,4 +1,4 @@
-# Impls for generic types that ask something of the type's parameters.
+# Impls for generic types with bounds on their type parameters.
 interface Monoid do
   fn plus(self, other :: Self) -> Self
 end

@@ -1,4 +1,4 @@
-# Nothing says what `s` is, but every `to_int` that can stand before a `?` gives an Option.
+# The type of `s` is unknown, but every `to_int` that supports `?` returns an Option.
 fn show(s) do
   let n = s.to_int()?
   println("${n}")

@@ -1,4 +1,4 @@
-# Function types, and `?` and `!` behind parentheses, wherever a type stands.
+# Function types, and `?` and `!` after parentheses, in every type position.
 type Shape do
   Mapped((Int) -> Int, () ! String)
   Paired((Int, Int)?)

@@ -1,4 +1,4 @@
-# Function types as messages print them, and `?` and `!` behind parentheses.
+# Function types in the notation that diagnostics use, and `?` and `!` after parentheses.
 fn apply(f :: (Int) -> Int, x :: Int) -> Int = f(x)
 
 fn nothing(x :: Int) -> () ! String = if x > 0 do

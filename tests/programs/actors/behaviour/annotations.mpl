@@ -1,4 +1,4 @@
-# Parameters of actors have full annotations: what is in a type counts too.
+# Annotations on actor parameters are checked in full, including their type arguments.
 struct Box do
   items :: List<Int>
 end

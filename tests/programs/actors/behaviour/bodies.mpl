@@ -1,4 +1,4 @@
-# Bodies of all kinds: without `receive`, with `return`, with `terminate` anywhere.
+# Actor bodies: without `receive`, with `return`, and with `terminate` in any position.
 actor computes(n :: Int, boss :: Pid) do
   let square = n * n
   send(boss, "computed ${square}")

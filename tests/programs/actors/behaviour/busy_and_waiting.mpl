@@ -1,4 +1,4 @@
-# An actor that is busy does not starve one that waits.
+# A busy actor does not starve a waiting actor.
 fn depth(n :: Int) -> Int do
   if n == 0 do
     0

@@ -1,4 +1,4 @@
-# Messages that come later, in order of their times; `msg` is evaluated at once.
+# Delayed messages arrive in deadline order. The `msg` argument is evaluated immediately.
 actor collector(left :: Int) do
   if left > 0 do
     receive do

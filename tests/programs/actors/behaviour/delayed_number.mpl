@@ -1,4 +1,4 @@
-# A message that comes later ends a receive that would wait for longer.
+# A delayed message wakes a `receive` that has a longer timeout.
 actor waiter() do
   let got = receive do
     n -> n + 0

@@ -22,7 +22,7 @@ fn main() do
   let pid = spawn(starts_with, 10)
   send(pid, 5)
   wait_for_exit(pid)
-  # Evaluated by the spawner, left to right, before there is a process.
+  # The spawner evaluates the arguments left to right, before the process exists.
   spawn(three, shown("first", 1), shown("second", "two"), shown("third", [3]))
   println("spawned")
 end

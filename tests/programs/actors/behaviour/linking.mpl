@@ -1,4 +1,4 @@
-# Links: idempotent, none with oneself, silent normal ends and shutdowns; `noproc` of the dead.
+# Links are idempotent and ignore self, normal exits and shutdowns. A dead target signals `noproc`.
 actor idle() do
   receive do
     :end -> ()

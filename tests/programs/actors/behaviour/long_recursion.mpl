@@ -1,4 +1,4 @@
-# A tail-recursive function in an actor, and an actor that calls itself: constant stack.
+# Tail recursion inside an actor, and an actor that calls itself, both use constant stack space.
 fn count(n :: Int, to :: Int) -> Int do
   if n == to do
     n

@@ -1,4 +1,4 @@
-# `Process.monitor` takes a number too: that of a process of this node, or of none.
+# `Process.monitor` also accepts a number, which may or may not identify a local process.
 actor waits() do
   receive do
     () -> ()

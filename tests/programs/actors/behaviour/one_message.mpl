@@ -1,4 +1,4 @@
-# One message each; the actors and main print in any order (here main comes first).
+# Each actor receives one message. Output order is unspecified (here main prints first).
 actor greeter() do
   receive do
     _n -> println("greeted")

@@ -1,5 +1,5 @@
-# What a process sent before it died precedes its DOWN; its names are free by then; its
-# terminate clause has run.
+# A DOWN message arrives after all messages from the dead process. By then, its names have been
+# released and its terminate clause has run.
 actor talker(boss :: Pid, n :: Int) do
   if n == 0 do
     Process.register("talker", self())

@@ -1,4 +1,4 @@
-# Pids: equality, text form, in collections; the null pid.
+# Pids: equality, string conversion, use in collections, and the null pid.
 actor idle() do
   receive do
     _ -> ()

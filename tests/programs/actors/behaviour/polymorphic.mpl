@@ -1,4 +1,4 @@
-# An actor whose messages nothing constrains takes anything; each spawn anew.
+# An actor with an unconstrained message type is generic. Each spawn instantiates the type.
 actor sink(label :: String) do
   receive do
     message -> println("${label} got something")

@@ -1,4 +1,4 @@
-# An actor that calls itself stays the same process: pid, mailbox, links, monitors, names.
+# An actor that calls itself retains its pid, mailbox, links, monitors and names.
 actor loop(n :: Int, boss :: Pid) do
   if n == 0 do
     Process.register("loop", self())

@@ -1,4 +1,4 @@
-# Patterns and guards of every kind; what does not match stays, in order.
+# `receive` with every kind of pattern and guard. Unmatched messages stay queued in order.
 type Order do
   Buy(String, Int)
   Sell(String, Int)

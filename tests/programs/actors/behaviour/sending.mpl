@@ -1,4 +1,4 @@
-# `send`: target first, then message; to the dead, to oneself; `()` as a value.
+# `send` evaluates the target first, accepts dead processes and self, and returns `()`.
 fn shown(label :: String, value) do
   println(label)
   value

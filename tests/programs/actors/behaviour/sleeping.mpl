@@ -1,4 +1,4 @@
-# Sleeping holds up nobody else, and leaves the mailbox alone.
+# A sleeping process does not block other processes or consume its messages.
 actor slow() do
   Timer.sleep(50)
   println("slow")

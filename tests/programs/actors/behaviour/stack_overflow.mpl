@@ -1,4 +1,4 @@
-# Recursion without end is a panic of the actor, and of no other.
+# Infinite recursion crashes only the actor that recurses.
 fn endless(n :: Int) -> Int do
   1 + endless(n + 1)
 end

@@ -1,4 +1,4 @@
-# Notifications arrive beside messages of any type, and say nothing about that type.
+# System messages can arrive alongside messages of any type and do not constrain that type.
 actor watcher(boss :: Pid) do
   Process.trap_exit(true)
   receive do

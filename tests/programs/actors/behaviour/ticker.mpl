@@ -1,4 +1,4 @@
-# The ticker: sleep, cast, call oneself. A kill ends it.
+# A ticker sleeps, casts and calls itself until it is killed.
 service Depot do
   fn init() do
     0

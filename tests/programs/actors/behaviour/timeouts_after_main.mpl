@@ -1,4 +1,4 @@
-# Timed receives go on after main has returned.
+# A `receive` with a timeout continues to wait after main has returned.
 actor number() do
   let got = receive do
     n -> n

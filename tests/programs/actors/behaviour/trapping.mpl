@@ -1,4 +1,4 @@
-# Trapping: every exit signal but a kill becomes a message.
+# With exits trapped, every exit signal except a kill becomes a message.
 actor trapper(boss :: Pid, first :: Bool) do
   if first do
     send(boss, "trapped before: ${Process.trap_exit(true)}, now: ${Process.trap_exit(true)}")

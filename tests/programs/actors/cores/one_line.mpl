@@ -1,4 +1,4 @@
-# Functions that begin in one line, one of which waits.
+# Several functions start on the same line, and one of them suspends.
 fn spin(left :: Int, found :: Int) -> Int do
   if left == 0 do
     found

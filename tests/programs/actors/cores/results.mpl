@@ -1,4 +1,4 @@
-# Each job takes long enough to be worth sending to another core.
+# Each job runs long enough to be worth offloading to another core.
 struct Place do
   name :: String
   found :: List<Int>
@@ -47,7 +47,7 @@ fn main() do
   println("${found.length()} ${found.head()}")
   println("${found == numbers.map(fn n -> Ok(search(n)) end)}")
 
-  # So calls of functions of one parameter may wait, for all that the compiler knows.
+  # This closure forces the compiler to assume that any one-argument function may suspend.
   let pause = fn ms -> Timer.sleep(ms) end
   pause(0)
   let offset = 100
@@ -65,7 +65,7 @@ fn main() do
   println("${joined.unwrap().length()} ${joined.unwrap().last()}")
   println("${Job.map_chunks([], fn part -> part.map(search) end)}")
 
-  # What a job gets by chance is its own affair.
+  # Each job has its own random number sequence.
   println("${Job.map(numbers, by_chance).uniq().length()}")
   println("${Job.map(numbers, seeded).filter_map(Result.ok).sum()}")
 end

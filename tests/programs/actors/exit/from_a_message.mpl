@@ -1,4 +1,4 @@
-# A service that sends itself a message again and again keeps the program up until `exit`.
+# A service that repeatedly sends itself a message keeps the program alive until `exit`.
 service Clock do
   fn init(ticks :: Int) do
     send(self(), :tick)

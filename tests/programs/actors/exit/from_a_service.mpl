@@ -1,5 +1,5 @@
-# `exit` in a handler that a caller runs itself, in a job, in a closure: it is the program that ends. A
-# status that systems do not have is 1.
+# `exit` terminates the program from a job, a closure, or a handler that runs inline in its caller.
+# An out-of-range exit status becomes 1.
 service Door do
   call Leave(status :: Int) :: Int do |n|
     exit(status)

@@ -1,5 +1,5 @@
-# `exit` in an actor ends them all: `terminate` clauses run, nobody goes any further, and the first
-# status counts.
+# `exit` in an actor stops all actors. Their `terminate` clauses run but no other code does, and the
+# first exit status wins.
 actor ticker(n :: Int) do
   println("tick ${n}")
   if n == 3 do

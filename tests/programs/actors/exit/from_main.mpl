@@ -1,4 +1,4 @@
-# `exit` ends a program without processes too, at once, with what has been printed.
+# In a program without processes, `exit` terminates immediately and flushes the output.
 fn check(n :: Int) -> Int do
   if n > 2 do
     exit(n)

@@ -1,4 +1,4 @@
-# A failing job is an `Err` for its owner, and hurts nobody.
+# A failed job returns `Err` to its owner and affects no other process.
 fn shown(result :: Int ! String) -> String do
   case result do
     Ok(value) -> "ok ${value}"

@@ -1,4 +1,4 @@
-# Awaiting leaves the mailbox alone, and a finished job leaves nothing in it.
+# Awaiting a job consumes no messages, and a finished job leaves none in the mailbox.
 actor owner(boss :: Pid) do
   send(self(), 1)
   let first = Job.await(Job.async(fn -> 10 end))

@@ -1,4 +1,4 @@
-# `Job.map` gives the results in the order of the list; one failure is one `Err`.
+# `Job.map` returns results in list order, with one `Err` for each failed job.
 fn shown(result :: Int ! String) -> String do
   case result do
     Ok(value) -> "${value}"
@@ -14,7 +14,7 @@ end
 fn main() do
   println("${List.map(Job.map([1, 2, 3], work), shown)}")
   println("${List.length(Job.map([], work))}")
-  # More than run at once.
+  # More jobs than the concurrency limit.
   let many = Job.map(List.map(Range.to_list(0..2500), fn n -> n end), fn n -> n * 2 end)
   let sum = List.reduce(many, 0, fn total, result ->
     case result do

@@ -12,11 +12,11 @@ fn main() do
     Err(reason) -> println("failed: ${reason}")
   end
   println(shown(Job.await(job)))
-  # The result waits for its owner.
+  # The result is stored until the owner awaits it.
   let early = Job.async(fn -> "early" end)
   Timer.sleep(5)
   println(shown(Job.await(early)))
-  # Results are those of the jobs asked for, in whatever order they end.
+  # Each await returns the result of its own job, regardless of completion order.
   let slow = Job.async(fn ->
     Timer.sleep(20)
     "slow"

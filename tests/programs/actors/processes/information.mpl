@@ -1,4 +1,4 @@
-# What an operator sees of a process.
+# Process introspection.
 actor idle(partner :: Pid) do
   link(partner)
   Process.monitor(partner)

@@ -1,4 +1,4 @@
-# What is seen of services, at rest and at work, of supervisors and of jobs.
+# Introspection of idle and busy services, supervisors and jobs.
 service Till do
   fn init() do
     0
@@ -30,7 +30,7 @@ end
 fn main() do
   let till = Till.start()
   let shop = spawn(Shop)
-  let _ = [Till.peek(till), Till.peek(Supervisor.child(shop, "till"))]  # who has answered is at rest
+  let _ = [Till.peek(till), Till.peek(Supervisor.child(shop, "till"))]  # the service is idle after replying
   show(till)
   show(shop)
   show(Supervisor.child(shop, "till"))
@@ -42,7 +42,7 @@ fn main() do
   show(till)
   show(job)
   show(me)
-  # In a comprehension it is still main.
+  # Inside a comprehension, the current function is still reported as main.
   let lines = for key in ["function", "line"] do
     Map.get(Process.info(me), key)
   end

@@ -1,4 +1,4 @@
-# `spawn_link` makes the link before the process begins: no crash goes unnoticed.
+# `spawn_link` creates the link before the process starts, so no crash is missed.
 actor crasher(n :: Int) do
   if n == 0 do
     panic("at once")

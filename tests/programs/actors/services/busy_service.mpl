@@ -1,4 +1,4 @@
-# A handler that computes keeps nobody but its callers waiting.
+# A CPU-bound handler blocks only its callers.
 service Cruncher do
   fn init() do
     0

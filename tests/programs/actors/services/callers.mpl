@@ -1,4 +1,4 @@
-# Calls from everywhere: plain functions, closures, a sort's comparison, handlers, actors.
+# Service calls from functions, closures, a sort comparator, handlers and actors.
 service Ranks do
   fn init() do
     %{"a" => 3, "b" => 1, "c" => 2}

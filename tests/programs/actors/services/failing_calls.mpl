@@ -1,4 +1,4 @@
-# A call that cannot be answered fails its caller, with the reason.
+# If a service cannot reply to a call, the caller panics with the reason.
 service Frail do
   fn init() do
     0

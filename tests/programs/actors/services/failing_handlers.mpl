@@ -1,4 +1,4 @@
-# A failing handler ends its service and nobody else.
+# A panic in a handler crashes its service and no other process.
 service Divider do
   fn init() do
     100

@@ -1,4 +1,4 @@
-# `init` runs in the caller: its failure is the caller's, and no service is made.
+# `init` runs in the caller. If it panics, the caller crashes and no service is created.
 service Strict do
   fn init(n :: Int) do
     if n < 0 do

@@ -1,4 +1,4 @@
-# A terminate clause may call a service; `self()` in a handler is the service.
+# A terminate clause may call a service. In a handler, `self()` is the pid of the service.
 service Journal do
   fn init() do
     []

@@ -1,4 +1,4 @@
-# The service has a stack of its own: how deep its caller is does not matter.
+# A service has its own stack, so the call depth of its caller does not matter.
 service Deep do
   fn init() do
     0

@@ -1,4 +1,4 @@
-# Every call is answered once, however many call at the same time, and nothing is lost.
+# Every concurrent call receives exactly one reply, and nothing is lost.
 service Sum do
   fn init() do
     0

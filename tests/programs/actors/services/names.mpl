@@ -1,4 +1,4 @@
-# Client functions have the handlers' names in snake_case, and are ordinary values.
+# Client functions are named after the handlers, in snake_case, and are ordinary values.
 service Names do
   fn init() do
     "x"

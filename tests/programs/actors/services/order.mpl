@@ -1,4 +1,4 @@
-# One message at a time, in order of arrival: a handler that waits makes the others wait.
+# Messages are handled one at a time in arrival order. A suspended handler delays the rest.
 service Log do
   fn init() do
     []

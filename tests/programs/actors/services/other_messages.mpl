@@ -1,4 +1,4 @@
-# What is no call and no cast is dropped; a cast of another service too.
+# A service drops messages that are not calls or casts, and casts meant for another service.
 service Left do
   fn init() do
     1

@@ -1,4 +1,4 @@
-# A call leaves the caller's mailbox alone.
+# A call does not affect the caller's mailbox.
 service Echo do
   fn init() do
     0

@@ -1,4 +1,4 @@
-# A service that a top-level `let` starts is there before `main`.
+# A service started by a top-level `let` is running before `main` starts.
 let first = 7
 
 let cache = Cache.start(first)

@@ -1,4 +1,4 @@
-# Without `init` the first state is 0. A handler need not name the state.
+# Without `init`, the initial state is 0. A handler need not name the state.
 service Plain do
   call Next() do |n|
     (n + 1, n)

@@ -1,5 +1,5 @@
-# `main` may return and leave the work to its actors, also to those below a supervisor that is linked
-# to it.
+# `main` may return and leave the work to its actors, including the children of a supervisor that is
+# linked to it.
 actor worker() do
   Timer.sleep(5)
   println("the worker goes on")

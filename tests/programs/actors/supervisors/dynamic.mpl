@@ -1,4 +1,4 @@
-# simple_one_for_one: children made from a template while the program runs.
+# simple_one_for_one: children are created from a template at run time.
 actor session(boss :: Pid) do
   send(boss, self())
   receive do

@@ -1,5 +1,5 @@
-# Too many restarts: the supervisor stops its children and fails; its own supervisor restarts
-# it, until that fails too.
+# After too many restarts, a supervisor stops its children and crashes. Its parent restarts it until
+# the parent also exceeds its restart limit.
 actor fragile() do
   Process.register("fragile", self())
   receive do

@@ -1,5 +1,5 @@
-# A dynamic child that cannot be started is no child, and hurts nobody; what its start function
-# has started before it fails does not stay behind.
+# A dynamic child that fails to start is not added and affects no other process. Processes that its
+# start function spawned before failing are cleaned up.
 actor session() do
   receive do
     :die -> panic("session dies")
@@ -29,7 +29,7 @@ fn main() do
   println("${Supervisor.count(sessions)} ${Process.alive(first)}")
   Process.register("full", self())
   println("${Supervisor.start_child(sessions)} ${Supervisor.count(sessions)}")
-  # main, the supervisor and the first child.
+  # The three remaining processes are main, the supervisor and the first child.
   while List.length(Process.list()) > 3 do
     Timer.sleep(1)
   end

@@ -1,5 +1,5 @@
-# Idle supervisors do not keep a program up: with one child, with two that are restarted
-# together, with limits of their own.
+# Idle supervisors do not keep a program alive. Covers one child, two children that restart
+# together, and custom restart limits.
 actor worker() do
   receive do
     n -> println("got ${n}")

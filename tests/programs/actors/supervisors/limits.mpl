@@ -1,4 +1,4 @@
-# `max_restarts: 0` permits none; a window that slides lets old restarts expire.
+# `max_restarts: 0` allows no restarts. Old restarts expire from the sliding window.
 actor worker() do
   Process.register("worker", self())
   receive do
@@ -21,7 +21,7 @@ supervisor Twice do
   end
 end
 
-# The worker that has been started, other than the one before.
+# Returns the newly started worker, which must differ from `before`.
 fn started(before :: Pid) -> Pid do
   let pid = Process.whereis("worker")
   if Process.alive(pid) && pid != before do

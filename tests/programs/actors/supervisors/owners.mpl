@@ -1,5 +1,5 @@
-# A supervisor that is linked to the process that started it ends with it, whatever its end is, and
-# its children end first.
+# A supervisor that is linked to its starter exits when the starter does, for any exit reason. It
+# stops its children first.
 actor worker(boss :: Pid) do
   send(boss, ("runs", self()))
   receive do

@@ -1,4 +1,4 @@
-# What ends a supervisor: an order, its own supervisor's end, a kill; not an exit of a stranger.
+# A supervisor exits on a stop request, its parent's exit or a kill, but not on unrelated exits.
 actor worker(name :: String) do
   Process.register(name, self())
   receive do

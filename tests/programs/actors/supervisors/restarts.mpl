@@ -1,4 +1,4 @@
-# Which child starts again: permanent always, transient after a crash, temporary never.
+# Restart types: permanent always restarts, transient only after a crash, temporary never.
 actor worker(name :: String, boss :: Pid) do
   Process.register(name, self())
   send(boss, "${name} starts")
@@ -14,7 +14,7 @@ fn shut_down(pid :: Pid) do
   ()
 end
 
-# Waits until the process has its name.
+# Waits until the process is registered under its name.
 fn up(name :: String, pid :: Pid) -> Pid do
   if Process.whereis(name) == pid do
     pid

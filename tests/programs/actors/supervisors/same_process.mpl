@@ -1,5 +1,5 @@
-# Each child is a process of its own: a start function that gives another child's, or the supervisor's
-# own, has not started anything.
+# Each child must be a distinct process. A start function that returns the pid of another child, or
+# of the supervisor, counts as a failed start.
 actor worker() do
   receive do
     :never -> ()

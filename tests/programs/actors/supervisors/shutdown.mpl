@@ -1,4 +1,4 @@
-# How a child is stopped: `shutdown`, its time, and then a kill; or a kill at once.
+# A child receives `shutdown` and is killed after the shutdown timeout, or is killed immediately.
 actor polite(name :: String) do
   Process.trap_exit(true)
   receive do

@@ -1,4 +1,4 @@
-# A child that cannot be started: those before it are stopped, and the supervisor fails.
+# If a child fails to start, the earlier children are stopped and the supervisor fails.
 actor first() do
   receive do
     :never -> ()

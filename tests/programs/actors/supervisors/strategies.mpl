@@ -1,4 +1,4 @@
-# one_for_all stops all, last to first, and starts all again; rest_for_one those after.
+# one_for_all stops all children in reverse and restarts them. rest_for_one restarts later ones.
 actor worker(name :: String) do
   receive do
     :crash -> panic("${name} crashes")

@@ -1,4 +1,4 @@
-# An `Err` is a crash: a transient child that ends with one starts again.
+# Returning `Err` counts as a crash, so a transient child that does so is restarted.
 fn attempt(n :: Int) -> Int ! String do
   if n < 3 do
     Err("attempt ${n}")

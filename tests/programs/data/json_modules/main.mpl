@@ -6,7 +6,7 @@ struct Team do
   page :: Page<Role>
 end deriving(Json)
 
-# A type of the same name as an emitted function of another module.
+# This name collides with a function that the compiler generates for another module's type.
 fn user_from_json(text) = "mine: ${text}"
 
 fn main() do

@@ -1,4 +1,4 @@
-# Data that are no text.
+# Binary data.
 struct Blob do
   name :: String
   data :: Bytes

@@ -1,4 +1,4 @@
-# Dates, patterns and zones; a receiver of unknown type.
+# Dates, format patterns, time zones, and a receiver of unknown type.
 fn second_of(pair) = pair.second()
 
 fn year_of(t) = t.year()

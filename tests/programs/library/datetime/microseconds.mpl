@@ -1,4 +1,4 @@
-# A DateTime keeps its microseconds, and behaves like any other.
+# A DateTime with microseconds preserves them and behaves like any other DateTime.
 
 struct Event do
   at :: DateTime

@@ -1,4 +1,4 @@
-# `format` is a method of numbers too, and the values of Int and DateTime are of one class.
+# Numbers also have a `format` method, and Int and DateTime share one runtime class.
 fn show(t) = t.format("%H:%M")
 
 fn main() do

@@ -1,4 +1,4 @@
-# Exact arithmetic, texts, comparison, collections and JSON of Decimals.
+# Decimal: exact arithmetic, string conversion, comparison, collections and JSON.
 struct Item do
   name :: String
   price :: Decimal

@@ -1,4 +1,4 @@
-# A column of exact numbers, as of prices.
+# A Decimal column, such as one for prices.
 struct Tea do
   name :: String
   price :: Decimal

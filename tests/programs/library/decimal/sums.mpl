@@ -1,4 +1,4 @@
-# Sums, also of nothing, and the functions for all numbers.
+# Decimal sums, including the empty sum, and the generic numeric functions.
 fn dec(text :: String) -> Decimal = text.to_decimal().expect("a number")
 
 fn total(numbers) = numbers.sum()

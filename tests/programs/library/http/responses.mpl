@@ -1,4 +1,4 @@
-# What can be done with the answer to a request, which is a struct of the language.
+# Operations on an HTTP client response, which is a built-in struct.
 
 fn kind(response :: HttpResponse) = case response do
   HttpResponse { status: 200, body: body } -> "fine: ${body}"
@@ -23,7 +23,7 @@ fn main() do
   println(kind(%{tea | status: 302}))
   println("${tea} ${tea == %{tea | body: "tea"}}")
 
-  # Where a text is expected, it is its body.
+  # Where a string is expected, the response converts to its body.
   println(tea)
   println(shout(tea))
   tea

@@ -1,4 +1,4 @@
-# A look at a value in the middle of a pipe, on standard error.
+# `inspect` prints a value to standard error in the middle of a pipeline.
 struct Point do
   x :: Int
   name :: String

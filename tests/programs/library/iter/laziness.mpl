@@ -1,4 +1,4 @@
-# Nothing runs before the first pull; an element goes through all stages before the next one.
+# Nothing runs before the first pull. Each element passes all stages before the next one starts.
 fn traced(label, n) do
   print("${label}${n} ")
   n

@@ -1,4 +1,4 @@
-# Methods that lists, iterators and others have, on parameters without a type.
+# Methods shared by lists, iterators and other types, called on unannotated parameters.
 
 fn firsts(xs) = xs.take(2)
 

@@ -1,4 +1,4 @@
-# An iterator stays with its process, wherever in a value it is.
+# An iterator cannot be sent to another process, even when nested inside a value.
 struct Page<T> do
   items :: Iter<T>
 end

@@ -1,4 +1,4 @@
-# Where the type of a message does not tell, the message is looked at when it is sent.
+# If the message type is generic, the message is checked for iterators at send time.
 type Order do
   Walk(Iter<Int>)
   Stop

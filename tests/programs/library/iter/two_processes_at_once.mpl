@@ -1,4 +1,4 @@
-# An iterator belongs to one process: another one cannot pull while it is pulling.
+# An iterator belongs to one process. A second process cannot pull from it concurrently.
 fn slowly(n :: Int) -> Int do
   Timer.sleep(1)
   n

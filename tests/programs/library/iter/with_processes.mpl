@@ -1,4 +1,4 @@
-# Callbacks of the library may wait; meanwhile others go on.
+# Iterator callbacks may suspend, and other processes run while they do.
 fn square(n :: Int) -> Int do
   Timer.sleep(0)
   n * n

@@ -1,4 +1,4 @@
-# What would take minutes if it copied.
+# Operations on large lists that would take minutes if they copied the list.
 fn build(xs, i, n) do
   if i == n do
     xs

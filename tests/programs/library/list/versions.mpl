@@ -1,4 +1,4 @@
-# Old versions stay as they were, whatever is made of them.
+# Lists are persistent: deriving a new version never changes an old one.
 fn main() do
   let base = [1, 2]
   let left = List.append(base, 3)

@@ -1,4 +1,4 @@
-# An absent key of a map of numbers or truth values gives zero or false; of others, a panic.
+# A missing key returns zero or false in a map of numbers or Bools, and panics in other maps.
 actor look() do
   let m = %{"k" => "v"}
   println(Map.get(m, "k"))

@@ -1,4 +1,4 @@
-# The zero of a missing key is that of the map a generic function is called with.
+# In a generic function, a missing key returns the zero value for the caller's map type.
 
 struct Cache<V> do
   items :: Map<String, V>

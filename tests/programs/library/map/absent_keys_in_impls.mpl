@@ -1,4 +1,4 @@
-# Methods of generic types give the zero of the value's own type.
+# In methods of generic types, a missing key returns the zero value for the type argument.
 
 interface Lookup do
   fn find_in(self, k :: String) -> Int

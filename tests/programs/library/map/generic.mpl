@@ -1,4 +1,4 @@
-# Library functions under type parameters.
+# Map functions called from generic code.
 fn count_by(items, key) do
   List.reduce(items, Map.new(), fn counts, item ->
     Map.put(counts, key(item), Map.get_or(counts, key(item), 0) + 1)

@@ -1,4 +1,4 @@
-# Functions that work on both kinds of numbers.
+# Functions that accept both Int and Float.
 fn clamp(x, low, high) = Math.min(Math.max(x, low), high)
 
 fn largest(xs) = List.reduce(List.tail(xs), List.head(xs), Math.max)

@@ -1,4 +1,4 @@
-# The imported name is that of the module; without it, the process is started here.
+# An imported `spawn_link` is `Node.spawn_link`. `Process.spawn_link` still spawns locally.
 from Node import spawn_link
 
 actor idle() do

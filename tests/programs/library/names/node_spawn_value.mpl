@@ -1,6 +1,6 @@
 from Node import spawn_link
 
-# What `Node.spawn` takes depends on the actor: it can only be called.
+# The signature of `Node.spawn` depends on the actor, so it cannot be used as a value.
 actor idle() do
   receive do
     _ -> ()

@@ -1,4 +1,4 @@
-# A pipe means what the direct call means.
+# A pipe resolves names in the same way as a direct call.
 fn main() do
   let m = Map.new()
     |> Map.put("a", 1)

@@ -1,4 +1,4 @@
-# A program's own functions come before those of the prelude and the flat names.
+# User-defined functions shadow the prelude and the flat standard library names.
 fn map(n) = n * 2
 
 fn head(text :: String) -> String = "head of ${text}"

@@ -1,4 +1,4 @@
-# The fields of the library's own struct, also through a parameter.
+# Field access on a standard library struct, directly and through a parameter.
 fn field(s) = s.mode
 
 fn main() do

@@ -1,4 +1,4 @@
-# Functions of numbers, as functions, methods and values.
+# Numeric functions, used as functions, methods and values.
 fn price(x) = x.format(2)
 
 fn main() do

@@ -1,4 +1,4 @@
-# A process that has called `seed` gets the same numbers in every run, whatever others do.
+# A process that has called `seed` produces the same numbers in every run, regardless of others.
 fn draw() = (0..5).map(fn _ -> Random.int(1..7) end)
 
 fn play(seed :: Int) -> List<Int> do

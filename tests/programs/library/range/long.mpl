@@ -1,4 +1,4 @@
-# The length of a range is an Int, whatever its ends are.
+# The length of a range is always an Int, even for extreme bounds.
 fn least() -> Int = 9223372036854775807 + 1
 
 fn main() do

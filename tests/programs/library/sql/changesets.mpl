@@ -20,18 +20,18 @@ fn number(text :: String, gt, lt, gte, lte) do
 end
 
 fn main() do
-  # Allowed fields only, in their order.
+  # Only allowed fields are included, in the order in which they are listed.
   let changes = edit(%{"admin" => "true", "name" => "Bo", "age" => "7"})
   println(
     "${Changeset.changes(changes)} ${Changeset.valid(changes)} ${Changeset.get_change(changes, :age)}|${Changeset.get_change(changes, :town)}|"
   )
 
-  # What is there already counts, unless it is to be emptied.
+  # An existing value satisfies the requirement, unless the change clears it.
   println(
     "${Changeset.errors(edit(%{"town" => ""}) |> Changeset.validate_required([:name, :town, :age]))}"
   )
 
-  # The first error of a field stays, and later checks still run.
+  # The first error for a field is retained, and later checks still run.
   let checked = edit(%{"name" => "Zoë", "town" => "x", "age" => "old"})
     |> Changeset.validate_length(:name, 4, -1)
     |> Changeset.validate_format(:name, "@")
@@ -59,7 +59,7 @@ fn main() do
   println(number("3.5", -1, -1, -1, -1))
   println("[${number("3", 2, 4, 3, 3)}]")
 
-  # Texts become what the columns hold.
+  # Strings are cast to the column types.
   println(
     "${Changeset.changes(typed(%{"age" => " +07 ", "height" => "1.50", "member" => "YES", "name" => " x "}))}"
   )

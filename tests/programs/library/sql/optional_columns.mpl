@@ -1,4 +1,4 @@
-# Input for columns that may be empty, and for exact numbers: what is accepted can be read afterwards.
+# Casting input for nullable and Decimal columns. Every accepted value can be read back.
 
 struct Tea do
   id :: Int
@@ -63,7 +63,7 @@ fn main() do
   let _ = Repo.insert_changeset(pool, "teas", full)
   show(pool)?
 
-  # No value passes all checks but one.
+  # An empty value passes every check except the one for required fields.
   let emptied = typed(%{"grams" => " ", "rating" => "", "organic" => "", "note" => Sql.null()})
     |> Changeset.validate_number(:grams, 0, -1, -1, -1)
     |> Changeset.validate_length(:note, 3, -1)

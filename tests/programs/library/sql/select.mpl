@@ -32,12 +32,12 @@ fn main() do
     "${i() |> Query.where_sub(:pid, Query.from("p") |> Query.select(["id"]) |> Query.where(:org, "z"))}"
   )
 
-  # A sub-query is complete, and its values are counted where it stands.
+  # A subquery is rendered in full, and its parameters are numbered at its position.
   println(
     "${i() |> Query.where(:a, "0") |> Query.where_sub(:pid, filtered()) |> Query.where(:b, "7")}"
   )
 
-  # All operators; nothing is in no list.
+  # All operators. `IN` with an empty list matches nothing.
   let compare = fn op -> Query.where_op(i(), :f, op, "v") end
   for op in [:eq, :neq, :lt, :gt, :lte, :gte, :like, :ilike] do
     println("${compare(op)}")
@@ -46,7 +46,7 @@ fn main() do
     "${i() |> Query.where_in(:f, []) |> Query.where_not_in(:f, []) |> Query.where_not_null(:g)}"
   )
 
-  # Clauses come in one order, whatever that of the calls.
+  # Clauses are rendered in a fixed order, regardless of the order of the calls.
   println(
     "${i() |> Query.offset(3) |> Query.fragment("FOR ? UPDATE", ["f"]) |> Query.having("n <", "h") |> Query.group_by_raw("x") |> Query.order_by_raw("r") |> Query.order_by(:s, :asc) |> Query.where(:w, "w") |> Query.select_expr(Expr.value("s")) |> Query.join(:right, "j", "true") |> Query.join(:inner, "k", "true") |> Query.limit(2)}"
   )
@@ -55,7 +55,7 @@ fn main() do
     "${i() |> Query.select(["x"]) |> Query.select_count() |> Query.select(["issues.id"]) |> Query.select_raw(["a AS b"]) |> Query.select_count_field(:f) |> Query.select_avg(:f) |> Query.select_min(:f) |> Query.select_max(:f) |> Query.select_count() |> Query.select_exprs([Expr.column("t.*"), Expr.null()])}"
   )
 
-  # Placeholders of the program's own SQL.
+  # Placeholders in raw SQL fragments.
   println(
     "${i() |> Query.where(:a, "1") |> Query.where_raw("b = ? AND c = ? AND d ?? 'k?' AND \"e?\" = 'it''s $1'", ["2", "3"])}"
   )

@@ -1,4 +1,4 @@
-# What texts consist of, as functions and as methods.
+# Splitting strings into their components, with functions and with methods.
 fn report(text) do
   for line in text.lines() do
     let words = line.words()

@@ -1,4 +1,4 @@
-# Length and position count Unicode scalar values; case mapping is the full one.
+# Lengths and positions count Unicode scalar values. Case conversion uses full case mapping.
 fn main() do
   println(
     "${String.length("")} ${String.length("héllo")} ${String.length("👍🏽")} ${String.length("é")}"

@@ -1,4 +1,4 @@
-# Components keep their types in generic functions, and where the functions are values.
+# Tuple components retain their types in generic functions and in function values.
 
 fn swap(p) = (Tuple.second(p), Tuple.first(p))
 

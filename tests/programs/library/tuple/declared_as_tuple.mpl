@@ -1,4 +1,4 @@
-# A parameter that is declared as Tuple takes every tuple, and its components have their types.
+# A parameter declared as Tuple accepts any tuple, and the components retain their types.
 
 fn first(t :: Tuple) = Tuple.first(t)
 

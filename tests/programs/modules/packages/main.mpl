@@ -1,5 +1,5 @@
-# Modules of installed packages have names relative to their package's directory. The package's
-# own main.mpl is left out, and so is what the project has itself.
+# Module names in an installed package are relative to the package's directory. The package's own
+# main.mpl is excluded, as are modules that the project also defines.
 import Shapes.Area
 import Helper
 from Text import shout

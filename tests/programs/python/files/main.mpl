@@ -1,4 +1,4 @@
-# Python files beside the program, and keyword arguments by a map.
+# Python files next to the program, and keyword arguments passed as a map.
 import Shapes.Round
 
 @python("plot.draw(x, **options)", :here) fn draw(x :: Int, options :: Map<String, Int>) -> String

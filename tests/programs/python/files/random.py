@@ -1,3 +1,3 @@
-"""Not the one of the standard library, which everybody else needs."""
+"""A module that must not shadow the standard library's `random` for other code."""
 
 raise AssertionError

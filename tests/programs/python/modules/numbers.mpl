@@ -1,4 +1,4 @@
-# Types and functions of Python that other modules use.
+# Python types and functions that other modules use.
 
 @python("fractions.Fraction") pub type Fraction
 @python("fractions.Fraction", :here) pub fn fraction(n :: Int, m :: Int) -> Fraction

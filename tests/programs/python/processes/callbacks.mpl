@@ -1,4 +1,4 @@
-# Functions given to Python run in the process that made the call, and only while it lasts.
+# Callbacks passed to Python run in the calling process, and only for the duration of the call.
 
 @python("callers.apply") fn apply(f :: Fun(Int) -> Bool, count :: Int) -> List<Bool>
 @python("callers.apply") fn ask(f :: Fun(Int) -> String, count :: Int) -> List<String>

@@ -1,4 +1,4 @@
-"""Python code that calls back, keeps what it is given, and sends."""
+"""Python code that invokes callbacks, stores its arguments and sends messages."""
 
 import asyncio
 import queue
@@ -11,7 +11,7 @@ def apply(function, count):
 
 
 def later(function):
-    """What comes of a call from a thread of our own."""
+    """Return the outcome of calling the function from a separate thread."""
     found = []
 
     def call():
@@ -27,7 +27,7 @@ def later(function):
 
 
 def count_down(process):
-    """Returns at once, and sends from a thread."""
+    """Return immediately and send from a background thread."""
 
     def send():
         for n in range(3):
@@ -40,7 +40,7 @@ _exits = queue.Queue()
 
 
 class Noted:
-    """A context manager that remembers how it was left."""
+    """A context manager that records how it was exited."""
 
     def __enter__(self):
         return 1
@@ -50,7 +50,7 @@ class Noted:
 
 
 def left_after():
-    """What the last manager was left after; waits until one is."""
+    """Wait for a context manager to exit, and return the cause of its exit."""
     return _exits.get(timeout=30)
 
 
@@ -58,12 +58,12 @@ barrier = threading.Barrier(101, timeout=60)
 
 
 def give_up(reason: str) -> None:
-    """Fail with what is no Exception."""
+    """Raise `CancelledError`, which is not a subclass of `Exception`."""
     raise asyncio.CancelledError(reason)
 
 
 async def leave_together(status: object) -> None:
-    """End the program from a task of asyncio's."""
+    """Exit the program from an asyncio task."""
     async with asyncio.TaskGroup() as group:
         group.create_task(_leave(status))
 
@@ -73,9 +73,9 @@ async def _leave(status: object) -> None:
 
 
 class Odd(BaseException):
-    """No Exception, and none of Python's own either."""
+    """A user-defined exception that is not a subclass of `Exception`."""
 
 
 async def be_odd() -> None:
-    """Fail with one."""
+    """Raise `Odd`."""
     raise Odd("odd")

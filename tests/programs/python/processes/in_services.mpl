@@ -1,5 +1,5 @@
-# A service whose state has an object of Python's makes it in its own process, so that the handlers meet it in the
-# thread that it was made in.
+# A service whose state holds a Python object creates it in its own process, so the handlers use the
+# object on the thread that created it.
 
 @python("sqlite3.Connection") type Db
 

@@ -1,4 +1,4 @@
-# Whoever waits for Python code is killed at once, and the end of the program waits for no thread.
+# A process blocked in Python code is killed immediately, and program exit waits for no thread.
 
 @python("workers.wait_for_ever") fn wait_for_ever()
 @python("workers.nap", :asyncio) fn nap()

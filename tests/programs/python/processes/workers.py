@@ -45,5 +45,5 @@ async def nap():
 
 
 def how_it_ended():
-    """What the last one to end has told; waits until one has."""
+    """Wait for a worker to exit, and return the value that it reported."""
     return ended.get(timeout=30)

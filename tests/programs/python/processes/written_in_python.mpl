@@ -1,4 +1,4 @@
-# Async functions of Python as processes: spawned, sent to, supervised.
+# Python async functions as processes: spawning, messaging and supervision.
 
 @python("workers.doubler", :trio) fn doubler(name :: String)
 @python("workers.echo", :trio) fn echo()
@@ -21,7 +21,7 @@ supervisor Fleet do
   end
 end
 
-# The next incarnation, once the last one has ended.
+# Returns the restarted process after the old one has exited.
 fn restarted(old :: Pid) -> Pid do
   let now = Process.whereis("doubler")
   if now == old || now == Process.whereis("nobody") do

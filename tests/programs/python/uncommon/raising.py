@@ -1,4 +1,4 @@
-"""Exceptions that mean something to generators and tasks, or are no `Exception`."""
+"""Exceptions that are special to generators and tasks, or do not subclass `Exception`."""
 
 import asyncio
 

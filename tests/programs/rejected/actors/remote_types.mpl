@@ -1,4 +1,4 @@
-# What a generic function has to know of its types besides the values is not sent to other nodes.
+# The run-time type information that a generic function needs cannot be sent to other nodes.
 
 fn text(x) = Json.encode([x])
 

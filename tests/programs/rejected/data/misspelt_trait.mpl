@@ -1,4 +1,4 @@
-# A misspelt trait is derived as the one that is meant, so that it is reported once.
+# A misspelt trait is treated as the intended one, so the error is reported only once.
 struct Point do
   x :: Int
 end deriving(Jsn, Eq)

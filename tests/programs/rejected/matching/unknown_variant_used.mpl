@@ -1,4 +1,4 @@
-# What an unknown variant would bind is not undefined as well.
+# Names bound by an unknown variant are not also reported as undefined.
 type Color do
   Red
   Green

@@ -1,4 +1,4 @@
-# What cannot stand in a declaration of Python code.
+# Constructs that are not allowed in a `@python` declaration.
 
 @python("lambda x: x") fn has_a_body() -> Int
 @python("1 +") fn has_an_end() -> Int

@@ -1,4 +1,4 @@
-# What a function asks of its parameter's type is checked where the type becomes known.
+# Inferred bounds on a parameter's type are checked at the point where the type becomes known.
 struct Opaque do
   x :: Int
 end deriving()

@@ -1,5 +1,5 @@
-# A top-level `let` needs a later one: through a closure, a function as a value, and impls that the
-# library calls.
+# A top-level `let` depends on a later one through a closure, a function value, or an impl that the
+# standard library calls.
 struct P do
   x :: Int
 end deriving(Debug)
@@ -26,7 +26,7 @@ let called = closure()
 let other = reads
 let renamed = other(1)
 
-# These are fine: nothing calls what they hold.
+# These are valid, because the functions they hold are never called.
 let kept = keep(fn -> late end)
 let table = %{"a" => reads}
 let lazy = [1, 2] |> Iter.from |> Iter.map(reads)

@@ -1,4 +1,4 @@
-# Parameters have one type inside their function; only a `let` or a finished function has many.
+# Parameters are monomorphic. Only `let` bindings and fully inferred functions are generalized.
 fn use_twice(f) = (f(1), f("a"))
 
 fn wrapped(p) do

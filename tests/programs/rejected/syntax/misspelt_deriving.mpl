@@ -1,4 +1,4 @@
-# Whatever stands for `deriving` is the one mistake: uses of what it derives are right.
+# A misspelt `deriving` is the only error. Uses of the derived traits are accepted.
 struct Point do
   x :: Int
 end derivng(Json, Eq)

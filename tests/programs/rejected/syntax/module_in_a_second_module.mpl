@@ -1,4 +1,4 @@
-# A module of a name that is taken is read too, with what is in it.
+# A module with a duplicate name is still checked, including its contents.
 module A do
   pub fn one() = 1
 end

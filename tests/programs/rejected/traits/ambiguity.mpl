@@ -1,4 +1,4 @@
-# More than one trait, or more than one impl, could be meant.
+# Ambiguous calls: more than one trait or impl applies.
 interface Left do
   fn go(self) -> Int
   fn make() -> Self
@@ -33,7 +33,7 @@ end
 impl Into2<String> for P do
   fn give(self) = "1"
 end
-fn unknown(x) = x.go()  # Whatever has one: the uses decide.
+fn unknown(x) = x.go()  # The uses determine the receiver's type.
 fn main() do
   let p = P { x: 1 }
   p.go()

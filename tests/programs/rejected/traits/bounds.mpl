@@ -1,4 +1,4 @@
-# Bounds that are not met: in calls, through names, as arguments, in pipes, and on parts.
+# Unsatisfied bounds in calls, aliases, arguments, pipes and component types.
 interface Shape do
   fn area(self) -> Int
 end

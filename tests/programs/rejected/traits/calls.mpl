@@ -1,4 +1,4 @@
-# Wrong calls of methods, and names of interfaces in wrong places.
+# Invalid method calls, and interface names in invalid positions.
 interface Shape do
   fn area(self) -> Int
   fn grow(self, by :: Int) -> Self

@@ -1,4 +1,4 @@
-# Conversions that no impl provides, or too many.
+# Conversions with no matching impl, or with more than one.
 struct P do
   x :: Int
 end

@@ -1,4 +1,4 @@
-# Wrong headers, names and members of interfaces and impls.
+# Invalid headers, names and members in interfaces and impls.
 interface A<T> do
   type Item
   type Item

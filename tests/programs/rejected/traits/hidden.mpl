@@ -1,4 +1,4 @@
-# Types that a generic function needs and nothing tells.
+# Type arguments that a generic function needs but that cannot be inferred.
 interface Monoid do
   fn zero() -> Self
   fn plus(self, other :: Self) -> Self

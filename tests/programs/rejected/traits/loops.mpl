@@ -1,4 +1,4 @@
-# Types that cannot be gone through, and impls of Iterable that contradict themselves.
+# Types that are not iterable, and inconsistent impls of Iterable.
 struct Nothing do
   x :: Int
 end

@@ -1,4 +1,4 @@
-# Bounds of methods, and of the types that impls are for, where they are not met.
+# Unsatisfied bounds on methods and on the types that impls are defined for.
 interface Score do
   fn score(self) -> Int
 end

@@ -1,4 +1,4 @@
-# Operators without an impl, and the types that impls give.
+# Operators without an impl, and the result types of operator impls.
 struct Money do
   cents :: Int
 end deriving()

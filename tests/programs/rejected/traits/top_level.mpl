@@ -1,4 +1,4 @@
-# Top-level values that reach a later one through methods, operators and text forms.
+# Top-level values that depend on a later one through methods, operators or string conversion.
 interface Shape do
   fn area(self) -> Int
   fn twice(self) -> Int do self.area() * factor end

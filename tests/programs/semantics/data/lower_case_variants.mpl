@@ -1,4 +1,4 @@
-# Variants may have lower-case names; patterns then name them with their type.
+# Variants may have lower-case names. Patterns must then qualify them with their type.
 type Mode do
   fast
   slow(Int)

@@ -1,4 +1,4 @@
-# A struct may have the name of a library type; the module of that name stays reachable.
+# A struct may be named like a standard library type. The module of that name stays accessible.
 struct List do
   x :: Int
 end

@@ -1,4 +1,4 @@
-# A user's own Option-like type shadows the built-in variants by the rule "the later one wins".
+# A user-defined Option-like type shadows the built-in variants, because later definitions win.
 type Maybe do
   Some(Int)
   Nothing

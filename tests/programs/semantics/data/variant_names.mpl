@@ -1,4 +1,4 @@
-# A later sum type's variant wins; the qualified form is unambiguous; variants beat locals.
+# A later type's variant wins, a qualified name is unambiguous, and variants win over locals.
 type A do
   Same
   Mine(Int)

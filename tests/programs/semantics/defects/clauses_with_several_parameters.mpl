@@ -1,4 +1,4 @@
-# All parameters are tested and bind; nothing is exhaustive by accident.
+# Every parameter is matched and bound, and no clause is accidentally treated as exhaustive.
 fn kind("get", Some(n), h :: Int) = "get ${n} ${h}"
 fn kind("get", None, 0) = "get nothing"
 fn kind(_, Some(1 | 2), _) = "small"

@@ -1,4 +1,4 @@
-# A failed guard on a name goes on with the next pattern, in `case`, clauses and closures.
+# A failed guard on a variable falls through to the next pattern in `case`, clauses and closures.
 fn by_case(x) do
   case x do
     n when n > 10 -> "big"

@@ -1,4 +1,4 @@
-# Equality, order and text of values that contain collections, options and sums.
+# Equality, ordering and string conversion of values with collections, options and sum types.
 type Color do
   Red
   Custom(List<Int>)

@@ -1,4 +1,4 @@
-# Precedence and association of all operators together.
+# Precedence and associativity of all operators in combination.
 fn main() do
   println(
     "${2 + 3 * 4} ${2 * 3 + 4 * 5 - 6 / 2} ${10 - 3 - 2} ${100 / 5 / 2} ${17 % 5 * 2} ${-2 * -3}"

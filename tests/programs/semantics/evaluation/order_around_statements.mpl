@@ -1,4 +1,4 @@
-# The order stays when later operands are blocks, cases, tries or early returns.
+# Evaluation order is preserved when later operands are blocks, cases, `?` or early returns.
 fn say(text, value) do
   print("${text} ")
   value

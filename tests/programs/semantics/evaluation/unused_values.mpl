@@ -1,4 +1,4 @@
-# Where nobody uses a value, the types of branches need not agree.
+# When a value is unused, its branches may have different types.
 fn greet(c :: Bool) -> () do
   for x in [1, 2] do
     if c do

@@ -1,4 +1,4 @@
-# Values of any depth are compared, shown, hashed and dropped without a traceback.
+# Values of any depth can be compared, printed, hashed and freed without a traceback.
 type Chain do
   End
   Link(Int, Chain)

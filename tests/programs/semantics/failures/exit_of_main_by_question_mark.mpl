@@ -1,4 +1,4 @@
-# An early return of an `Err` in main ends the program with that error.
+# An early return of an `Err` from main exits the program with that error.
 fn parse(text) -> Int ! String do
   case String.to_int(text) do
     Some(n) -> Ok(n)

@@ -1,4 +1,4 @@
-# A library function that fails inside a callback is reported where the program calls it.
+# A standard library panic inside a callback is reported at the call site in the program.
 fn halve(xs) do
   List.map(xs, fn x ->
     let h = 12 / x

@@ -1,4 +1,4 @@
-# A failure ends only the actor; others and main go on.
+# A panic terminates only the actor. Main and the other actors continue.
 actor worker(parent :: Pid) do
   receive do
     n -> send(parent, 100 / n)

@@ -1,4 +1,4 @@
-# Recursion that is no tail call goes 100,000 deep, through closures and library functions less.
+# Non-tail recursion reaches a depth of 100,000, or less through closures and library functions.
 type Chain do
   End
   Link(Int, Chain)

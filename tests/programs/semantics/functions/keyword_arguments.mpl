@@ -1,4 +1,4 @@
-# Keyword arguments are one map at the end.
+# Keyword arguments are collected into one map, which is passed last.
 fn configure(name, options) = "${name}: ${options}"
 
 fn only(options :: Map<String, Int>) -> Int = Map.size(options)

@@ -1,4 +1,4 @@
-# Local functions are told apart by their number of parameters too.
+# Local functions can also be overloaded by arity.
 fn total(xs) do
   fn go([], acc) = acc
   fn go(xs, acc) do

@@ -1,4 +1,4 @@
-# A closure gets at itself only through a parameter or a named function.
+# A closure can refer to itself only through a parameter or a named function.
 fn fix(f) do
   fn again(x) = f(again, x)
   again

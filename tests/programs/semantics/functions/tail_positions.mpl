@@ -1,4 +1,4 @@
-# Self calls in every tail position are loops; all new arguments are known before any changes.
+# Self calls in every tail position become loops. All arguments are evaluated before rebinding.
 
 struct Counter do
   left :: Int

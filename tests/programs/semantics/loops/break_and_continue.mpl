@@ -1,4 +1,4 @@
-# The innermost loop is meant; what was collected before a break is the value.
+# `break` and `continue` apply to the innermost loop, which returns the items collected so far.
 fn main() do
   let grid = for i in 0..4 do
     if i == 1 do

@@ -1,4 +1,4 @@
-# The source of a loop is evaluated once, whatever it is; values of the body may be of any type.
+# The iterable of a loop is evaluated exactly once. The body may produce values of any type.
 fn noisy(xs) do
   print("source ")
   xs

@@ -1,4 +1,4 @@
-# Bare, applied, qualified; payloads ignored by a bare name; upper-case names are constructors.
+# Bare, applied and qualified constructors. A bare one ignores payloads. Upper case means variant.
 type Shape do
   Circle(Float)
   Rect(w :: Float, h :: Float)

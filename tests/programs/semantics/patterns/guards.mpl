@@ -1,4 +1,4 @@
-# A failed guard goes on with the next arm, whatever its pattern.
+# A failed guard falls through to the next arm, regardless of that arm's pattern.
 fn pick(n) do
   case n do
     n when n > 10 -> "big ${n}"

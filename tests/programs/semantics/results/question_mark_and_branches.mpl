@@ -1,4 +1,4 @@
-# Behind a `?` each branch at the end of a function is an end of it, and one that is () counts as Ok(()).
+# After a `?`, each final branch is a return point, and a branch of type () counts as Ok(()).
 fn number(text :: String) -> Int ! String do
   case String.to_int(text) do
     Some(n) -> Ok(n)

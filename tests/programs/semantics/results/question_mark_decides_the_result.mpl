@@ -1,4 +1,4 @@
-# Where no result type is declared, a `?` makes the function give an Option or a Result.
+# Without a declared return type, a `?` makes the function return an Option or a Result.
 struct Problem do
   why :: String
 end deriving(Debug)

@@ -1,4 +1,4 @@
-# Before the type of `o` is known, the function's result says what `o?` takes apart.
+# If the type of `o` is not yet known, the function's return type determines what `o?` unwraps.
 fn declared(o) -> Int? do
   Some(o? + 1)
 end

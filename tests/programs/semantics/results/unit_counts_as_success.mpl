@@ -1,4 +1,4 @@
-# Where the result is declared as ()!E or ()?, an end that is () counts as Ok(()) or Some(()).
+# If the return type is declared as ()!E or ()?, a final () counts as Ok(()) or Some(()).
 fn number(text :: String) -> Int ! String do
   case String.to_int(text) do
     Some(n) -> Ok(n)

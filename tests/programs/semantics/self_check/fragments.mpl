@@ -1,4 +1,4 @@
-# The facts of the specification's own table.
+# Short conformance checks for the core language.
 struct Cell<T> do
   item :: T
 end deriving(Display)

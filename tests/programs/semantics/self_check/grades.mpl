@@ -1,4 +1,4 @@
-# The example of the section on matching, and that on `?`.
+# Examples of pattern matching and of `?`.
 struct AppErr do
   why :: String
 end

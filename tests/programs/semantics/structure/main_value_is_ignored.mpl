@@ -1,4 +1,4 @@
-# Whatever main gives, a normal end has status 0.
+# A normal exit has status 0, regardless of the value that main returns.
 fn main() -> Int do
   println("done")
   17

@@ -1,4 +1,4 @@
-# Functions are told apart by name and number of parameters, public or not.
+# Public and private functions are distinguished by name and arity.
 pub fn area(side) = side * side
 pub fn area(w, h) = w * h
 

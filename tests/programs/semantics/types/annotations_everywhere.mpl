@@ -1,4 +1,4 @@
-# Annotations count in every position and are never coercions.
+# Annotations are checked in every position and never coerce a value.
 struct Box<T> do
   item :: T
 end

@@ -1,4 +1,4 @@
-# `compare` and the comparison operators on every type with an order.
+# `compare` and the comparison operators on every ordered type.
 struct Version do
   major :: Int
   minor :: Int

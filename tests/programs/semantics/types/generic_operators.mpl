@@ -1,4 +1,4 @@
-# Functions whose operand types stay open work for every type that has the operator.
+# Functions with generic operands work for every type that supports the operator.
 fn add(a, b) = a + b
 
 fn sub(a, b) = a - b

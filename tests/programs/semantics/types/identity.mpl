@@ -1,4 +1,4 @@
-# Untyped Pid agrees with every Pid, the library's Tuple with every tuple, Json with String, Never with all.
+# Untyped Pid unifies with any Pid, Tuple with any tuple, Json with String, Never with any type.
 struct A do
   x :: Int
 end

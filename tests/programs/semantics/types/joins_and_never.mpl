@@ -1,4 +1,4 @@
-# `return`, `break` and `continue` have type Never, which gives way to the other branches.
+# `return`, `break` and `continue` have type Never, so the other branches determine the type.
 fn first_positive(xs) -> Int do
   for x in xs do
     if x > 0 do

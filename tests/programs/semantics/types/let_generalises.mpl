@@ -1,4 +1,4 @@
-# Every `let` generalises, with the sound rule: what is free in the scope stays one type.
+# Every `let` is generalized, but type variables that are free in the scope stay monomorphic.
 fn main() do
   let empty = []
   println("${List.append(empty, 1)} ${List.append(empty, "a")}")

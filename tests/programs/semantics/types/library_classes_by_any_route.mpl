@@ -1,4 +1,4 @@
-# A program may use a library type through its module, an impl, and literals at once.
+# A program may use a standard library type through its module, an impl and literals together.
 interface Sized do
   fn measure(self) -> Int
 end

@@ -1,4 +1,4 @@
-# A method or a field that is a function, called on a value whose type is a parameter.
+# Calling a method or a function-valued field on a value whose type is a type parameter.
 struct Label do
   name :: String
 end

@@ -1,4 +1,4 @@
-# Functions in blocks are general in the types of receivers that nothing tells.
+# Local functions are generic in receiver types that are otherwise unconstrained.
 
 interface Get do
   type Item

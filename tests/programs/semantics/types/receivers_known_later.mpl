@@ -1,4 +1,4 @@
-# A field or a module function of a value whose type is found only later.
+# A field or module function on a receiver whose type is inferred only later.
 struct User do
   name :: String
   age :: Int

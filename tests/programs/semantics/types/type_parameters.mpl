@@ -1,4 +1,4 @@
-# Declared type parameters stand for types at every depth.
+# Declared type parameters can be used at any nesting depth in a type.
 fn swap<A, B>(pair :: (A, B)) -> (B, A) do
   let (a, b) = pair
   (b, a)

@@ -1,4 +1,4 @@
-# Nothing that is built from a value changes it.
+# Values are immutable: deriving a new value never changes the original.
 struct Account do
   balance :: Int
   log :: List<String>

@@ -1,5 +1,5 @@
-# A NaN is equal to nothing, not to itself either, and so is every value with one in it, however
-# it is compared.
+# NaN is not equal to anything, including itself. The same applies to every value that contains a
+# NaN, for every kind of comparison.
 
 struct Point do
   x :: Float

@@ -1,4 +1,4 @@
-# Bool, Int and Float never meet in a container, whatever Python thinks of `1 == True`.
+# Bool, Int and Float stay distinct in containers, although `1 == True` in Python.
 fn same(a, b) = a == b
 
 fn main() do

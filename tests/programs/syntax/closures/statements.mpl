@@ -1,4 +1,4 @@
-# Where a closure may stand, and what follows its `end`.
+# Positions where a closure may appear, and the tokens that may follow its `end`.
 fn apply(f, x) = f(x)
 
 fn adder() do

@@ -1,4 +1,4 @@
-# `@cluster` functions are plain functions where they are.
+# `@cluster` functions behave like ordinary functions when they are called locally.
 @cluster
 pub fn sync() = "synced"
 

@@ -1,4 +1,4 @@
-# Everything that a parameter may be, in functions with several clauses.
+# Every kind of parameter pattern in multi-clause functions.
 type Shape do
   Disc(Int)
   Box(width :: Int, height :: Int)

@@ -1,4 +1,4 @@
-# An upper-case name of a variant is the variant, wherever a pattern may stand.
+# An upper-case variant name refers to the variant in every pattern position.
 type Light do
   Red
   Green

@@ -1,4 +1,4 @@
-# A single clause may take its argument apart, and may refuse it.
+# A single clause may destructure its argument, and may fail to match.
 fn first((a, _)) = a
 
 fn name(Some(text)) do

@@ -1,4 +1,4 @@
-# A function inside a block sees the block's names, and itself.
+# A local function can refer to itself and to the names in its block.
 fn count(limit :: Int) -> Int do
   let step = 2
   fn go(n) when n >= limit = n

@@ -1,4 +1,4 @@
-# Names are Unicode; `?` and `!` never belong to them; contextual words are ordinary names.
+# Names may use Unicode but never include `?` or `!`. Contextual keywords are ordinary names.
 fn größe(x² :: Int) -> Int = x² * x²
 
 fn table(as, deriving) = as + deriving

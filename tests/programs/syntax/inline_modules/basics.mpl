@@ -1,4 +1,4 @@
-# Modules inside a file: public members through the module's name, everything inside freely.
+# Inline modules: public members are accessed by qualified name. Inside, all members are visible.
 import Math
 
 module Shapes do

@@ -1,5 +1,5 @@
-# A module, type or service that is called like a module of the library hides only what it
-# defines itself.
+# A module, type or service named like a standard library module shadows only the members that it
+# defines.
 module Shop do
   pub type List do
     Empty

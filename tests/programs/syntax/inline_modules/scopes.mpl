@@ -1,4 +1,4 @@
-# Names are looked for from the inside out.
+# Names are resolved from the innermost scope outward.
 let level = "file"
 fn name() = "file's name"
 type Mark do

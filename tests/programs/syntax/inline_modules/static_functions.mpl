@@ -1,4 +1,4 @@
-# Functions of types that stand in blocks and inline modules, and of types with lower-case names.
+# Static functions of types in blocks and inline modules, and of types with lower-case names.
 interface Maker do
   fn make() -> Self
 end

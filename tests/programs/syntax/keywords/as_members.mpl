@@ -1,4 +1,4 @@
-# After a dot some keywords are names; elsewhere they never are.
+# Some keywords are valid names after a dot, but nowhere else.
 struct Words do
   from :: Int
   test :: Int

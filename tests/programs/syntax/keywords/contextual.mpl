@@ -1,4 +1,4 @@
-# Words with a role in one place are plain names everywhere else.
+# Contextual keywords are ordinary names outside their context.
 
 struct Plan do
   from :: Int

@@ -1,4 +1,4 @@
-# Top-level values are there before `main`, in the order in which they are written.
+# Top-level values are initialized before `main`, in source order.
 let base = 10
 let (low, high) = (base - 1, base + 1)
 let table = %{"a" => low}

@@ -1,4 +1,4 @@
-# An interpolation is like one character of text: no blank beside it is lost.
+# An interpolation counts as one character of text, so adjacent whitespace is preserved.
 fn show(text) = println("[" <> text <> "]")
 
 fn main() do

@@ -1,4 +1,4 @@
-# Every heredoc stands between brackets, so that blanks can be seen.
+# Every heredoc is printed between brackets, so that whitespace is visible.
 fn show(text) = println("[" <> text <> "]")
 
 fn main() do

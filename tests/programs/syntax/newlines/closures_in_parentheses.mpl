@@ -1,4 +1,4 @@
-# A `do … end` or closure inside parentheses keeps its own lines.
+# Newlines remain significant in a `do … end` block or closure inside parentheses.
 fn each(items, f) do
   for item in items do
     f(item)

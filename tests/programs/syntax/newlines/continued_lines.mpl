@@ -1,4 +1,4 @@
-# Every place at which a line may end with the statement going on.
+# Every position at which a statement may continue on the next line.
 fn area(w, h) =
   w * h
 

@@ -1,4 +1,4 @@
-# Operators are read as long as they can be, blanks or not.
+# Operators are lexed by longest match, with or without surrounding whitespace.
 
 fn List_of(xs :: List<List<Int>>) = xs
 

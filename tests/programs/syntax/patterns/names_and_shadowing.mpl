@@ -9,7 +9,7 @@ fn main() do
     x -> println("inner ${x}")
   end
   println("outer ${x}")
-  # An upper-case name of a variant is the variant, a lower-case one always a new name.
+  # An upper-case variant name matches the variant. A lower-case name always binds a new variable.
   let red = Red
   case Dim(3) do
     Red -> println("red")

@@ -1,4 +1,4 @@
-# A field without a type holds anything; each value of the struct has its own types for them.
+# An unannotated field accepts any type, and each struct value has its own field types.
 
 struct Pair do a b end deriving(Debug, Eq)
 

@@ -1,4 +1,4 @@
-# Nothing imports this module, but its impls hold everywhere.
+# Nothing imports this module, but its impls apply everywhere.
 import Shapes.Shape
 
 impl Shape for Int do

@@ -1,4 +1,4 @@
-# A default method that uses a static method of Self, one that waits for a message among them.
+# Default methods that use a static method of Self, including one that waits for a message.
 interface Maker do
   fn make(n :: Int) -> Self
   fn label(self) -> String

@@ -1,5 +1,5 @@
-# What a method means for a type does not depend on which other traits have one of that name,
-# whether they are imported or not.
+# Method resolution for a type is not affected by other traits with a method of the same name,
+# whether or not they are imported.
 fn size(x) = x.length()
 
 fn sum(a, b) = a.add(b)

@@ -1,4 +1,4 @@
-# What other modules define is there on all cores, too.
+# Definitions from other modules are available on all cores.
 import Shapes
 from Rates import rate, Rate
 

@@ -1,4 +1,4 @@
-# A failure in an arm is that of the service: it ends, and so does who waits for its answer.
+# A panic in a `receive` arm crashes the service and any caller that is waiting for a reply.
 service Divider do
   call Get() :: Int do |n|
     (n, n)

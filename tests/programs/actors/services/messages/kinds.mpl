@@ -1,5 +1,5 @@
-# A service with a `receive` hears of timers, of processes that it monitors or is linked to, and of
-# whatever is sent to it. What no arm takes is dropped, and the state stays.
+# A service with a `receive` handles timer, monitor, link and ordinary messages. Unmatched messages
+# are dropped and leave the state unchanged.
 type Note do
   Tick(Int)
   Word(String)

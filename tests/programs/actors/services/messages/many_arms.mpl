@@ -1,4 +1,4 @@
-# Arms that share a body, many literals, and parts of messages: what none of them takes leaves the state.
+# Arms with shared bodies, many literals and subpatterns. Unmatched messages preserve the state.
 type Order do
   Pour(String, Int)
   Wash(List<Int>)

@@ -1,5 +1,5 @@
-# Messages, calls and casts are handled one at a time, in the order in which they were sent, also
-# while an arm waits.
+# Messages, calls and casts are handled one at a time in the order they were sent, even when an arm
+# suspends.
 service Book do
   call Read() :: List<Int> do |seen|
     (seen, seen)

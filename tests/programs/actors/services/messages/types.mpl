@@ -1,5 +1,5 @@
-# The pid of a service has the type of the messages that it takes, as that of an actor has; one
-# that hears of ends only may be sent anything. An untyped pid may be sent what no arm takes.
+# A service pid is typed by its messages, like an actor pid. A service that matches only exit
+# notifications accepts any type. An untyped pid accepts messages that match no arm.
 module Watching do
   pub fn more(n) = n + 1
 

@@ -1,4 +1,4 @@
-# What an import inside a module or block brings is known there only.
+# An import inside a module or block is visible only in that scope.
 fn area(n) = "own ${n}"
 
 module Inner do

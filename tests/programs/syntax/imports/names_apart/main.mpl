@@ -1,4 +1,4 @@
-# Modules may define the same names; each keeps its own.
+# Modules may define the same names without conflict.
 import Left
 import Right
 from Right import Mark

@@ -1,9 +1,0 @@
-fn main() do
-  # Each line is a mistake.
-  let a = Decimal.from(1)
-  println("${a / a}")
-  println("${a + 1}")
-  println("${a + 1.5}")
-  println("${a % a}")
-  let c :: Decimal = 3
-end

@@ -1,0 +1,6 @@
+# At end of input, every line read is empty.
+fn main() do
+  println("[${IO.read_line()}] [${IO.read_line()}]")
+  IO.eprintln("to standard error")
+  IO.puts("done")
+end
