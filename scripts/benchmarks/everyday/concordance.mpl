@@ -1,4 +1,4 @@
-# Build a keyword-in-context concordance of the significant words in a text.
+# Build a keyword-in-context concordance of the significant words in a document.
 let vocabulary = "the river of a miller and his daughter ran in old stone bridge to winter market under lantern".words()
 
 let stop_words = Set.from_list(["the", "of", "a", "and", "his", "in", "to", "under"])

@@ -1,4 +1,4 @@
-# Convert a long text to a hex dump that omits repeated lines, and parse it back.
+# Convert a long document to a hex dump that omits repeated lines, and parse it back.
 let per_line = 16
 
 fn record(n :: Int) -> String do

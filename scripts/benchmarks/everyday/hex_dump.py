@@ -1,4 +1,4 @@
-"""Convert a long text to a hex dump that omits repeated lines, and parse it back."""
+"""Convert a long document to a hex dump that omits repeated lines, and parse it back."""
 
 import sys
 from itertools import pairwise

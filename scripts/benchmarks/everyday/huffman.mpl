@@ -1,4 +1,4 @@
-# Compress and decompress a text with Huffman coding.
+# Compress and decompress a document with Huffman coding.
 type Tree do
   Leaf(String)
   Branch(Tree, Tree)

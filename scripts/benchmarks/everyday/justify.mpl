@@ -1,4 +1,4 @@
-# Justify a text to a fixed line width.
+# Justify a document to a fixed line width.
 fn wrapped([], _, line, lines) = lines.append(line)
 fn wrapped((word :: rest), width, line, lines) do
   let longer = if line == "" do

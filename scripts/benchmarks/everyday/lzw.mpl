@@ -1,4 +1,4 @@
-# Compress and decompress a long text with Lempel-Ziv-Welch (LZW).
+# Compress and decompress a long document with Lempel-Ziv-Welch (LZW).
 fn story(size :: Int) -> String do
   let words = "the quick river runs under an old stone bridge and past seven mills".words()
   (0..size).map(fn n -> words.get((n * n + n / 7) % words.length()) end).join(" ")

@@ -1,4 +1,4 @@
-# Build a Markov chain from the word pairs in a text, and generate new text from it.
+# Build a Markov chain from the word pairs in a document, and generate new text from it.
 type Model = Map<(String, String), Map<String, Int>>
 
 fn corpus(size :: Int) -> String do

@@ -1,4 +1,4 @@
-# Compute the Flesch readability score of each paragraph of a text.
+# Compute the Flesch readability score of each paragraph of a document.
 fn sentence(n :: Int) -> String do
   let vocabulary = "we take the little boat across an unusually beautiful lake while everybody considers simple alternatives to rain".words()
   let words = for i in 0..4 + n * 7 % 11 do

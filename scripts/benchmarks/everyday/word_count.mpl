@@ -1,4 +1,4 @@
-# Find the ten most frequent words in a text.
+# Find the ten most frequent words in a document.
 fn text(size :: Int) -> String do
   let words = for n in 0..size do
     "Word${n * n % 997},"

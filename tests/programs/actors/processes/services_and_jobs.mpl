@@ -30,7 +30,7 @@ end
 fn main() do
   let till = Till.start()
   let shop = spawn(Shop)
-  let _ = [Till.peek(till), Till.peek(Supervisor.child(shop, "till"))]  # the service is idle after replying
+  let _ = [Till.peek(till), Till.peek(Supervisor.child(shop, "till"))]  # idle after replying
   show(till)
   show(shop)
   show(Supervisor.child(shop, "till"))
