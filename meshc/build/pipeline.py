@@ -196,12 +196,12 @@ def _infer_all(
 
 def _add_syntax_errors(project: Project, by_module: dict[str, list[Diagnostic]]) -> None:
     """Add the syntax errors to each module's diagnostics, and remove their follow-on errors."""
-    from meshc.syntax.recovery.cascading_errors import without_consequences
+    from meshc.syntax.recovery.cascading_errors import without_cascading_errors
 
     for module in project.modules:
         path = module.source.path
         syntax_errors = [each for each in project.diagnostics if each.source is module.source]
-        by_module[path] = syntax_errors + without_consequences(
+        by_module[path] = syntax_errors + without_cascading_errors(
             module.tree, syntax_errors, by_module[path]
         )
 

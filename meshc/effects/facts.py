@@ -167,7 +167,7 @@ class Collector:
         for definition in service.init:
             self.visit_all(children(definition.clause), facts, {})
         # The helper that runs `init` in the new process drives it as a generator.
-        facts.suspends = facts.suspends or service.begins_apart
+        facts.suspends = facts.suspends or service.init_in_child
         for handler in service.handlers:
             self.facts(handler.client.unit).suspends = handler.definition.kind == "call"
             self.visit(handler.definition.body, self.facts(handler.definition), {})

@@ -20,7 +20,7 @@ from meshc.lower.pyast.liveness import live_before
 from meshc.lower.pyast.rewriting import assigned, is_name, replace
 from meshc.lower.pyast.walking import walk
 
-_LAZY = {"split_at_blanks": "each_word", "split_at_lines": "each_line"}
+_LAZY = {"split_at_whitespace": "each_word", "split_at_lines": "each_line"}
 
 
 def make_splits_lazy(module: ModuleContext, body: Statements) -> None:
@@ -108,7 +108,7 @@ def _lazy(module: ModuleContext, items: ast.expr) -> ast.expr | None:
         case ast.Subscript(inner, ast.Slice(ast.Constant(int()) as count, None, None)) if (
             lazy := _lazy(module, inner)
         ):
-            return call("each_behind", [lazy, count])
+            return call("each_after", [lazy, count])
         case ast.Call(Method(text), [separator]) | ast.Call(_, [text, separator]) if (
             _is_eager_split(items)
         ):

@@ -40,7 +40,7 @@ _TABLES = (
     ),
     *("interpolated", "conversions", "endings", "linked_spawns", "instances"),
 )
-_SETS = ("open_sends", "time_limits", "bodies")
+_SETS = ("open_sends", "timed_calls", "bodies")
 _GROUPED = (tree.FunctionDef, tree.ActorDef, tree.ServiceDef, tree.Let)
 
 Subject = Overload | ActorInfo | ServiceInfo

@@ -95,7 +95,7 @@ class Service:
     Attributes:
         init: The clauses of `init`, or an empty tuple.
         start: The client function that runs `init` and starts the service.
-        begins_apart: Whether `init` runs in the new process. It does if the service receives
+        init_in_child: Whether `init` runs in the new process. It does if the service receives
             messages, or if its state contains Python objects, which belong to the process that
             creates them.
     """
@@ -104,7 +104,7 @@ class Service:
     init: tuple[syntax.FunctionDef, ...]
     start: ClientRef
     handlers: tuple[Handler, ...]
-    begins_apart: bool
+    init_in_child: bool
 
 
 @dataclass(slots=True, eq=False)
@@ -147,7 +147,7 @@ class TypedModule:
         open_sends: The sends whose message type is known only at run time.
         near_sends: The sends whose message contains a Python object, with its class name. They
             cannot go to another node.
-        time_limits: The callees of service calls that have a timeout.
+        timed_calls: The callees of service calls that have a timeout.
         bodies: The HttpResponse expressions that are coerced to their body.
         instances: The type arguments at each use of a generic function.
         foreign: The declared type of each `@python` function.
@@ -180,7 +180,7 @@ class TypedModule:
     linked_spawns: dict[syntax.Call, syntax.Spawn] = field(default_factory=dict)
     open_sends: set[syntax.Send] = field(default_factory=set)
     near_sends: dict[syntax.Send, str] = field(default_factory=dict)
-    time_limits: set[syntax.Expr] = field(default_factory=set)
+    timed_calls: set[syntax.Expr] = field(default_factory=set)
     bodies: set[syntax.Expr] = field(default_factory=set)
     instances: dict[syntax.Node, dict[TVar, Type]] = field(default_factory=dict)
     foreign: dict[syntax.PythonCode, TFun] = field(default_factory=dict)

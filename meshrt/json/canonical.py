@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.json.encode import json_float, json_string
 from meshrt.json.numerals import Numeral, canonical_numeral
-from meshrt.values.collections.chunked import CHUNK_SIZE, joined, sorted_in_pieces
+from meshrt.values.collections.chunked import CHUNK_SIZE, joined, sorted_in_chunks
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -39,7 +39,7 @@ def canonical(tree: Any) -> str:
 
 
 def _large_object(members: dict[str, Any]) -> str:
-    keys = sorted_in_pieces(list(members))
+    keys = sorted_in_chunks(list(members))
     return (
         "{" + joined(lambda key: f"{json_string(key)}:{canonical(members[key])}", keys, ",") + "}"
     )

@@ -97,7 +97,7 @@ class _Mapping:
     def do_some(self) -> Generator[Any, Any, None]:
         """Run about one batch's worth of items locally, and update the cost estimate."""
         known = self.known
-        size = min(int(_BATCH / known.here), job.MOST_AT_ONCE) if known.here else 1
+        size = min(int(_BATCH / known.here), job.MAX_CONCURRENT) if known.here else 1
         first = self.next
         last = self.next = min(first + max(1, size), len(self.items))
         began, due = thread_time(), monotonic() + _BATCH

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.values import NONE, List, Some, Variant, equal, wrap
-from meshrt.values.collections.sorting import place_of
+from meshrt.values.collections.sorting import index_of_extreme
 from meshrt.values.native import is_plain
 
 TYPE_CHECKING = False
@@ -109,10 +109,10 @@ def index_of(items: List, item: Any) -> Variant:
 
     Example: List.index_of(["a", "b", "b"], "b") == Some(1)
     """
-    return Some(at) if (at := place_in(items, item)) >= 0 else NONE
+    return Some(at) if (at := index_in(items, item)) >= 0 else NONE
 
 
-def place_in(items: Any, item: Any) -> int:
+def index_in(items: Any, item: Any) -> int:
     """Return the index of `item` in a Mesh list or a Python list, or -1 if it is absent."""
     if item.__class__ is str or is_plain(item):
         try:
@@ -237,7 +237,7 @@ def least(items: List) -> Variant:
     Example: List.min([3, 1, 2]) == Some(1)
     """
     values = items.to_python()
-    return Some(values[place_of(min, values)]) if values else NONE
+    return Some(values[index_of_extreme(min, values)]) if values else NONE
 
 
 @mesh("List.max", "(List<T>) -> Option<T> where T: Ord")
@@ -251,7 +251,7 @@ def greatest(items: List) -> Variant:
     Example: List.max(["b", "c", "a"]) == Some("c")
     """
     values = items.to_python()
-    return Some(values[place_of(max, values)]) if values else NONE
+    return Some(values[index_of_extreme(max, values)]) if values else NONE
 
 
 @mesh("List.min_by", "(List<T>, (T) -> U) -> Option<T> where U: Ord")
@@ -279,4 +279,4 @@ def greatest_by(items: List, key: Callable[[Any], Any]) -> Variant:
 def _by(items: List, key: Callable[[Any], Any], choose: Callable[[Any], Any]) -> Variant:
     values = items.to_python()
     keys = [key(item) for item in values]
-    return Some(values[place_of(choose, keys)]) if values else NONE
+    return Some(values[index_of_extreme(choose, keys)]) if values else NONE

@@ -12,8 +12,8 @@ from meshrt.std.string_lazy_split import (
     LONG,
     replace_long,
     split_at,
-    split_at_blanks,
     split_at_lines,
+    split_at_whitespace,
 )
 from meshrt.values import NONE, List, Panic, Some, Variant, display
 from meshrt.values.collections.chunked import (
@@ -256,7 +256,7 @@ def words(text: str) -> List:
 
     Example: String.words(" two  words\\n") == ["two", "words"]
     """
-    return List.adopt(split_at_blanks(text))
+    return List.adopt(split_at_whitespace(text))
 
 
 @mesh("String.chars", "(String) -> List<String>")

@@ -40,7 +40,7 @@ def split_at_lines(text: str) -> list[str]:
     return _lines(text) if len(text) <= LONG else _flattened(map(_lines, _parts(text, "\n")))
 
 
-def split_at_blanks(text: str) -> list[str]:
+def split_at_whitespace(text: str) -> list[str]:
     """Return `String.words` as a Python list."""
     return _words(text) if len(text) <= LONG else _flattened(map(_words, _parts(text, WHITE_SPACE)))
 
@@ -73,7 +73,7 @@ def each_word(text: str) -> Iterable[str]:
     return chain.from_iterable(map(_words, _parts(text, WHITE_SPACE)))
 
 
-def each_behind(pieces: Iterable[str], count: int) -> Iterable[str]:
+def each_after(pieces: Iterable[str], count: int) -> Iterable[str]:
     """Apply `List.drop` lazily. The count must not be negative."""
     return islice(pieces, count, None)
 

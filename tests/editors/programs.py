@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.conda_forge import KEPT, Missing, programs
+from tests.support.conda_forge import INSTALL_DIR, Missing, programs
 
 TEXTMATE = ("vscode-textmate@9", "vscode-oniguruma@2")
 
@@ -19,7 +19,7 @@ def neovim() -> str:
     """Return the path of Neovim, from `PATH` or conda-forge. Skip the test if it is unavailable."""
     known = shutil.which("nvim")
     try:
-        return known or str(programs(["nvim"], KEPT / "neovim") / "nvim")
+        return known or str(programs(["nvim"], INSTALL_DIR / "neovim") / "nvim")
     except Missing as reason:
         pytest.skip(f"no Neovim: {reason}")
 
@@ -32,7 +32,7 @@ def treesitter() -> str:
     if shutil.which("cc") is None:
         pytest.skip("Tree-sitter needs a C compiler")
     try:
-        return str(programs(["tree-sitter-cli"], KEPT / "tree-sitter") / "tree-sitter")
+        return str(programs(["tree-sitter-cli"], INSTALL_DIR / "tree-sitter") / "tree-sitter")
     except Missing as reason:
         pytest.skip(f"no Tree-sitter: {reason}")
 
@@ -46,7 +46,7 @@ def code_server() -> Path:
     if "MESH_CODE_SERVER" not in os.environ:
         pytest.skip("this test is slow; set MESH_CODE_SERVER=1 to run it")
     try:
-        return programs(["code-server"], KEPT / "code-server")
+        return programs(["code-server"], INSTALL_DIR / "code-server")
     except Missing as reason:
         pytest.skip(f"no code-server: {reason}")
 
@@ -63,7 +63,7 @@ def packages(name: str, wanted: Sequence[str]) -> Path:
     """
     if shutil.which("node") is None or shutil.which("npm") is None:
         pytest.skip("Node.js is not installed")
-    folder = KEPT / name
+    folder = INSTALL_DIR / name
     complete = folder / ".complete"
     if not complete.exists():
         folder.mkdir(parents=True, exist_ok=True)

@@ -8,7 +8,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from tests.support.conda_forge import KEPT, programs
+from tests.support.conda_forge import INSTALL_DIR, programs
 
 _GLEAM = Path(__file__).parent / "gleam"
 
@@ -24,7 +24,8 @@ def _run(command: list[str | Path], directory: Path, tools: Path | None = None) 
     done = subprocess.run(
         command,
         cwd=directory,
-        env=os.environ | {"PATH": path, "GOCACHE": str(KEPT / "go-cache"), "CGO_ENABLED": "0"},
+        env=os.environ
+        | {"PATH": path, "GOCACHE": str(INSTALL_DIR / "go-cache"), "CGO_ENABLED": "0"},
         capture_output=True,
         text=True,
         timeout=_TIMEOUT,
@@ -40,7 +41,7 @@ def _tools(command: str, *packages: str) -> Path | None:
     Raises:
         Missing: The packages cannot be installed.
     """
-    return None if shutil.which(command) else programs([*packages], KEPT / command)
+    return None if shutil.which(command) else programs([*packages], INSTALL_DIR / command)
 
 
 def python(sources: list[str], directory: Path) -> list[str]:

@@ -8,7 +8,7 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
-from tests.support.conda_forge import KEPT, programs
+from tests.support.conda_forge import INSTALL_DIR, programs
 
 
 def find(user: str | None, spare: Path) -> Path:
@@ -17,7 +17,7 @@ def find(user: str | None, spare: Path) -> Path:
     for folder in _of_the_machine():
         if _works(folder, user):
             return folder
-    installed = programs(["postgresql"], KEPT / "postgres")
+    installed = programs(["postgresql"], INSTALL_DIR / "postgres")
     if not _works(installed, user):
         installed = programs(["postgresql"], spare / "postgres")
     return installed
@@ -41,4 +41,4 @@ def _works(folder: Path, user: str | None) -> bool:
 
 
 if __name__ == "__main__":
-    print(find("nobody" if os.getuid() == 0 else None, KEPT))
+    print(find("nobody" if os.getuid() == 0 else None, INSTALL_DIR))

@@ -11,7 +11,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, rule, run_state_machine_as_test
 
-from meshrt.std.list_search import place_in
+from meshrt.std.list_search import index_in
 from meshrt.values import EMPTY_LIST, List, Map, Set, equal, hash_value, order
 from tests.properties.nested_values import to_mesh
 from tests.support.tiers import examples
@@ -285,13 +285,13 @@ def test_updates_of_long_lists_leave_all_versions_unchanged(
         elif model:
             index %= len(model)
             items, model = items.replaced(index, item), [*model[:index], item, *model[index + 1 :]]
-            assert place_in(items, item) == index
+            assert index_in(items, item) == index
             assert items.between(index, index + 5).to_python() == model[index : index + 5]
         versions.append((items, model))
     for items, model in versions:
         assert [items.items[slot] for slot in range(items.start, items.stop)] == model
         assert list(items) == items.to_python() == model
-        assert place_in(items, -1) == -1
+        assert index_in(items, -1) == -1
     items, model = versions[-1]
     assert pickle.loads(pickle.dumps(items)).items == model
 

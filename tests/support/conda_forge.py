@@ -12,7 +12,7 @@ import shutil
 import sys
 from pathlib import Path
 
-KEPT = Path(__file__).parents[2] / ".programs"
+INSTALL_DIR = Path(__file__).parents[2] / ".programs"
 CHANNEL = "https://conda.anaconda.org/conda-forge"
 
 
@@ -59,4 +59,4 @@ async def _install_into(prefix: Path, packages: list[str]) -> None:
         packages,
         virtual_packages=rattler.VirtualPackage.detect(),
     )
-    await rattler.install(records, prefix, cache_dir=KEPT / "packages", show_progress=False)
+    await rattler.install(records, prefix, cache_dir=INSTALL_DIR / "packages", show_progress=False)

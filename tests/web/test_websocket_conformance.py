@@ -19,7 +19,7 @@ from tests.cluster.mesh_programs import Program, killing_programs
 from tests.web.http_client import port_of
 
 PROGRAM = Path(__file__).parent / "programs" / "echo.mpl"
-KEPT = Path(__file__).parents[2] / ".programs" / "autobahn"
+INSTALL_DIR = Path(__file__).parents[2] / ".programs" / "autobahn"
 
 # Messages, pings, reserved bits, opcodes, fragments, UTF-8 and closing. Section 9 measures speed.
 CASES = ["1.*", "2.*", "3.*", "4.*", "5.*", "6.*", "7.*", "10.*"]
@@ -38,19 +38,19 @@ def suite() -> list[str]:
     python = _python_2()
     if python is None:
         pytest.skip("the Autobahn Testsuite needs Python 2.7, or a `wstest`")
-    complete = KEPT / ".complete"
-    KEPT.mkdir(parents=True, exist_ok=True)
-    with KEPT.with_suffix(".lock").open("w") as lock:
+    complete = INSTALL_DIR / ".complete"
+    INSTALL_DIR.mkdir(parents=True, exist_ok=True)
+    with INSTALL_DIR.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not complete.exists():
-            command = [python, "-m", "pip", "install", "--upgrade", "--target", str(KEPT)]
+            command = [python, "-m", "pip", "install", "--upgrade", "--target", str(INSTALL_DIR)]
             done = subprocess.run([*command, "autobahntestsuite==25.10.1"], capture_output=True)
             if done.returncode != 0:
                 pytest.skip("the Autobahn Testsuite cannot be installed")
             # For a package without one Python 2 needs the file that pip leaves out with --target.
-            (KEPT / "zope" / "__init__.py").touch()
+            (INSTALL_DIR / "zope" / "__init__.py").touch()
             complete.touch()
-    return [python, str(KEPT / "bin" / "wstest")]
+    return [python, str(INSTALL_DIR / "bin" / "wstest")]
 
 
 def _python_2() -> str | None:
@@ -81,7 +81,7 @@ def test_the_server_conforms(suite: list[str], tmp_path: Path) -> None:
         (tmp_path / "plan.json").write_text(json.dumps(plan))
         subprocess.run(
             [*suite, "-m", "fuzzingclient", "-s", str(tmp_path / "plan.json")],
-            env={**os.environ, "PYTHONPATH": str(KEPT)},
+            env={**os.environ, "PYTHONPATH": str(INSTALL_DIR)},
             check=True,
             capture_output=True,
         )

@@ -84,12 +84,12 @@ class _Run:
         gc.disable()
         from meshc.source import SourceError, decode_source
         from meshc.syntax import parse
-        from meshc.tools.formatter import FormattingDefect, Style, formatted
+        from meshc.tools.formatter import FormatterBug, Style, formatted
 
         try:
             source = decode_source(data, shown)
             text = formatted(source, Style(self.options.width, self.options.indent))
-        except (SourceError, FormattingDefect) as error:
+        except (SourceError, FormatterBug) as error:
             self.reporter.status(f"error: {error}")
             text = None
         else:

@@ -128,7 +128,7 @@ def _start(module: ModuleContext, definition: Service) -> ast.stmt:
     if not definition.init:
         return function([], py.method(service_, "start", [py.constant(0)]))
     init = py.name(names[("init", name)])
-    if definition.begins_apart:
+    if definition.init_in_child:
         begin = module.runtime("meshrt.process.behaviours.service_init", "begin")
         given = [service_, py.name("me"), init, *map(py.name, params)]
         return function(["me"], py.yield_from(py.call(begin, given)))

@@ -14,7 +14,7 @@ from meshc.lower.dictionaries.parameters import zero
 from meshc.lower.stdlib_inliner import python_list
 from meshc.syntax import tree
 from meshc.types.constraints.preload_columns import ANY, shape
-from meshc.types.constraints.traits import GIVING_ZERO
+from meshc.types.constraints.traits import RETURNS_ZERO
 from meshc.types.terms.term import TFun, Type
 
 
@@ -27,13 +27,13 @@ def by_result_type(
     """
     if name == "Map.get":
         return map_get(f, values, type_, function.result if isinstance(function, TFun) else None)
-    return _sum(f, values, type_) if name in GIVING_ZERO else None
+    return _sum(f, values, type_) if name in RETURNS_ZERO else None
 
 
 def by_result_value(f: Lowerer, name: str, node: tree.Expr) -> ast.expr | None:
     """Apply `by_result_type` to a function that is used as a value."""
     type_ = f.type_of(node)
-    if name not in GIVING_ZERO or not isinstance(type_, TFun):
+    if name not in RETURNS_ZERO or not isinstance(type_, TFun):
         return None
     names = [f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
     values = [f.py.name(each) for each in names]

@@ -59,7 +59,7 @@ from meshc.types.environment.refs import (
     SupervisorRef,
     TraitRef,
 )
-from meshc.types.expressions.call_timeouts import is_endless
+from meshc.types.expressions.call_timeouts import is_infinity
 from meshc.types.terms.term import Type
 from meshc.types.typed import RemoteStart
 
@@ -255,7 +255,7 @@ def _invoke(
         looped = inline_call(f, ref.function.name, args, f.type_of(node), out)
         if looped is not None:
             return looped
-    if callee in f.module.typed.time_limits:
+    if callee in f.module.typed.timed_calls:
         assert isinstance(ref, ClientRef)
         return _call_with_timeout(f, ref, args, keywords[0].value, out)
     if isinstance(ref, LibraryRef) and ref.function.name in _TEST_RUNNERS:
@@ -348,7 +348,7 @@ def _call_with_timeout(
 ) -> ast.expr:
     """Lower a service call that has an explicit timeout."""
     *values, ms = f.values([*args, limit], out)
-    if is_endless(limit):
+    if is_infinity(limit):
         ms = f.py.constant(None)
     function = f.py.name(f.runtime("meshrt.process.behaviours.service", "call_within"))
     return apply(f, function, [ms, target(f, ref), *values], True, takes_me=True)

@@ -60,7 +60,8 @@ def with_keys(
         place = py.method(keys, "index", [py.call(which, [keys])])
     else:
         place = py.call(
-            f.runtime("meshrt.values.collections.sorting", "place_of"), [py.name(which), keys]
+            f.runtime("meshrt.values.collections.sorting", "index_of_extreme"),
+            [py.name(which), keys],
         )
     found = construct_variant(f, Variant("Some", py.subscript(items, place)))
     return distinct(

@@ -141,7 +141,8 @@ def min_or_max(
         best = py.call(which, [named])
     else:
         place = py.call(
-            f.runtime("meshrt.values.collections.sorting", "place_of"), [py.name(which), named]
+            f.runtime("meshrt.values.collections.sorting", "index_of_extreme"),
+            [py.name(which), named],
         )
         best = py.subscript(named, place)
     found = construct_variant(f, Variant("Some", best))

@@ -46,7 +46,7 @@ class KnownCalls:
         self.functions = functions
         self.classes = classes
         self.labels = {made.owner: made.labels for made in classes.values()}
-        self.readers = {"len", "no_item", "place_in", "sum", *map(imports.get, _READING_FUNCTIONS)}
+        self.readers = {"len", "no_item", "index_in", "sum", *map(imports.get, _READING_FUNCTIONS)}
         self.constructors = set(map(imports.get, _CONSTRUCTOR_FUNCTIONS))
         self.unchanging = {"ABSENT", "EMPTY_LIST", "NONE"}
         self.unchanging.update(name for name, made in classes.items() if not made.labels)

@@ -131,7 +131,7 @@ class Lists:
             case "drop", [count] if _is_count(count):
                 return self._sliced(own, count, None)
             case "drop", _:
-                return self.call_helper("items_behind", [own, *values])
+                return self.call_helper("items_after", [own, *values])
             case "tail", _:
                 return self.call_helper("without_head", [own])
         return self.call_helper("item_prepended", [own, *values])
@@ -156,7 +156,7 @@ class Lists:
             case "tail_in_place":
                 made = self.call_helper("without_head", [own])
             case "drop_in_place":
-                made = self.call_helper("items_behind", [own, *values])
+                made = self.call_helper("items_after", [own, *values])
             case "take" if is_small_count(args[0]):
                 made = self._sliced(own, None, values[0])
             case _:

@@ -129,7 +129,7 @@ class Operations:
                 self.value(whole)
                 escape(*map(self.value, index))
                 return None
-            case "place_in", [whole, item]:
+            case "index_in", [whole, item]:
                 return escape(part(self.value(whole), EACH), self.value(item))
             case "panic", [text]:
                 escape(self.value(text))
@@ -154,7 +154,7 @@ class Operations:
                     ),
                     [items],
                 )
-                | ("place_of", [_, items])
+                | ("index_of_extreme", [_, items])
                 | ("text_of_codes", [items])
             ):
                 escape(self.items(items))

@@ -223,7 +223,7 @@ def _is_long_literal(value: ast.expr) -> bool:
                 isinstance(n, _LITERAL) for part in parts_of(value) for n in walk(part)
             )
         case ast.Call(
-            ast.Name("list" | "split_at_blanks" | "split_at_lines"), [ast.Constant(str())]
+            ast.Name("list" | "split_at_whitespace" | "split_at_lines"), [ast.Constant(str())]
         ):
             return True
         case ast.Call(Method(ast.Constant(str()), "split"), [ast.Constant()]):

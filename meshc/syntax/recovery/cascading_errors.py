@@ -16,7 +16,7 @@ from meshc.syntax import tree
 from meshc.syntax.walk import children, descendants
 
 
-def without_consequences(
+def without_cascading_errors(
     module: tree.Module, syntax_errors: Sequence[Diagnostic], found: Sequence[Diagnostic]
 ) -> list[Diagnostic]:
     """Return the diagnostics in `found` that cannot be caused by the given syntax errors.

@@ -20,11 +20,11 @@ file          the entry points
 from __future__ import annotations
 
 from meshc.tools.formatter import blocks, expressions, items
-from meshc.tools.formatter.file import Edit, FormattingDefect, Style, edits, formatted
+from meshc.tools.formatter.file import Edit, FormatterBug, Style, edits, formatted
 
 __all__ = [
     "Edit",
-    "FormattingDefect",
+    "FormatterBug",
     "Style",
     "blocks",
     "edits",

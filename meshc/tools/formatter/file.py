@@ -26,7 +26,7 @@ class Style(NamedTuple):
     indent: int = 2
 
 
-class FormattingDefect(Exception):
+class FormatterBug(Exception):
     """An internal error: the formatted source would not be the same program."""
 
 
@@ -34,7 +34,7 @@ class FormattingDefect(Exception):
 def formatted(source: Source, style: Style = Style()) -> str | None:  # noqa: B008
     """Return the canonical formatting of a file, or None if it has syntax errors.
 
-    Raises FormattingDefect if the result would not parse to the same AST.
+    Raises FormatterBug if the result would not parse to the same AST.
     """
     parsed = parse_concrete(source)
     if parsed is None:
@@ -46,7 +46,7 @@ def formatted(source: Source, style: Style = Style()) -> str | None:  # noqa: B0
     if text != source.text:
         again = parse_concrete(Source(source.path, text))
         if again is None or not same(parsed.module, again.module):
-            raise FormattingDefect(f"formatting '{source.path}' would change the program")
+            raise FormatterBug(f"formatting '{source.path}' would change the program")
     return text
 
 
@@ -61,7 +61,7 @@ class Edit(NamedTuple):
 def edits(source: Source, style: Style = Style()) -> list[Edit] | None:  # noqa: B008
     """Return the minimal whole-line edits that format a file, in source order.
 
-    Returns None if the file has syntax errors. Raises FormattingDefect, like `formatted`.
+    Returns None if the file has syntax errors. Raises FormatterBug, like `formatted`.
     """
     text = formatted(source, style)
     if text is None:

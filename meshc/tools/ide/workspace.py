@@ -27,7 +27,7 @@ from meshc.source import Source
 from meshc.syntax.item_cache import ItemCache
 from meshc.syntax.lexer import Scan
 from meshc.syntax.nesting_limit import TREE_LIMIT, deepest, recursion_limit
-from meshc.syntax.recovery.cascading_errors import without_consequences
+from meshc.syntax.recovery.cascading_errors import without_cascading_errors
 from meshc.syntax.soft_keywords import is_test_file
 from meshc.tools.ide.module_interface import ModuleInterface, interface_of
 from meshc.tools.ide.name_table import Names, names_of
@@ -387,7 +387,7 @@ class Workspace:
             typed = TypedModule(scope.name, scope.source, scope.tree, interface)
             wrong = [too_deep(scope.source, deepest(scope.tree))]
         syntax_errors = self._files[module.relative].syntax_errors
-        wrong = without_consequences(module.tree, syntax_errors, [*own, *wrong])
+        wrong = without_cascading_errors(module.tree, syntax_errors, [*own, *wrong])
         diagnostics = [*syntax_errors, *wrong]
         diagnostics.sort(key=lambda d: (d.severity == "warning", d.span))
         analysis = Analysis(

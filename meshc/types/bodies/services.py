@@ -168,7 +168,7 @@ class ServiceChecking:
     def _choose_process(self, cx: Context) -> None:
         """Decide which process runs `init`. The state type must be known."""
         service = self.service
-        service.begins_apart = bool(service.init) and (
+        service.init_in_child = bool(service.init) and (
             self.message is not None or holds_python_objects(cx.world, self.state)
         )
 
@@ -202,4 +202,4 @@ def typed_service(service: ServiceInfo) -> Service:
         if client.handler is not None
     )
     start = service.clients["start"].ref
-    return Service(service.definition, service.init, start, handlers, service.begins_apart)
+    return Service(service.definition, service.init, start, handlers, service.init_in_child)

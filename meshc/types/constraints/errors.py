@@ -82,7 +82,7 @@ def number_help(expected: Type, text: str) -> list[str]:
 READ_DECIMAL = (
     "parse a Decimal from a string with `String.to_decimal(text)`, which returns an Option"
 )
-TAKE_OUT = change("unwrap the value with `case`, `?` or `unwrap_or(…)`", "{}?")
+UNWRAP = change("unwrap the value with `case`, `?` or `unwrap_or(…)`", "{}?")
 """Help for an Option or Result that is used without being unwrapped."""
 
 
@@ -103,7 +103,7 @@ def conversion_help(expected: Type, found: Type) -> list[str]:
         return []
     match expected.name, found.name:
         case _, "Option" | "Result" if found.args and _alike(expected, found.args[0]):
-            return [TAKE_OUT]
+            return [UNWRAP]
         case "Float", "Int":
             return [change("use Float conversion: `Int.to_float(n)`", "Int.to_float({})")]
         case "Decimal", "Int":

@@ -24,7 +24,7 @@ from meshrt.library_types import LIBRARY_TYPES
 
 ARITHMETIC = {"+": "Add", "-": "Sub", "*": "Mul", "/": "Div", "%": "Mod"}
 
-GIVING_ZERO = frozenset({"Map.get", "Iter.sum", "List.sum"})
+RETURNS_ZERO = frozenset({"Map.get", "Iter.sum", "List.sum"})
 _WITH_OUTPUT = frozenset({*ARITHMETIC.values(), "Neg"})
 _STRUCTURAL = frozenset({"Eq", "Ord", "Hash"})
 DERIVABLE = ("Eq", "Ord", "Display", "Debug", "Hash", "Json", "Row")
@@ -183,7 +183,7 @@ def note_zero(cx: Context, name: str, function: Type, span: Span) -> None:
     value.
     """
     known = prune(function)
-    if name in GIVING_ZERO and isinstance(known, TFun):
+    if name in RETURNS_ZERO and isinstance(known, TFun):
         require(cx, known.result, ZERO, span)
 
 

@@ -159,14 +159,14 @@ class ClientInfo:
 class ServiceInfo:
     """A service, with the clauses of its `init` and its client functions.
 
-    See `meshc.types.typed.Service` for `begins_apart`.
+    See `meshc.types.typed.Service` for `init_in_child`.
     """
 
     name: str
     definition: tree.ServiceDef
     init: tuple[tree.FunctionDef, ...]
     clients: dict[str, ClientInfo] = field(default_factory=dict)
-    begins_apart: bool = False
+    init_in_child: bool = False
 
 
 @dataclass(slots=True, eq=False)

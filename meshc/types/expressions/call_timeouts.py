@@ -29,13 +29,13 @@ def take_timeout(
         return arguments
     limit = keywords[0].value
     found = infer(cx, env, limit, INT)
-    if not is_endless(limit):
+    if not is_infinity(limit):
         failure = cx.unify(INT, found, limit.span)
         if failure is not None:
             label = "this has type {found}"
             helps = ["a timeout must be a number of milliseconds, or `:infinity`"]
             cx.mismatch(failure, INT, found, limit.span, label, helps=helps)
-    cx.typed.time_limits.add(callee)
+    cx.typed.timed_calls.add(callee)
     return arguments[:-1]
 
 
@@ -44,6 +44,6 @@ def _is_call(cx: Context, ref: ClientRef) -> bool:
     return handler is not None and handler.kind == "call"
 
 
-def is_endless(limit: tree.Expr) -> bool:
+def is_infinity(limit: tree.Expr) -> bool:
     """Return whether a timeout expression is `:infinity`."""
     return isinstance(limit, tree.Atom) and limit.name == "infinity"

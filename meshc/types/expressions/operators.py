@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshc.diagnostics.suggest import change
 from meshc.syntax import tree
-from meshc.types.constraints.errors import READ_DECIMAL, TAKE_OUT, labelled, number_help
+from meshc.types.constraints.errors import READ_DECIMAL, UNWRAP, labelled, number_help
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import ARITHMETIC, require
@@ -144,7 +144,7 @@ def _help_lines(cx: Context, node: tree.Binary, left: Type, right: Type) -> list
         if isinstance(type_, TCon) and type_.name in ("Option", "Result") and type_.args:
             inner = prune(type_.args[0])
             if isinstance(inner, TCon) and isinstance(other, TCon) and inner.name == other.name:
-                return [TAKE_OUT]
+                return [UNWRAP]
     if op == "+" and "String" in names:
         return ['use `<>` to concatenate strings, and `"${…}"` to convert a value to a string']
     if op == "<>" and "String" in names:

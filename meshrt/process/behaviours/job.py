@@ -25,7 +25,7 @@ from meshrt.values.collections.list import List
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 # The maximum number of concurrent jobs in one `Job.map`.
-MOST_AT_ONCE: Final = 1000
+MAX_CONCURRENT: Final = 1000
 
 _OWNER: Final = 0
 
@@ -121,9 +121,9 @@ def wait(me: Process, pid: Pid, ms: int | None = None) -> Generator[Any, Any, An
 def map_jobs(
     me: Process, items: Iterable[Any], function: Callable[..., Any]
 ) -> Generator[Any, Any, List]:
-    """Run a job for each item, `MOST_AT_ONCE` at a time, and return the outcomes in order."""
+    """Run a job for each item, `MAX_CONCURRENT` at a time, and return the outcomes in order."""
     left = iter(items)
-    running = deque(start(me, function, item) for item in islice(left, MOST_AT_ONCE))
+    running = deque(start(me, function, item) for item in islice(left, MAX_CONCURRENT))
     outcomes: list[Any] = []
     while running:
         outcomes.append((yield from wait(me, running.popleft())))

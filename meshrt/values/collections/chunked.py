@@ -117,7 +117,7 @@ def stripped(text: str, characters: str) -> str:
     return stripped_end(stripped_start(text, characters), characters)
 
 
-def sorted_in_pieces(values: Sequence[Any], key: Callable[[Any], Any] | None = None) -> list[Any]:
+def sorted_in_chunks(values: Sequence[Any], key: Callable[[Any], Any] | None = None) -> list[Any]:
     """Return `sorted(values, key=key)`, for keys that Python compares natively.
 
     A long list uses a sample sort. Each chunk is sorted separately. Pivots sampled from the sorted

@@ -5,7 +5,7 @@ from __future__ import annotations
 # `functools` itself takes two milliseconds to load.
 from _functools import cmp_to_key, partial  # type: ignore[import-not-found]
 
-from meshrt.values.collections.chunked import CHUNK_SIZE, sorted_in_pieces
+from meshrt.values.collections.chunked import CHUNK_SIZE, sorted_in_chunks
 from meshrt.values.collections.sort_keys import in_c_order
 from meshrt.values.structural import order
 
@@ -28,7 +28,7 @@ def by_keys(values: list[Any], keys: list[Any]) -> list[Any]:
     """Return the values, stably sorted by the corresponding elements of `keys`."""
     plain = in_c_order(keys)
     if plain is values:
-        return sorted_in_pieces(values)
+        return sorted_in_chunks(values)
     if plain is None:
         return sorted(values, key=partial(next, map(cmp_to_key(order), keys)))
     return by_plain_keys(values, plain)
@@ -41,10 +41,10 @@ def by_plain_keys(values: list[Any], keys: list[Any]) -> list[Any]:
     if len(values) <= 2 * CHUNK_SIZE:
         # `sorted` calls the key function once for each value, in order.
         return sorted(values, key=partial(next, iter(keys)))
-    return [values[at] for at in sorted_in_pieces(range(len(keys)), keys.__getitem__)]
+    return [values[at] for at in sorted_in_chunks(range(len(keys)), keys.__getitem__)]
 
 
-def place_of(choose: Callable[[Any], Any], values: list[Any]) -> int:
+def index_of_extreme(choose: Callable[[Any], Any], values: list[Any]) -> int:
     """Return the index of the first minimum or maximum, as `choose` is `min` or `max`.
 
     `values` must not be empty. NaN is ignored.

@@ -48,7 +48,7 @@ def first_items(items: list[Any], count: int) -> list[Any]:
     return items if count >= len(items) else items[: count if count > 0 else 0]
 
 
-def items_behind(items: list[Any], count: int) -> list[Any]:
+def items_after(items: list[Any], count: int) -> list[Any]:
     """Implement `List.drop`."""
     return items[count if count > 0 else 0 :]
 

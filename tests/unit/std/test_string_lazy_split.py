@@ -54,7 +54,7 @@ def test_chunked_case_conversion_handles_the_final_sigma(
 
 
 def test_leading_items_can_be_skipped() -> None:
-    assert list(string_lazy_split.each_behind(iter("abc"), 2)) == ["c"]
+    assert list(string_lazy_split.each_after(iter("abc"), 2)) == ["c"]
     assert list(string_lazy_split.each_but_first(["a", "b"])) == ["b"]
     with pytest.raises(Panic, match="empty list"):
         string_lazy_split.each_but_first([])

@@ -7,7 +7,7 @@ from itertools import pairwise
 
 import pytest
 
-from meshrt.values.collections.chunked import CHUNK_SIZE, joined, listed, mapped, sorted_in_pieces
+from meshrt.values.collections.chunked import CHUNK_SIZE, joined, listed, mapped, sorted_in_chunks
 
 LENGTHS = (0, 1, 2 * CHUNK_SIZE, 2 * CHUNK_SIZE + 1, 7 * CHUNK_SIZE + 123)
 
@@ -17,17 +17,17 @@ LENGTHS = (0, 1, 2 * CHUNK_SIZE, 2 * CHUNK_SIZE + 1, 7 * CHUNK_SIZE + 123)
 def test_chunked_sort_is_correct_and_stable(length: int, different: int) -> None:
     rng = random.Random(length + different)
     values = [rng.randrange(different) for _ in range(length)]
-    assert sorted_in_pieces(values) == sorted(values)
+    assert sorted_in_chunks(values) == sorted(values)
     # The sort is stable: equal keys stay in their original order.
-    indexes = sorted_in_pieces(range(length), values.__getitem__)
+    indexes = sorted_in_chunks(range(length), values.__getitem__)
     assert all((values[a], a) < (values[b], b) for a, b in pairwise(indexes))
     assert len(indexes) == length
 
 
 def test_chunked_sort_handles_sorted_and_reversed_input() -> None:
     ascending = list(range(5 * CHUNK_SIZE))
-    assert sorted_in_pieces(ascending) == ascending
-    assert sorted_in_pieces(ascending[::-1]) == ascending
+    assert sorted_in_chunks(ascending) == ascending
+    assert sorted_in_chunks(ascending[::-1]) == ascending
 
 
 @pytest.mark.parametrize("length", LENGTHS)

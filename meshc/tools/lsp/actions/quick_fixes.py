@@ -13,7 +13,7 @@ from meshc.tools.lsp.actions.code_action import NOT_WRITTEN, QUICK_FIX, CodeActi
 from meshc.tools.lsp.actions.nodes import below, nodes_at, results
 from meshc.tools.lsp.features.auto_import import import_edit
 from meshc.tools.lsp.projects import View
-from meshc.types.constraints.errors import TAKE_OUT
+from meshc.types.constraints.errors import UNWRAP
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
@@ -37,7 +37,7 @@ def _suggested(view: View, found: Diagnostic) -> Iterator[CodeAction]:
             if re.fullmatch(r"[\w.\"]+", written):
                 new = new.replace(f"({written}).", f"{written}.")
             yield CodeAction(f"Replace with `{new}`", QUICK_FIX, [(found.span, new)], found)
-            if advice is TAKE_OUT:
+            if advice is UNWRAP:
                 yield from _unwrap(view, found, written)
 
 
