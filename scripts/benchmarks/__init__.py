@@ -1,2 +1,4 @@
-"""Benchmarks, each a module to run: `python -m scripts.benchmarks.local`, or
-`./scripts/bench local`."""
+"""Benchmarks.
+
+Each is a runnable module: `./scripts/bench local` runs `python -m scripts.benchmarks.local`.
+"""

@@ -1,11 +1,10 @@
-"""How long `meshc check` and `meshc fmt` take, in a process of their own, for a new text and for
-one that they know, and whether checking grows with the length.
+"""Benchmark of `meshc check` and `meshc fmt`, with a cold and a warm cache.
 
     ./scripts/bench check [--rounds N]
 
-The programs are generated: modules of functions, clauses, sum types, closures, pipes and
-`case`, each part as long as people write it. Times are processor times of the command, and
-the table shows medians over the rounds.
+It also shows how checking time scales with program length. The generated programs consist of
+functions, clauses, sum types, closures, pipes and `case` expressions of realistic size. Each
+command runs in its own OS process. The results are median CPU times.
 """
 
 from __future__ import annotations
@@ -87,7 +86,7 @@ end
 
 
 def program(lines: int) -> str:
-    """A program of about so many lines."""
+    """Return the source of a program with approximately `lines` lines."""
     parts: list[str] = []
     length = 0
     while length < lines:
@@ -98,7 +97,7 @@ def program(lines: int) -> str:
 
 
 def main(arguments: list[str]) -> int:
-    """Measure."""
+    """Run the benchmark and print the results."""
     parser = argparse.ArgumentParser(
         prog="bench check", description="Times `meshc check` and `meshc fmt` of generated programs."
     )
@@ -125,7 +124,7 @@ def main(arguments: list[str]) -> int:
 
 
 def _twice(command: str, file: Path, lines: int, rounds: int) -> tuple[list[float], list[float]]:
-    """How long a command takes for a new text, and for the same again."""
+    """Return the CPU seconds of each run of `command`, on new source and on unchanged source."""
     whole = [sys.executable, "-m", "meshc", command, str(file)]
     first, again = [], []
     for _ in range(rounds):

@@ -1,15 +1,16 @@
-"""Pure code: what Mesh compiles to, compared with Python written by hand.
+"""Benchmark of generated code: compiled Mesh compared with handwritten Python.
 
     ./scripts/bench code [--quick] [--rounds N]
 
-Each program in `scripts/benchmarks/code_programs` is there twice: as Mesh, compiled as `meshc run`
-compiles it, and as the Python that one would write for the same task, with Python's own
-unlimited integers. Where no compiler could prove that Ints stay within 64 bits it is there a
-third time, as Python that wraps them: the same meaning as the Mesh. All run in this process, by
-turns; a ratio is taken in each round, and the table shows medians. Times are processor time.
+Each program in `scripts/benchmarks/code_programs` has a Mesh version, compiled as by `meshc run`,
+and an idiomatic Python version with arbitrary-precision integers. If no compiler could prove that
+its Ints fit in 64 bits, a third version in Python wraps them as Mesh does.
 
-Much code of a program runs once, before the interpreter has specialised it. So the first call is
-measured by itself, each time in a fresh process.
+The versions run alternately in this process. Each round yields a ratio of CPU times, and the table
+shows the medians.
+
+Much code runs only once, before the interpreter has specialized it. The first call is therefore
+measured separately, each time in a fresh process.
 """
 
 from __future__ import annotations
@@ -36,11 +37,11 @@ SIZES = {
     "structs": (10_000, 100),
     "closures": (5_000, 50),
 }
-"""The program's argument, and what it is with `--quick`."""
+"""Each program's argument in a full run and with `--quick`."""
 
 
 def main(arguments: list[str]) -> int:
-    """Compare all programs, or those that are named."""
+    """Benchmark the named programs, or all of them by default."""
     parser = argparse.ArgumentParser(
         prog="bench code",
         description="Compares compiled Mesh with Python written by hand, in processor time: "

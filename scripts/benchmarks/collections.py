@@ -1,13 +1,13 @@
-"""Collections against Python's own, and how their cost grows.
+"""Benchmark of Mesh's immutable collections against Python's mutable ones.
 
     ./scripts/bench collections [--quick] [--rounds N]
 
-What programs do most with collections (`scripts/benchmarks/collections.mpl`, compiled as
-`meshc run` compiles it) beside the Python that one would write for the same. Mesh's collections
-never change for whoever holds one; Python's do. Both sides run in this process, by turns; a ratio
-is taken in each round, and the table shows medians. Times are processor time for one element.
-`growth` is the time of an element among 100,000 against that of one among 10,000, on Mesh's side: 1
-where the whole is linear.
+Common operations (`scripts/benchmarks/collections.mpl`, compiled as by `meshc run`) are compared
+with the idiomatic Python equivalents. The two versions run alternately in this process. Each round
+yields a ratio of CPU time per element, and the table shows the medians.
+
+`growth` is Mesh's time per element at 100,000 elements divided by that at 10,000. It is 1 if the
+total time is linear.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ QUICK = 1_000
 
 Run = Callable[[Any], Any]
 
-# ---------------------------------------------------------------- by hand
+# ---------------------------------------------------------------- Python baselines
 
 
 def append(n: int) -> list[int]:
@@ -106,13 +106,19 @@ def numbers(n: int) -> list[int]:
     return list(range(n))
 
 
-# ---------------------------------------------------------------- the comparison
+# ---------------------------------------------------------------- measurement
 
 
 @dataclass(frozen=True)
 class Task:
-    """A function of the Mesh program, its twin here, what it is measured for and the most that
-    the ratio should be. `of_list`: it takes a list of numbers, not how many there should be."""
+    """An operation to benchmark.
+
+    Attributes:
+        title: The row label.
+        python: The baseline. The Mesh function has the same name.
+        goal: The highest acceptable ratio of Mesh's time to Python's.
+        of_list: Whether the argument is a list of numbers instead of an element count.
+    """
 
     title: str
     python: Run
@@ -135,7 +141,7 @@ TASKS = (
 
 @dataclass(frozen=True)
 class Outcome:
-    """Nanoseconds for an element, the median ratio, and the growth."""
+    """The result of a task: nanoseconds per element, the median ratio and the growth factor."""
 
     mesh: float
     python: float
@@ -144,14 +150,14 @@ class Outcome:
 
 
 def load() -> dict[str, Run]:
-    """Compile the Mesh program: its functions by name."""
+    """Compile the Mesh program and return its functions by name."""
     install(compile_program(discover(str(PROGRAM)))[0].codes)
     module = __import__("mesh.main", fromlist=["main"])
     return vars(module)
 
 
 def nanoseconds(run: Run, argument: object, size: int) -> float:
-    """The processor time of one call, for an element."""
+    """Return the CPU time of one call, in nanoseconds per element."""
     gc.collect()
     start = process_time()
     run(argument)
@@ -159,7 +165,7 @@ def nanoseconds(run: Run, argument: object, size: int) -> float:
 
 
 def same(mesh: Any, python: Any) -> bool:
-    """Whether both sides have come to the same."""
+    """Return whether the Mesh and Python results are equal, including their order."""
     if isinstance(python, list):
         return list(mesh) == python
     if isinstance(python, dict):
@@ -168,7 +174,7 @@ def same(mesh: Any, python: Any) -> bool:
 
 
 def compare(task: Task, functions: dict[str, Run], size: int, rounds: int) -> Outcome:
-    """Measure both sides, and Mesh with a tenth of the elements."""
+    """Time both versions at `size` elements, and Mesh also at a tenth of that."""
     mesh = functions[task.python.__name__]
 
     def arguments(count: int) -> tuple[Any, Any]:
@@ -196,7 +202,7 @@ def compare(task: Task, functions: dict[str, Run], size: int, rounds: int) -> Ou
 
 
 def row(task: Task, outcome: Outcome) -> str:
-    """A line of the table."""
+    """Format one row of the results table."""
     goal = f"  goal <= {task.goal:g}" if task.goal is not None else ""
     return (
         f"{task.title:30}{outcome.mesh:>9.0f}{outcome.python:>11.0f}"
@@ -205,7 +211,7 @@ def row(task: Task, outcome: Outcome) -> str:
 
 
 def main(arguments: list[str]) -> int:
-    """Compare all tasks."""
+    """Benchmark all tasks and print the results."""
     parser = argparse.ArgumentParser(
         prog="bench collections",
         description="Compares collections with Python's, in processor time for an element: "

@@ -1,4 +1,4 @@
-"""The processor time of a command."""
+"""CPU time and peak memory of a subprocess."""
 
 from __future__ import annotations
 
@@ -11,13 +11,15 @@ ROOT = Path(__file__).parents[2]
 
 
 def seconds(command: list[str]) -> float:
-    """Run a command, which must succeed: its processor time, user and system together. A
-    command that does nothing but compute takes as long on a machine that is otherwise idle."""
+    """Run a command and return its user plus system CPU time. Exit if it fails.
+
+    For a CPU-bound command on an idle machine, this equals the wall-clock time.
+    """
     return usage(command)[0]
 
 
 def usage(command: list[str]) -> tuple[float, int]:
-    """As `seconds`, with the most bytes of memory that it has had."""
+    """Run a command and return its CPU seconds and its peak resident memory in bytes."""
     process = subprocess.Popen(
         command, cwd=ROOT, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
     )

@@ -1,9 +1,9 @@
-"""Calls `run` of a compiled program once and prints the processor time that took.
+"""Timer for the first call of a compiled program's `run`. Prints the CPU seconds.
 
     python -m scripts.benchmarks.first_call SIZE [mesh] < CODES
 
-What `scripts.benchmarks.code` starts for each first call; CODES are code objects by module name,
-and `mesh` says that they are of a program of Mesh.
+`scripts.benchmarks.pairs` starts this module for each sample. CODES is a marshalled dict of code
+objects by module name. Pass `mesh` if they were compiled from Mesh.
 """
 
 from __future__ import annotations

@@ -1,11 +1,13 @@
-"""Actors on one node, compared with other libraries of Python and with the BEAM.
+"""Benchmark of actors on one node, compared with Python libraries and the BEAM.
 
     ./scripts/bench local [--quick] [--rounds N] [--only NAME,NAME] [--markdown]
 
-The actors are Mesh programs (`scripts/benchmarks/programs`), compiled as any other; what they are
-compared with is in `scripts/benchmarks/peers`. Each measurement is made in a fresh process. The
-sides take turns within a round, because the speed of a shared machine changes from one minute to
-the next; the tables show medians over the rounds. Rates are per second of processor time.
+The workloads are ordinary Mesh programs in `scripts/benchmarks/programs`. The implementations for
+the other systems ("peers") are in `scripts/benchmarks/peers`. A "side" is Mesh or a peer.
+
+Each measurement runs in a fresh OS process. The sides alternate within a round, because the speed
+of a shared machine varies from minute to minute. The tables show medians over the rounds. Rates are
+per second of CPU time.
 """
 
 from __future__ import annotations
@@ -26,20 +28,23 @@ from scripts.benchmarks.workloads import LONGEST, LONGEST_GOAL, RATE, TIME, WORK
 ROOT = Path(__file__).parents[2]
 MESH = "mesh"
 
-# No measurement of a peer takes so many seconds, unless it hangs.
+# The timeout for one measurement, in seconds. Only a hung process reaches it.
 _LIMIT = 300
 
-# For each row of the tables and each side: the results of the rounds.
+# The result of each round, by table row and side.
 Results = dict[str, dict[str, list[float]]]
 
 
 class Failed(Exception):
-    """A measurement that came to nothing."""
+    """A measurement failed or timed out."""
 
 
 def measure(side: str, workload: str, size: int) -> list[float]:
-    """The result of one measurement, made in a process of its own: a rate or bytes; of
-    `latency` the µs that 99 % stay below, and the longest."""
+    """Run one measurement in a subprocess.
+
+    Return a list with the rate or the bytes per actor. For `latency`, return the 99th percentile
+    and the maximum in µs.
+    """
     command = [sys.executable, "-m", "scripts.benchmarks.local", "--one", side, workload, str(size)]
     try:
         done = subprocess.run(command, capture_output=True, text=True, cwd=ROOT, timeout=_LIMIT)
@@ -55,13 +60,13 @@ def measure(side: str, workload: str, size: int) -> list[float]:
 
 
 def one(side: str, workload: str, size: int) -> None:
-    """Make one measurement here: a line of JSON, the number of operations and what they took."""
+    """Run one measurement in this process, and print the operation count and cost as JSON."""
     module = "mesh_actors" if side == MESH else f"peers.{PEERS[side].module}"
     print(json.dumps(import_module(f"scripts.benchmarks.{module}").measure(workload, size)))
 
 
 def size_for(side: str, workload: str, quick: bool) -> int:
-    """How much one side does."""
+    """Return the workload size for one side."""
     size = WORKLOADS[workload].size
     if quick:
         size = max(size // 10, 2)
@@ -71,7 +76,7 @@ def size_for(side: str, workload: str, quick: bool) -> int:
 def compare(
     sides: list[str], workloads: list[str], rounds: int, quick: bool
 ) -> tuple[Results, list[str]]:
-    """The results, and notes on what is missing in them."""
+    """Run all rounds. Return the results, and notes that explain any missing ones."""
     results: Results = {}
     notes = dict.fromkeys(
         f"{PEERS[side].title} has no part in {workload}: it {PEERS[side].cannot[workload]}."
@@ -98,7 +103,7 @@ def compare(
 
 
 def what(row: str) -> str:
-    """What a row of the tables shows."""
+    """Return the label of a table row."""
     if row == LONGEST:
         return "longest: the longest of these"
     shown = f"{row}: {WORKLOADS[row].what}"
@@ -106,7 +111,7 @@ def what(row: str) -> str:
 
 
 def goals(row: str) -> str:
-    """The goals of a row, to be read."""
+    """Format the performance targets of a row."""
     if row == LONGEST:
         return f"≤ {LONGEST_GOAL:,.0f}"
     plan: Workload = WORKLOADS[row]
@@ -117,29 +122,29 @@ def goals(row: str) -> str:
 
 
 def amount(value: float) -> str:
-    """A result, rounded to what it can mean."""
+    """Format a result with about three significant digits."""
     return f"{value:.1f}" if value < 100 else f"{float(f'{value:.3g}'):,.0f}"
 
 
 def with_spread(each: Sequence[float]) -> str:
-    """The median of ratios, with the least and the greatest if there are several."""
+    """Format the median of some ratios, followed by their range if there are several."""
     spread = f" ({ratio(min(each))}–{ratio(max(each))})" if len(each) > 1 else ""
     return ratio(statistics.median(each)) + spread
 
 
 def ratio(values: float) -> str:
-    """A ratio, to two or three digits."""
+    """Format a ratio with two or three significant digits."""
     return f"{values:.2f}" if values < 10 else f"{values:.1f}" if values < 100 else f"{values:.0f}"
 
 
 def ratios(results: Results, row: str, peer: str) -> list[float]:
-    """Mesh divided by the peer, round by round."""
+    """Return Mesh's result divided by the peer's, for each round."""
     mesh, other = results[row][MESH], results[row].get(peer, [])
     return [a / b for a, b in zip(mesh, other, strict=False) if b]
 
 
 def tables(results: Results, sides: list[str]) -> list[list[list[str]]]:
-    """The amounts, and the ratios of Mesh to each peer: rows of cells, the first one titles."""
+    """Return a table of absolute results and a table of Mesh-to-peer ratios, with headers."""
     peers = [side for side in sides if side != MESH]
     titles = [PEERS[peer].title for peer in peers]
     amounts = [["", "Mesh", *titles]]
@@ -158,7 +163,7 @@ def tables(results: Results, sides: list[str]) -> list[list[list[str]]]:
 
 
 def text(table: list[list[str]]) -> str:
-    """A table for the terminal."""
+    """Format a table as aligned columns for the terminal."""
     widths = [max(map(len, column)) for column in zip(*table, strict=True)]
     return "\n".join(
         "  ".join(
@@ -170,13 +175,13 @@ def text(table: list[list[str]]) -> str:
 
 
 def markdown(table: list[list[str]]) -> str:
-    """A table for a document."""
+    """Format a table as Markdown."""
     head, *lines = ["| " + " | ".join(line) + " |" for line in table]
     return "\n".join([head, "|---" + "|---:" * (len(table[0]) - 1) + "|", *lines])
 
 
 def main(arguments: list[str]) -> int:
-    """Compare, or make one measurement."""
+    """Run the benchmark. With `--one`, run a single measurement in this process."""
     parser = Parser(
         "local",
         "Compares actors of one node with other libraries of Python and with the BEAM: medians "

@@ -1,4 +1,4 @@
-"""How much memory this process has."""
+"""Memory usage of the current OS process."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ _STATM = Path("/proc/self/statm")
 
 
 def resident() -> int:
-    """Bytes of resident memory: at present, or at most so far where only that is known."""
+    """Return the resident memory in bytes. Without `/proc`, return its peak instead."""
     if _STATM.exists():
         return int(_STATM.read_text().split()[1]) * resource.getpagesize()
     most = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss

@@ -1,4 +1,4 @@
-"""The workloads as actors: programs in Mesh, compiled as `meshc run` compiles them."""
+"""Runner for the Mesh versions of the actor workloads, compiled as by `meshc run`."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ PROGRAMS = Path(__file__).parent / "programs"
 
 
 def measure(workload: str, size: int) -> tuple[float, float]:
-    """Compile and run a workload of that size: the result, as that of the peers."""
+    """Compile and run a workload. The result has the same form as a peer's."""
     from meshc.build.pipeline import compile_program
     from meshc.build.program import ENTRY_MODULE
     from meshc.discovery import discover

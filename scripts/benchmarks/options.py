@@ -1,4 +1,4 @@
-"""The options that comparisons have in common, and the line that says what was measured where."""
+"""Command-line options and the report header that the benchmarks share."""
 
 from __future__ import annotations
 
@@ -8,8 +8,13 @@ from collections.abc import Sequence
 
 
 class Parser(argparse.ArgumentParser):
-    """Knows --quick, --rounds and --markdown. `rounds` and `few` are how many there are otherwise,
-    and with --quick; `quick` says what else that does."""
+    """An argument parser with --quick, --rounds and --markdown.
+
+    Args:
+        quick: Help text that describes how --quick reduces the workload.
+        rounds: The default number of rounds.
+        few: The default number of rounds with --quick.
+    """
 
     def __init__(
         self, name: str, description: str, quick: str, rounds: int = 5, few: int = 1
@@ -25,7 +30,7 @@ class Parser(argparse.ArgumentParser):
         self.add_argument("--markdown", action="store_true", help="tables for a document")
 
     def options(self, arguments: list[str]) -> argparse.Namespace:
-        """The options; `rounds` is always a number."""
+        """Parse the arguments and fill in the default for `rounds`."""
         options = self.parse_args(arguments)
         if options.rounds is None:
             options.rounds = self._few if options.quick else self._rounds
@@ -35,7 +40,7 @@ class Parser(argparse.ArgumentParser):
 
 
 def setting(rounds: int, versions: Sequence[str] = ()) -> str:
-    """What was measured on what, how often."""
+    """Return the report header: software versions, platform and number of rounds."""
     python = f"{platform.python_implementation()} {platform.python_version()}"
     system = f"{platform.system()} {platform.machine()}"
     return f"{', '.join([python, *versions, system])}; {rounds} round{'s' if rounds > 1 else ''}"

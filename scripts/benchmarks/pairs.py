@@ -1,8 +1,8 @@
-"""Programs that are there twice, as Mesh and as Python written by hand, measured in processor time.
+"""CPU time comparison of programs that have a Mesh and a handwritten Python version.
 
-Both sides run in this process, by turns; a ratio is taken in each round, and what is given are
-medians. Much code of a program runs once, before the interpreter has specialised it. So the first
-call is measured by itself, each time in a fresh process.
+The versions run alternately in this process. Each round yields a ratio, and the results are
+medians. Much code runs only once, before the interpreter has specialized it. The first call is
+therefore measured separately, each time in a fresh process.
 """
 
 from __future__ import annotations
@@ -32,9 +32,11 @@ Codes = Mapping[str, CodeType]
 
 @dataclass(frozen=True)
 class Pair:
-    """One task, done by both sides: `run(size)` in the module `mesh.main` of either gives the same.
-    Where Ints can leave 64 bits, as far as anybody can tell, the Python may have a `run_wrapping`
-    too, which wraps them as Mesh does and `run` does not."""
+    """The compiled Mesh and Python versions of a program.
+
+    Each has a module `mesh.main` whose `run(size)` returns the same result. If Ints might overflow
+    64 bits, the Python version may also define `run_wrapping`, which wraps them as Mesh does.
+    """
 
     name: str
     mesh: Codes
@@ -50,16 +52,16 @@ def load(folder: Path, name: str) -> Pair:
 
 
 def functions(codes: Codes) -> list[Run]:
-    """`run`, and `run_wrapping` if there is one."""
+    """Load a program and return its `run`, and its `run_wrapping` if defined."""
     install(codes)
     module = __import__("mesh.main", fromlist=["run"])
-    # Top-level `let`s get their values when a program starts, as Python's constants do.
+    # Initialize top-level `let`s before timing, as importing does for Python constants.
     getattr(module, "__mesh_init__", lambda: None)()
     return [found for name in ("run", "run_wrapping") if (found := getattr(module, name, None))]
 
 
 def first_call(codes: Codes, size: int, *, of_mesh: bool) -> float:
-    """The processor time of `run(size)` in a process that has run nothing before."""
+    """Return the CPU seconds of `run(size)` in a fresh process."""
     command = [sys.executable, "-m", "scripts.benchmarks.first_call", str(size)]
     command += ["mesh"] if of_mesh else []
     given = marshal.dumps(dict(codes))
@@ -68,8 +70,7 @@ def first_call(codes: Codes, size: int, *, of_mesh: bool) -> float:
 
 
 def seconds(run: Run, size: int, *, of_mesh: bool) -> float:
-    """The processor time of one call, with the garbage collector set as in programs of Mesh or of
-    Python."""
+    """Return the CPU seconds of one call, using Mesh's or Python's garbage collector settings."""
     gc.collect()
     before = set_collector() if of_mesh else gc.get_threshold()
     start = process_time()
@@ -81,18 +82,18 @@ def seconds(run: Run, size: int, *, of_mesh: bool) -> float:
 
 @dataclass(frozen=True)
 class Times:
-    """Medians over the rounds, in seconds, and of the rounds' ratios."""
+    """Median times in seconds, and the medians of the per-round ratios."""
 
     mesh: float
     python: float
     ratio: float
     wrapping_ratio: float | None = None
     spread: tuple[float, float] | None = None
-    """The least and the greatest of the ratios."""
+    """The minimum and maximum ratio."""
 
 
 def compare(pair: Pair, size: int, rounds: int) -> Times:
-    """Run the sides by turns, in another order in every second round."""
+    """Check that all versions return the same result, then time them alternately."""
     sides = [(run, True) for run in functions(pair.mesh)]
     sides += [(run, False) for run in functions(pair.python)]
     assert len({run(size) for run, _ in sides}) == 1, pair.name
@@ -100,13 +101,16 @@ def compare(pair: Pair, size: int, rounds: int) -> Times:
 
 
 def compare_first_calls(pair: Pair, size: int, rounds: int) -> Times:
-    """As `compare`, for first calls."""
+    """Time the first call of both versions, each in a fresh process."""
     mesh = partial(first_call, pair.mesh, size, of_mesh=True)
     return medians([mesh, partial(first_call, pair.python, size, of_mesh=False)], rounds)
 
 
 def medians(sides: list[Callable[[], float]], rounds: int) -> Times:
-    """Measure the sides by turns: first Mesh, then what it is compared with."""
+    """Call each timer once per round, reversing the order every round, and return the medians.
+
+    `sides` lists Mesh first, followed by the baselines.
+    """
     times: list[list[float]] = []
     for number in range(rounds):
         order = range(len(sides)) if number % 2 else reversed(range(len(sides)))

@@ -1,4 +1,4 @@
-"""What a benchmark written in Mesh asks of the benchmark's harness: the module `Probe`."""
+"""The `Probe` module, through which Mesh benchmark programs communicate with the harness."""
 
 from __future__ import annotations
 
@@ -8,55 +8,54 @@ from meshrt.library import mesh
 from scripts.benchmarks.memory import resident
 from scripts.benchmarks.workloads import distribution
 
-# What the program recorded: the number of operations, and what they took.
+# The recorded results: the operation count and the cost.
 RECORDED: list[tuple[int, float]] = []
 
 SIZE = [0]
 
-# The times between two calls of `Probe.lap`, in ns, behind the time of the last call.
+# The time of the last `Probe.lap` call, followed by the intervals between calls, in ns.
 _LAPS = [0]
 
 
 @mesh("Probe.size", "() -> Int")
 def size() -> int:
-    """How much the program is to do."""
+    """Return the workload size."""
     return SIZE[0]
 
 
 @mesh("Probe.seconds", "() -> Float")
 def seconds() -> float:
-    """The processor time that has been used so far."""
+    """Return the CPU time used so far, in seconds."""
     return process_time()
 
 
 @mesh("Probe.clock", "() -> Float")
 def clock() -> float:
-    """The seconds of a clock that never goes back: what two processes do takes time, not only
-    processor time."""
+    """Return monotonic wall-clock time in seconds, for workloads that span OS processes."""
     return perf_counter()
 
 
 @mesh("Probe.text", "(Int) -> String")
 def text(size: int) -> str:
-    """A text of that many bytes."""
+    """Return a string of `size` bytes."""
     return "x" * size
 
 
 @mesh("Probe.memory", "() -> Int")
 def memory() -> int:
-    """The bytes of memory that are in use."""
+    """Return the resident memory in bytes."""
     return resident()
 
 
 @mesh("Probe.record", "(Int, Float) -> ()")
 def record(count: int, amount: float) -> None:
-    """The result: so many operations took so many seconds (or bytes)."""
+    """Record that `count` operations cost `amount` seconds or bytes."""
     RECORDED.append((count, amount))
 
 
 @mesh("Probe.lap", "() -> ()")
 def lap() -> None:
-    """A round begins, and the one before it is over."""
+    """Finish the current lap and start the next."""
     now = process_time_ns()
     _LAPS.append(now - _LAPS[0])
     _LAPS[0] = now
@@ -64,6 +63,6 @@ def lap() -> None:
 
 @mesh("Probe.record_laps", "() -> ()")
 def record_laps() -> None:
-    """The result: how long the rounds took."""
-    # Before the first call there was none.
+    """Record the 99th percentile and the maximum of the lap times."""
+    # Skip the timestamp and the first interval, which has no start.
     RECORDED.append(distribution(_LAPS[2:]))

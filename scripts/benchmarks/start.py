@@ -1,10 +1,10 @@
-"""How long a program takes to start that has been compiled before.
+"""Benchmark of program startup with a warm compilation cache.
 
     ./scripts/bench start [--rounds N]
 
-`meshc run` of a program that prints one line, against a Python that does nothing: of a plain
-program against `python -c pass`, of one with actors against `python -c 'import trio'`. The
-commands take turns; times are processor times, and the table shows medians over the rounds.
+It times `meshc run` on minimal programs. The baseline is `python -c pass` for a program without
+actors, and `python -c 'import trio'` for one with actors. The commands alternate, and the table
+shows median CPU times.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ import sys
 
 from scripts.benchmarks.command import seconds
 
-# As `scripts/meshc` does it.
+# The same command line as in `scripts/meshc`.
 MESHC = [sys.executable, "-P", "meshc/__main__.py", "run"]
 PAIRS = {
     "plain": ([*MESHC, "samples/hello.mpl"], [sys.executable, "-c", "pass"], 40),
@@ -26,16 +26,16 @@ PAIRS = {
         60,
     ),
 }
-"""What starts, what it is compared with, and the milliseconds that it may take more."""
+"""The Mesh command, its baseline, and the target for the difference in milliseconds."""
 
 
 def milliseconds(command: list[str]) -> float:
-    """The processor time of one command."""
+    """Run a command and return its CPU time in milliseconds."""
     return seconds(command) * 1000
 
 
 def main(arguments: list[str]) -> int:
-    """Measure."""
+    """Run the benchmark and print the results."""
     parser = argparse.ArgumentParser(
         prog="bench start", description="Times the start of programs that are in the cache."
     )

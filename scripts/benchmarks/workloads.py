@@ -1,4 +1,4 @@
-"""What `./scripts/bench local` measures: the workloads, their sizes and their goals."""
+"""Workloads of `./scripts/bench local`, with their sizes and performance targets."""
 
 from __future__ import annotations
 
@@ -8,19 +8,23 @@ from dataclasses import dataclass, field
 
 RATE, BYTES, TIME = "rate", "bytes", "µs"
 
-# How often a task that computes looks whether others want to go on, where it has to: after so
-# many turns of its loop, which take about 0.1 ms.
+# The number of loop iterations (about 0.1 ms) after which a CPU-bound task yields, in peers that
+# have no preemption.
 TURNS = 2_000
 
 
 @dataclass(frozen=True)
 class Workload:
-    """One measurement. `what`: what is counted. `size`: how much of it Mesh does; peers do a
-    share of it, so that a round does not take minutes. `kind`: whether the result is operations
-    a second of processor time, bytes of each, or microseconds (99 % of all, and the longest).
+    """An actor workload.
 
-    `goals` gives the least ratio to a peer, by its name; `most` the most that Mesh may have of
-    bytes or microseconds."""
+    Attributes:
+        what: A description of the metric.
+        size: The workload size for Mesh. Peers run a fraction of it to keep rounds short.
+        kind: The unit: operations per CPU second, bytes per actor, or microseconds (99th percentile
+            and maximum).
+        goals: The minimum ratio of Mesh's result to a peer's, by peer name.
+        most: The upper limit for Mesh, in bytes or microseconds.
+    """
 
     what: str
     size: int
@@ -44,19 +48,21 @@ WORKLOADS: Mapping[str, Workload] = {
     "latency": Workload("µs a round trip beside one that computes", 40_000, TIME, most=10),
 }
 
-# The longest of the round trips, a row of its own; the goal is three ticks of pre-emption.
+# The table row for the maximum round-trip time. Its target is three preemption ticks.
 LONGEST = "longest"
 LONGEST_GOAL = 15_000.0
 
 
 def distribution(times: list[int]) -> tuple[float, float]:
-    """Of times in ns: the µs that 99 % stay below, and the longest."""
+    """Return the 99th percentile and the maximum, in µs, of times given in ns."""
     times.sort()
     return times[len(times) * 99 // 100] / 1000, times[-1] / 1000
 
 
 def one_processor() -> None:
-    """Stay on one processor: threads of one program take turns then, as they would with the
-    GIL, without the caches of two processors in between."""
+    """Pin this process to one CPU.
+
+    The GIL serializes its threads anyway, and pinning avoids cache traffic between CPUs.
+    """
     if hasattr(os, "sched_setaffinity"):
         os.sched_setaffinity(0, {min(os.sched_getaffinity(0))})

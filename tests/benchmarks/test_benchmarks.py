@@ -1,4 +1,4 @@
-"""The benchmarks measure something: each workload with a size that takes no time."""
+"""Smoke tests for the `local`, `collections` and `code` benchmarks, with tiny workloads."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def _parts() -> Iterator[tuple[str, str]]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("side", "workload"), list(_parts()))
-def test_a_measurement(side: str, workload: str) -> None:
+def test_workload_produces_positive_results(side: str, workload: str) -> None:
     if side != local.MESH and PEERS[side].found() is None:
         pytest.skip(f"{PEERS[side].title} is not installed")
     values = local.measure(side, workload, SIZES.get(workload, 2))
@@ -35,12 +35,12 @@ def test_a_measurement(side: str, workload: str) -> None:
     assert len(values) == (2 if workload == "latency" else 1)
 
 
-def test_every_program_is_measured() -> None:
+def test_every_actor_program_has_a_workload() -> None:
     names = {workload.replace("-", "_") for workload in WORKLOADS}
     assert {path.stem for path in PROGRAMS.glob("*.mpl")} == names
 
 
-def test_a_distribution() -> None:
+def test_distribution_returns_99th_percentile_and_maximum() -> None:
     times = [1000 * n for n in range(200, 0, -1)]
     assert distribution(times) == (199.0, 200.0)
 
@@ -51,7 +51,7 @@ RESULTS: Mapping[str, Mapping[str, list[float]]] = {
 }
 
 
-def test_the_tables() -> None:
+def test_tables_show_medians_ratios_and_goals() -> None:
     amounts, shares = local.tables(
         {row: dict(found) for row, found in RESULTS.items()}, ["mesh", "trio", "beam"]
     )
@@ -74,7 +74,7 @@ def test_the_tables() -> None:
     assert local.markdown(shares).splitlines()[1] == "|---|---:|---:|---:|"
 
 
-def test_what_is_not_installed_or_fails_is_left_out(
+def test_missing_and_failing_peers_are_skipped(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     peers: dict[str, Peer] = {
@@ -96,11 +96,11 @@ def test_what_is_not_installed_or_fails_is_left_out(
     shown = capsys.readouterr().out
     assert "pykka is not installed.\nBEAM is not installed." in shown
     assert "thespian failed in ping-pong: does not work" in shown
-    # Nor does it matter to the others.
+    # Both tables are still printed for the remaining peers.
     assert shown.count("ping-pong") == 3
 
 
-def test_the_command(capsys: pytest.CaptureFixture[str]) -> None:
+def test_command_prints_help_and_rejects_zero_rounds(capsys: pytest.CaptureFixture[str]) -> None:
     with pytest.raises(SystemExit) as ended:
         local.main(["--help"])
     assert ended.value.code == 0
@@ -112,19 +112,19 @@ def test_the_command(capsys: pytest.CaptureFixture[str]) -> None:
 
 
 @pytest.mark.parametrize("task", collections.TASKS, ids=lambda task: task.title)
-def test_a_comparison_of_collections(task: collections.Task) -> None:
+def test_collections_task_produces_positive_results(task: collections.Task) -> None:
     outcome = collections.compare(task, collections.load(), 20, 1)
     assert outcome.mesh > 0 and outcome.python > 0 and outcome.ratio > 0
     assert collections.row(task, outcome).startswith(task.title)
 
 
-def test_collections_that_differ_are_noticed() -> None:
+def test_different_collections_are_detected() -> None:
     assert not collections.same(collections.load()["append"](3), [0, 1])
     assert not collections.same(collections.load()["put"](2), {1: 1, 0: 0})
 
 
 @pytest.mark.parametrize("name", sampled(code.SIZES, 10))
-def test_a_comparison_of_code(name: str) -> None:
+def test_code_program_produces_positive_results(name: str) -> None:
     pair = load(code.PROGRAMS, name)
     size = code.SIZES[name][1]
     many, first = compare(pair, size, 1), compare_first_calls(pair, size, 1)
@@ -134,17 +134,17 @@ def test_a_comparison_of_code(name: str) -> None:
     )
 
 
-def test_every_program_of_code_is_compared() -> None:
+def test_every_code_program_has_a_size() -> None:
     assert {path.stem for path in code.PROGRAMS.glob("*.mpl")} == set(code.SIZES)
 
 
-def test_programs_that_differ_are_noticed() -> None:
+def test_programs_with_different_results_are_detected() -> None:
     pair = load(code.PROGRAMS, "fib")
     with pytest.raises(AssertionError, match="fib"):
         compare(replace(pair, python=load(code.PROGRAMS, "loops").python), 5, 1)
 
 
-def test_the_comparison_of_code(capsys: pytest.CaptureFixture[str]) -> None:
+def test_code_benchmark_prints_its_table(capsys: pytest.CaptureFixture[str]) -> None:
     assert code.main(["--quick", "--rounds", "1", "strings"]) == 0
     shown = capsys.readouterr().out.splitlines()
     assert "the first call" in shown[1]

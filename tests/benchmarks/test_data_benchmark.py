@@ -1,4 +1,4 @@
-"""`./scripts/bench data` measures something, and shows it."""
+"""Smoke tests for `./scripts/bench data`."""
 
 from __future__ import annotations
 
@@ -10,21 +10,21 @@ import pytest
 from scripts.benchmarks.data import __main__ as data
 
 
-def test_a_measurement(tmp_path: Path) -> None:
+def test_sqlite_query_rate_is_positive(tmp_path: Path) -> None:
     with sqlite3.connect(tmp_path / "items") as connection:
         connection.execute(data._TABLE)
         connection.execute(data._ROWS)
     assert data.measure("Mesh", data.TASKS[2], f"sqlite:{tmp_path}/items", 10) > 0
 
 
-def test_the_table() -> None:
+def test_table_shows_median_rates_and_ratio() -> None:
     task = data.TASKS[1]
     rounds = [{"Mesh": 30.0, "asyncpg": 10.0}, {"Mesh": 2000.0, "asyncpg": 1000.0}]
     lines = data.table({task: rounds})
     assert lines[1] == ["PostgreSQL, 100 actors", "1,015", "asyncpg 505", "2.50", "1.5"]
 
 
-def test_the_command() -> None:
+def test_command_rejects_zero_rounds() -> None:
     with pytest.raises(SystemExit) as ended:
         data.main(["--rounds", "0"])
     assert ended.value.code == 2

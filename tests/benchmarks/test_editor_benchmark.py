@@ -1,4 +1,4 @@
-"""The benchmark of the language server measures what it says, here with short texts."""
+"""Smoke test for `./scripts/bench editor`, with short modules."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from scripts.benchmarks.editor import __main__ as benchmark
 
 
 @pytest.mark.slow
-def test_it_measures(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_report_counts_every_keystroke(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     for name, size in {"LINES": 200, "MODULES": 2, "EDITS": 10}.items():
         monkeypatch.setattr(benchmark, name, size)
     assert benchmark.main(["--rounds", "1"]) == 0

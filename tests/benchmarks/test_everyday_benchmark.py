@@ -1,5 +1,4 @@
-"""`./scripts/bench everyday`: its programs come to the same on both sides, and it shows their
-times."""
+"""Tests for `./scripts/bench everyday` and its programs."""
 
 from __future__ import annotations
 
@@ -11,17 +10,17 @@ from scripts.benchmarks.pairs import Times, compare, load
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", everyday.PROGRAMS)
-def test_both_sides_come_to_the_same(name: str) -> None:
+def test_mesh_and_python_versions_return_the_same_result(name: str) -> None:
     program = everyday.PROGRAMS[name]
     times = compare(load(program.folder, name), program.quick, 1)
     assert min(times.mesh, times.python) > 0
 
 
-def test_every_program_is_compared() -> None:
+def test_every_program_has_a_size() -> None:
     assert sorted(path.stem for path in everyday.KNOWN.rglob("*.mpl")) == sorted(everyday.PROGRAMS)
 
 
-def test_the_table() -> None:
+def test_table_shows_times_ratios_and_summary() -> None:
     high, low = Times(0.003, 0.001, 3.0), Times(0.001, 0.002, 0.5)
     varied = Times(0.003, 0.001, 3.0, spread=(2.5, 3.25))
     assert everyday.table({"a": (varied,)})[1] == ["a", "3.0", "1.0", "3.00 (2.50–3.25)"]
@@ -33,7 +32,7 @@ def test_the_table() -> None:
     ]
 
 
-def test_the_command(capsys: pytest.CaptureFixture[str]) -> None:
+def test_command_runs_a_named_program_and_rejects_an_unknown_one(capsys: pytest.CaptureFixture[str]) -> None:
     assert everyday.main(["--quick", "--rounds", "1", "queens"]) == 0
     shown = capsys.readouterr().out.splitlines()
     assert len(next(line for line in shown if line.startswith("queens")).split()) == 13

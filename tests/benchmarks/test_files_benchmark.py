@@ -1,4 +1,4 @@
-"""`./scripts/bench files`: both sides come to the same, and it shows their time and memory."""
+"""Smoke test for `./scripts/bench files`, which also checks that both versions agree."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from scripts.benchmarks.files import __main__ as files
 
 
 @pytest.mark.slow
-def test_the_command(capsys: pytest.CaptureFixture[str]) -> None:
+def test_command_reports_every_method(capsys: pytest.CaptureFixture[str]) -> None:
     assert files.main(["--quick"]) == 0
     shown = capsys.readouterr().out
     assert all(way in shown for way in files.WAYS.values())

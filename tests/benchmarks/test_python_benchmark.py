@@ -1,4 +1,4 @@
-"""`./scripts/bench python` measures every kind of call, on both sides."""
+"""Smoke tests for `./scripts/bench python`."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def test_every_call_is_measured() -> None:
     assert min(nanoseconds(name, 100) for name in PEERS) > 0
 
 
-def test_the_table() -> None:
+def test_table_shows_both_times_and_their_ratio() -> None:
     times = dict.fromkeys(PEERS, 1000.0)
     lines = python.table(times, times | {"sqrt": 500.0})
     assert lines[1] == [
@@ -29,6 +29,6 @@ def test_the_table() -> None:
 
 
 @pytest.mark.slow
-def test_the_command(capsys: pytest.CaptureFixture[str]) -> None:
+def test_command_prints_a_row_per_measurement(capsys: pytest.CaptureFixture[str]) -> None:
     assert python.main(["--quick", "--rounds", "1"]) == 0
     assert len(capsys.readouterr().out.splitlines()) == len(PEERS) + 7

@@ -1,4 +1,4 @@
-"""`./scripts/bench remote` measures something, and shows it."""
+"""Smoke tests for `./scripts/bench remote`."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ SIZES = {"round-trip": 3, "tuples": 5, "strings": 5, "large": 2, "register": 3}
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SIDES)
-def test_measurements(name: str, tmp_path: Path) -> None:
+def test_rates_are_positive(name: str, tmp_path: Path) -> None:
     side = SIDES[name]
     if side.found() is None:
         pytest.skip(f"{side.title} is not installed")
@@ -23,24 +23,24 @@ def test_measurements(name: str, tmp_path: Path) -> None:
     prepare(place)
     with running(side.command(place, "server")):
         for workload in remote.WORKLOADS:
-            # The start of a node of the BEAM takes a second.
+            # A BEAM node takes a second to start, so run only one of its workloads.
             if workload not in side.cannot and (name != "beam" or workload == "register"):
                 assert remote.measure(side, place, workload, SIZES[workload]) > 0
 
 
 @pytest.mark.slow
-def test_joining(tmp_path: Path) -> None:
+def test_join_time_is_positive(tmp_path: Path) -> None:
     assert remote.join_time(Place(tmp_path, free_ports(3)), 2) > 0
 
 
-def test_a_side_that_does_not_start_is_told(tmp_path: Path) -> None:
+def test_subprocess_failures_are_reported(tmp_path: Path) -> None:
     with pytest.raises(Failed, match="does not start"), running(["true"]):
         pass
     with pytest.raises(Failed, match="boom"):
         remote.answer(["sh", "-c", "echo boom >&2"])
 
 
-def test_the_tables() -> None:
+def test_tables_show_rates_ratios_and_goals() -> None:
     sides = [SIDES["mesh"], SIDES["beam"]]
     results = {
         "round-trip": {"mesh": [4000.0, 6000.0, 5000.0], "beam": [4000.0, 3000.0, 5000.0]},
@@ -53,7 +53,7 @@ def test_the_tables() -> None:
     assert shares[2] == ["register", "–", ""]
 
 
-def test_the_command(capsys: pytest.CaptureFixture[str]) -> None:
+def test_command_rejects_invalid_options(capsys: pytest.CaptureFixture[str]) -> None:
     for wrong in (["--rounds", "0"], ["--only", "nothing"]):
         with pytest.raises(SystemExit) as ended:
             remote.main(wrong)

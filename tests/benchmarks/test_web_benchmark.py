@@ -1,4 +1,4 @@
-"""`bench web` measures something, and says what."""
+"""Smoke tests for `./scripts/bench web`."""
 
 from __future__ import annotations
 
@@ -9,14 +9,14 @@ from scripts.benchmarks.web.__main__ import TASKS, compare, table
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["item", "new", "ws"])
-def test_a_measurement(name: str) -> None:
+def test_rate_and_latencies_are_positive(name: str) -> None:
     task = next(task for task in TASKS if task.name == name)
     ((rate, half, most),) = next(compare(task, ["mesh"], 1, 0.05)).values()
     assert rate > 0
     assert 0 < half <= most
 
 
-def test_the_table() -> None:
+def test_table_shows_medians_and_peer_ratios() -> None:
     task = TASKS[0]
     rounds = [
         {"mesh": (30.0, 5.0, 9.0), "uvicorn": (10.0, 9.0, 99.0)},

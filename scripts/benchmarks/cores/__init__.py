@@ -1,1 +1,1 @@
-"""Work on all cores."""
+"""Multicore benchmark."""

@@ -1,9 +1,8 @@
-"""How much faster work is on all cores: ./scripts/bench cores [--quick]
+"""Benchmark of multicore speedup: ./scripts/bench cores [--quick]
 
-Pieces that compute are done by `Job` on all cores, and on one, where MESH_CORES=1 switches workers
-off. How many times as fast all cores are is compared with `concurrent.futures.ProcessPoolExecutor`
-and joblib, against a plain loop of Python. All of it is time, so nothing else should run on the
-machine meanwhile.
+`Job` runs CPU-bound work items on all cores, and then on one core (MESH_CORES=1 disables the
+workers). The speedup is compared with that of `concurrent.futures.ProcessPoolExecutor` and joblib
+over a sequential Python loop. All times are wall-clock times, so the machine should be idle.
 """
 
 from __future__ import annotations
@@ -29,8 +28,10 @@ PEERS = {"executor": "ProcessPoolExecutor", "joblib": "joblib"}
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """`steps` of each of `count` pieces, done in a `way` of the program; `warm`: workers have been
-    started before."""
+    """A batch of `count` work items, each a loop of `steps` iterations.
+
+    `way` selects the API that runs them. If `warm` is true, the workers start before the timing.
+    """
 
     title: str
     way: str
@@ -56,7 +57,7 @@ TASKS = (
 
 
 def measure(command: tuple[str, ...], task: Task, way: str, cores: str = "") -> float:
-    """Seconds that all pieces take together."""
+    """Return the wall-clock seconds for the whole batch."""
     size = [way, str(task.steps), str(task.count), *(["warm"] if task.warm else [])]
     environment = {**os.environ, "MESH_CORES": cores}
     done = subprocess.run(
@@ -66,8 +67,7 @@ def measure(command: tuple[str, ...], task: Task, way: str, cores: str = "") -> 
 
 
 def compare(task: Task, peers: list[str]) -> tuple[float, list[float]]:
-    """Seconds of one round on one core; how many times as fast all cores are: Mesh, then the
-    peers."""
+    """Return Mesh's single-core time in seconds, and the speedups of Mesh and of each peer."""
     one = measure(MESH, task, task.way, "1")
     ratios = [one / measure(MESH, task, task.way)]
     if peers:
@@ -79,7 +79,7 @@ def compare(task: Task, peers: list[str]) -> tuple[float, list[float]]:
 def table(
     results: dict[Task, list[tuple[float, list[float]]]], peers: list[str]
 ) -> list[list[str]]:
-    """The medians, with the least and the greatest ratio, and a head."""
+    """Return a header and one row per task, with the median and range of each speedup."""
     lines = [["", "one core, s", "Mesh", *(PEERS[peer] for peer in peers), "goal"]]
     for task, rounds in results.items():
         one = statistics.median(seconds for seconds, _ in rounds)
@@ -90,7 +90,7 @@ def table(
 
 
 def main(arguments: list[str]) -> int:
-    """Measure."""
+    """Run the benchmark and print the results."""
     parser = Parser(
         "cores",
         "Measures how many times as fast work is on all cores as on one: medians over the rounds.",

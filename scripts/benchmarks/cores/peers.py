@@ -1,7 +1,8 @@
-"""The same work with what Python has for it: python -m scripts.benchmarks.cores.peers WAY STEPS
-PIECES [warm]
+"""Python baselines for the multicore benchmark.
 
-Prints the microseconds that all pieces take together.
+    python -m scripts.benchmarks.cores.peers METHOD STEPS ITEMS [warm]
+
+Prints the time for the whole batch in microseconds.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from time import perf_counter
 
 
 def spin(steps: int) -> int:
-    """What each piece is."""
+    """Run one work item, a CPU-bound loop of `steps` iterations."""
     found = 7
     while steps:
         found = (found * 31 + steps) % 1000003
@@ -45,12 +46,12 @@ WAYS = {"none": _none, "executor": _executor, "joblib": _joblib}
 
 
 def main(way: str, steps: int, count: int, warm: bool) -> None:
-    """Do the work."""
+    """Run the batch and print its duration."""
     run = None if not warm else WAYS[way]()
     if run is not None:
         run([20000] * 150)
     began = perf_counter()
-    # What has to be started is a part of the first use.
+    # A cold run includes the time to start the workers.
     run = run or WAYS[way]()
     assert len(run([steps] * count)) == count
     print(round((perf_counter() - began) * 1e6))

@@ -1,1 +1,1 @@
-"""Databases, beside what one would write by hand."""
+"""Database benchmark."""

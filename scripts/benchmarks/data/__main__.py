@@ -1,8 +1,8 @@
-"""Queries a second: ./scripts/bench data [--quick] [--rounds N]
+"""Benchmark of database query throughput: ./scripts/bench data [--quick] [--rounds N]
 
-Each query asks for one row of a thousand by its key. The Mesh program (`data.mpl`) has texts for
-parameters and values, a map for each row, and a pool of ten connections; the others (`by_hand.py`)
-have the same in Python's types. The PostgreSQL server is that of the tests, on the same machine.
+Each query selects one of 1,000 rows by primary key. The Mesh program (`data.mpl`) uses strings for
+parameters and values, a map per row and a pool of ten connections. The baselines (`by_hand.py`) do
+the same with Python types. PostgreSQL is the test suite's server, on the same machine.
 """
 
 from __future__ import annotations
@@ -34,8 +34,13 @@ _ROWS = "INSERT INTO item VALUES " + ", ".join(f"({n}, 'name{n}', {n}.5)" for n 
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """`sql` is Mesh's query. `peers` do the same, the first of them is what Mesh is measured by,
-    and `goal` how many times as many queries it should do."""
+    """A query workload.
+
+    Attributes:
+        sql: The query that Mesh runs.
+        peers: The Python drivers to compare with. The ratio uses the first that is installed.
+        goal: The target ratio of Mesh's throughput to that driver's.
+    """
 
     title: str
     database: str
@@ -49,7 +54,7 @@ TASKS = (
     Task("PostgreSQL, 1 actor", "postgres", 1, f"{SQL}$1", ("asyncpg", "psycopg")),
     Task("PostgreSQL, 100 actors", "postgres", 100, f"{SQL}$1", ("asyncpg", "psycopg"), 1.5),
     Task("SQLite, in place", "sqlite", 1, f"{SQL}$1", ("sqlite3",)),
-    # A function may take long, so it is called in the thread of the connection.
+    # A SQL function may be slow, so this query runs in the connection's thread.
     Task("SQLite, in a thread", "sqlite", 1, f"{SQL}abs($1)", ("sqlite3",)),
     Task("SQLite, 100 actors", "sqlite", 100, f"{SQL}$1", ("sqlite3",)),
 )
@@ -57,7 +62,7 @@ TASKS = (
 
 @contextmanager
 def prepared() -> Iterator[dict[str, str]]:
-    """The URLs of both databases, with the table in them."""
+    """Create and populate the table in both databases, and yield their URLs."""
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "items"
         connection = sqlite3.connect(path)
@@ -75,7 +80,7 @@ def prepared() -> Iterator[dict[str, str]]:
 
 
 def measure(side: str, task: Task, url: str, size: int) -> float:
-    """Queries a second."""
+    """Return the queries per second of Mesh or of a Python driver."""
     if side == "Mesh":
         command = [sys.executable, "-m", "scripts.benchmarks.data", "--one", str(size)]
         command += [str(task.actors), url, task.sql]
@@ -87,7 +92,7 @@ def measure(side: str, task: Task, url: str, size: int) -> float:
 
 
 def table(results: dict[Task, list[dict[str, float]]]) -> list[list[str]]:
-    """The medians, with a head."""
+    """Return a header and one row of medians per task."""
     lines = [["queries a second", "Mesh", "by hand", "Mesh / by hand", "goal"]]
     for task, rounds in results.items():
         peers = [name for name in task.peers if name in rounds[0]]
@@ -106,7 +111,7 @@ def table(results: dict[Task, list[dict[str, float]]]) -> list[list[str]]:
 
 
 def main(arguments: list[str]) -> int:
-    """Measure everything, or the Mesh program here."""
+    """Run the benchmark. With `--one`, run only the Mesh program, in this process."""
     if arguments[:1] == ["--one"]:
         return run_program(arguments[1:], PROGRAM)
     parser = Parser(

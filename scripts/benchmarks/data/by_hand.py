@@ -1,7 +1,7 @@
-"""The queries of `data.mpl`, written by hand: `SIDE SIZE TASKS URL`.
+"""Python baselines for `data.mpl`. The arguments are `DRIVER SIZE TASKS URL`.
 
-asyncpg has its own pool, which is told not to reset connections that come back. psycopg has the
-least pool that one can write. Both run on uvloop. `sqlite3` needs no tasks.
+asyncpg uses its own pool, configured not to reset released connections. psycopg uses a minimal
+queue of connections. Both run on uvloop. `sqlite3` is synchronous and needs no tasks.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ async def asyncpg_queries(url: str) -> Query:
     import asyncpg
 
     async def leave(_connection: object) -> None:
-        """Nothing was changed on the connection."""
+        """Skip the reset, since the queries do not change session state."""
 
     pool = await asyncpg.create_pool(url, min_size=CONNECTIONS, max_size=CONNECTIONS, reset=leave)
 
@@ -70,7 +70,7 @@ SIDES = {"asyncpg": asyncpg_queries, "psycopg": psycopg_queries, "sqlite3": sqli
 
 
 async def measure(side: str, size: int, tasks: int, url: str) -> None:
-    """Print how many queries there were, and how many seconds they took."""
+    """Run the queries, and print their count and the elapsed seconds as JSON."""
     query = await SIDES[side](url)
 
     async def work(count: int) -> None:

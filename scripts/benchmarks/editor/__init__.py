@@ -1,1 +1,1 @@
-"""What the language server costs somebody who types."""
+"""Language server benchmark."""

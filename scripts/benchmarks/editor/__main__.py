@@ -1,13 +1,14 @@
-"""How long an editor waits for the language server, as the editor sees it.
+"""Benchmark of language server latency, measured at the client.
 
     ./scripts/bench editor [--rounds N]
 
-Lines are typed into a module of a thousand lines, key by key, at several places, with `meshc lsp`
-behind it; nearly every key leaves a text with errors in it. A time is that from the first byte of
-the change to the last byte of its diagnostics. The same is done in a module that five others
-import, all open, and to the head of a function that they call. Then what an editor asks while
-somebody types, right behind a key; and what the server takes to start, and how much its memory
-grows.
+The benchmark types lines into a 1,000-line module at several positions, one keystroke at a time.
+Almost every keystroke leaves the source with errors. Latency runs from the first byte of the change
+to the last byte of the diagnostics from `meshc lsp`.
+
+The edits are repeated in a module that five other open modules import, including an edit to the
+signature of a function that they call. The benchmark also measures requests sent directly after a
+keystroke, the server's startup time and its memory growth.
 """
 
 from __future__ import annotations
@@ -27,11 +28,11 @@ LINES = 1_000
 MODULES = 6
 EDITS = 1_000
 GOAL_MODULE, GOAL_PROJECT, GOAL_ANSWER = 50, 150, 80
-"""Milliseconds."""
+"""Latency targets, in milliseconds."""
 GOAL_READY, GOAL_FIRST = 0.3, 1.0
-"""Seconds."""
+"""Targets for the `initialize` response and the first diagnostics, in seconds."""
 GOAL_GROWTH = 20
-"""Megabytes."""
+"""The target for memory growth, in megabytes."""
 
 TYPED = {
     "in a function": (
@@ -48,7 +49,7 @@ TYPED = {
     ),
     "a field of a struct": ("  price :: Int\n", "  weight :: Float\n"),
 }
-"""What is typed, and the text of the part `n` that it follows."""
+"""For each edit: the text in part `n` after which it is inserted, and the text to type."""
 HEAD = ("fn parse{n}(text :: String", ", base :: Int")
 REQUESTS = ("hover", "completion", "definition", "signatureHelp")
 
@@ -56,13 +57,13 @@ Times = list[tuple[float, bool]]
 
 
 def place(text: str, part: int, after: str) -> int:
-    """The offset behind some text in the part `n` of a program."""
+    """Return the offset just past the string `after` in the given part of a generated program."""
     begin = text.index(f"struct Item{part} ")
     return text.index(after, begin) + len(after)
 
 
 def type_in(server: Server, document: Document, part: int, where: tuple[str, str]) -> Times:
-    """Type something key by key, and take it away again: what each key took."""
+    """Type an edit one key at a time, delete it again, and return each keystroke's result."""
     after, typed = (text.replace("{n}", str(part)) for text in where)
     start = place(document.text, part, after)
     found = [
@@ -73,7 +74,7 @@ def type_in(server: Server, document: Document, part: int, where: tuple[str, str
 
 
 def project(folder: Path) -> list[Document]:
-    """Modules of which each calls functions of the first one."""
+    """Write a project in which every module calls the first one, and return its documents."""
     shared = program(LINES).replace("fn ", "pub fn ").replace("pub fn main() do", "pub fn all() do")
     shared = shared.replace("(pub fn ", "(fn ").replace(", pub fn ", ", fn ")
     (folder / "shared.mpl").write_text(shared)
@@ -87,7 +88,7 @@ def project(folder: Path) -> list[Document]:
 
 
 def row(name: str, found: list[float], goal: float) -> None:
-    """Print how a kind of waiting is distributed."""
+    """Print the count, median, 95th percentile and maximum of some latencies."""
     found = sorted(found)
     shown = (
         f"{statistics.median(found):>9.1f}{found[int(len(found) * 0.95)]:>9.1f}{found[-1]:>9.1f}"
@@ -96,7 +97,7 @@ def row(name: str, found: list[float], goal: float) -> None:
 
 
 def answers(server: Server, document: Document, rounds: int) -> dict[str, list[float]]:
-    """What an editor waits for when it asks right behind a key."""
+    """Return the latencies, in milliseconds, of each request sent directly after a keystroke."""
     found: dict[str, list[float]] = {name: [] for name in REQUESTS}
     for turn in range(rounds * 5):
         part = (turn * 7 + 2) % document.text.count("struct Item")
@@ -115,7 +116,7 @@ def answers(server: Server, document: Document, rounds: int) -> dict[str, list[f
 
 
 def main(arguments: list[str]) -> int:
-    """Measure."""
+    """Run the benchmark and print the results."""
     parser = argparse.ArgumentParser(
         prog="bench editor", description="Times `meshc lsp` while somebody types."
     )

@@ -1,4 +1,4 @@
-"""The side of an editor: a client of `meshc lsp` that measures how long it waits."""
+"""A minimal LSP client that times the responses of `meshc lsp`."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ _PAGE = 4096
 
 
 class Document:
-    """A file that the editor has open."""
+    """A file that is open in the simulated editor."""
 
     def __init__(self, file: Path) -> None:
         self.uri = file.as_uri()
@@ -21,7 +21,7 @@ class Document:
         self.version = 1
 
     def position(self, offset: int) -> dict[str, int]:
-        """A place as the protocol tells it. The texts have no characters beyond ASCII."""
+        """Convert an offset to an LSP position. The text must be ASCII."""
         before = self.text[:offset]
         return {
             "line": before.count("\n"),
@@ -30,7 +30,10 @@ class Document:
 
 
 class Server:
-    """`meshc lsp`. `ready` are the seconds from its start to its answer to `initialize`."""
+    """A `meshc lsp` subprocess.
+
+    `ready` is the time from launch to the `initialize` response, in seconds.
+    """
 
     def __init__(self) -> None:
         started = time.perf_counter()
@@ -43,7 +46,7 @@ class Server:
         self.send("initialized", {})
 
     def open(self, document: Document) -> float:
-        """Open a file: the seconds until its diagnostics are here."""
+        """Open a file and return the seconds until its diagnostics arrive."""
         started = time.perf_counter()
         shown = {
             "uri": document.uri,
@@ -56,8 +59,10 @@ class Server:
         return time.perf_counter() - started
 
     def change(self, document: Document, start: int, end: int, new: str) -> tuple[float, bool]:
-        """Put something in the place of some characters: the milliseconds until the diagnostics are
-        here, and whether there are errors among them."""
+        """Replace a range of text and wait for the diagnostics.
+
+        Return the latency in milliseconds and whether the diagnostics include an error.
+        """
         started = time.perf_counter()
         self.put(document, start, end, new)
         found = self.diagnostics(document)
@@ -65,7 +70,7 @@ class Server:
         return taken * 1000, any(problem["severity"] == 1 for problem in found)
 
     def put(self, document: Document, start: int, end: int, new: str) -> None:
-        """Tell of a change, without waiting."""
+        """Replace a range of text and notify the server, without waiting."""
         place = {"start": document.position(start), "end": document.position(end)}
         document.text = document.text[:start] + new + document.text[end:]
         document.version += 1
@@ -74,7 +79,7 @@ class Server:
         self.send("textDocument/didChange", {"textDocument": changed, "contentChanges": changes})
 
     def ask(self, method: str, params: Any) -> Any:
-        """The answer to a request."""
+        """Send a request and return its result."""
         self.requests += 1
         self.send(method, params, id=self.requests)
         while True:
@@ -83,7 +88,7 @@ class Server:
                 return message["result"]
 
     def diagnostics(self, document: Document) -> list[Any]:
-        """Those of the newest text of a file."""
+        """Wait for the diagnostics of the document's latest version and return them."""
         while True:
             message = self.receive()
             if message.get("method") != "textDocument/publishDiagnostics":
@@ -110,11 +115,11 @@ class Server:
         return message
 
     def memory(self) -> int:
-        """The bytes of memory that the server has. Raises OSError where there is no `/proc`."""
+        """Return the server's resident memory in bytes. Raises OSError without `/proc`."""
         return int(Path(f"/proc/{self.process.pid}/statm").read_text().split()[1]) * _PAGE
 
     def close(self) -> None:
-        """End the server."""
+        """Shut down the server and wait for it to exit."""
         self.ask("shutdown", None)
         self.send("exit", None)
         self.process.wait()

@@ -1,1 +1,1 @@
-"""Programs as people write them who care about clarity, in Mesh and in Python."""
+"""Everyday programs in Mesh and Python, written for clarity rather than speed."""

@@ -1,14 +1,15 @@
-"""Everyday programs: Mesh beside Python of the same task, neither of them tuned.
+"""Benchmark of everyday programs: untuned Mesh compared with untuned Python.
 
     ./scripts/bench everyday [--quick] [--rounds N] [--markdown] [PROGRAM ...]
 
-Each program of this folder is there twice, as people write it who care about clarity. Three things
-are measured, in processor time: calls of `run` that follow others in one process, the first call
-in a fresh process, and the whole command, `meshc run` of a program in the cache beside `python`.
+Each program in this folder has a Mesh and a Python version, both written for clarity. The benchmark
+measures the CPU time of repeated calls of `run` in one process, of the first call in a fresh
+process, and of the whole command (`meshc run` with a warm cache, against `python`).
 
-The compiler has been improved with the programs of this folder in view, so they flatter it. Those
-in `unseen` say what to expect of the next program. Who improves the compiler by one of them moves
-it here, and has it replaced by somebody who does not know the compiler.
+The compiler was tuned on the programs in this folder, so their results are optimistic. The programs
+in `unseen` are a held-out set that predicts the performance of new code. If you use one of them to
+improve the compiler, move it here and have a person who does not know the compiler write a
+replacement.
 """
 
 from __future__ import annotations
@@ -29,11 +30,11 @@ KNOWN = Path(__file__).parent
 UNSEEN = KNOWN / "unseen"
 GOAL = 1.2
 LIMIT = 1.5
-"""The goal for the median of the ratios, and the ratio above which a program is counted."""
+"""The target for the median ratio, and the ratio above which a program counts as slow."""
 
 
 class Program(NamedTuple):
-    """`size` is its argument, and `quick` what that is with `--quick`."""
+    """A program's folder, and its argument in a full run (`size`) and with `--quick`."""
 
     folder: Path
     size: int
@@ -49,9 +50,9 @@ PROGRAMS = _listed(KNOWN) | _listed(UNSEEN)
 
 
 def compare_commands(name: str, size: int, rounds: int) -> Times:
-    """Run both programs as commands, their start included."""
+    """Time both versions as whole commands, including startup."""
     folder = PROGRAMS[name].folder
-    # As `scripts/meshc` does it.
+    # The same command line as in `scripts/meshc`.
     meshc = [sys.executable, "-P", str(ROOT / "meshc" / "__main__.py"), "run"]
     mesh = [*meshc, str(folder / f"{name}.mpl"), "--", str(size)]
     python = [sys.executable, str(folder / f"{name}.py"), str(size)]
@@ -60,8 +61,10 @@ def compare_commands(name: str, size: int, rounds: int) -> Times:
 
 
 def measure(name: str, size: int, rounds: int) -> tuple[Times, Times, Times]:
-    """Calls in one process, first calls, and whole commands; fewer rounds of those that take a
-    process each."""
+    """Time repeated calls, first calls and whole commands.
+
+    The last two start a process for each sample, so they use fewer rounds.
+    """
     pair = load(PROGRAMS[name].folder, name)
     few = 1 + rounds // 6
     return (
@@ -72,8 +75,11 @@ def measure(name: str, size: int, rounds: int) -> tuple[Times, Times, Times]:
 
 
 def table(results: Mapping[str, tuple[Times, ...]]) -> list[list[str]]:
-    """The times in milliseconds with their ratios, each with the least and the greatest; below them
-    the median of the ratios, and how many are too high."""
+    """Return the results table.
+
+    Each program's row has times in milliseconds, and ratios with their ranges. The last two rows
+    have the median ratio and the number of ratios above `LIMIT`.
+    """
     lines = [["", "Mesh ms", "Python ms", "ratio"]]
     lines[0] += [
         f"{kind}{head}" for kind in ("first ", "whole ") for head in ("Mesh", "Python", "ratio")
@@ -100,7 +106,7 @@ def _cells(found: tuple[Times, ...]) -> Iterator[str]:
 
 
 def main(arguments: list[str]) -> int:
-    """Compare all programs, or those that are named."""
+    """Benchmark the named programs, or all of them by default."""
     parser = Parser(
         "everyday",
         "Compares everyday programs with Python's, in processor time: medians over the rounds.",

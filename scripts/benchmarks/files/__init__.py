@@ -1,1 +1,1 @@
-"""A large file, gone through by programs in Mesh and in Python."""
+"""Large-file benchmark."""

@@ -1,5 +1,4 @@
-"""A log of 100 MB, gone through by whole programs in Mesh and in Python: processor time, and the
-most memory.
+"""Benchmark of the CPU time and peak memory needed to process a 100 MB log in Mesh and Python.
 
 ./scripts/bench files [--quick] [--rounds N] [--markdown]
 """
@@ -26,7 +25,7 @@ MB = 10**6
 
 
 def write_log(path: Path, size: int) -> None:
-    """Write lines of a web server, of `size` bytes at least."""
+    """Write a web server access log of at least `size` bytes."""
     with path.open("w") as file:
         for n in range(size):
             if n % 1000 == 0 and file.tell() >= size:
@@ -39,7 +38,7 @@ def write_log(path: Path, size: int) -> None:
 
 
 def row(way: str, log: Path, rounds: int) -> list[str]:
-    """The medians of both sides, which take turns."""
+    """Run both versions alternately and return a table row of their medians."""
     meshc = [sys.executable, "-P", str(ROOT / "meshc" / "__main__.py"), "run"]
     mesh = [*meshc, str(HERE / "log.mpl"), "--", way, str(log)]
     python = [sys.executable, str(HERE / "log.py"), way, str(log)]
@@ -56,7 +55,7 @@ def row(way: str, log: Path, rounds: int) -> list[str]:
 
 
 def main(arguments: list[str]) -> int:
-    """Measure."""
+    """Run the benchmark and print the results."""
     parser = Parser("files", "Compares time and memory for a large file with Python's.", "1 MB")
     options = parser.options(arguments)
     with tempfile.TemporaryDirectory() as folder:

@@ -1,4 +1,7 @@
-"""The bytes sent for each status of a log, and its different words: WAY PATH."""
+"""Python baseline that sums a log's bytes by status, or counts its distinct words.
+
+The arguments are `split`, `lines` or `words`, and the path of the log.
+"""
 
 import sys
 from collections import Counter

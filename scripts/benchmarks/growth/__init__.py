@@ -1,1 +1,1 @@
-"""How the cost of processes grows with what they have to do with."""
+"""Scalability benchmark for processes."""

@@ -1,9 +1,10 @@
-"""What a process costs that many others have to do with: ./scripts/bench growth [--quick]
+"""Benchmark of how processes scale with load: ./scripts/bench growth [--quick]
 
-Each row is the time for one of N messages, children or watchers, and for one of ten times as many:
-`growth`, the quotient, is 1 where the whole is linear, and 10 where it is quadratic. The programs
-(`growth.mpl`) are compiled as `meshc run` compiles them, and run in processes of their own. What
-happens on one node is processor time; where two are at work, it is time.
+Each row shows the time per item for N and for 10 N messages, children or monitors. `growth` is
+their ratio: 1 if the total time is linear, and 10 if it is quadratic.
+
+The workloads (`growth.mpl`) are compiled as by `meshc run` and run in separate OS processes.
+Single-node workloads use CPU time, and two-node workloads use wall-clock time.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ COMMAND = [sys.executable, "-m", "scripts.benchmarks.growth", "--one"]
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """`size`: of how many the smaller measurement is."""
+    """A workload. `size` is N, the item count of the smaller measurement."""
 
     title: str
     size: int
@@ -45,7 +46,7 @@ TASKS = {
 
 
 def measure(name: str, size: int) -> float:
-    """Microseconds for one of `size`."""
+    """Run a workload with `size` items and return the microseconds per item."""
     if not TASKS[name].remote:
         count, took = json.loads(answer([*COMMAND, str(size), name]))
         return float(took * 1e6 / count)
@@ -57,7 +58,7 @@ def measure(name: str, size: int) -> float:
 
 
 def table(results: dict[str, list[tuple[float, float]]], sizes: dict[str, int]) -> list[list[str]]:
-    """The medians, with a head."""
+    """Return a header and one row of medians per workload."""
     lines = [["", "N", "µs for one of N", "µs for one of 10 N", "growth"]]
     for name, times in results.items():
         small, large = (statistics.median(column) for column in zip(*times, strict=True))
@@ -69,7 +70,7 @@ def table(results: dict[str, list[tuple[float, float]]], sizes: dict[str, int]) 
 
 
 def main(arguments: list[str]) -> int:
-    """Measure everything, or one thing here."""
+    """Run the benchmark. With `--one`, run a single workload in this process."""
     if arguments[:1] == ["--one"]:
         return run_program(arguments[1:], PROGRAM)
     parser = Parser(

@@ -1,9 +1,9 @@
-"""What actors are compared with: other libraries for Python, and Elixir.
+"""The systems that Mesh actors are compared with: Python libraries and Elixir.
 
-Each module has a function `measure(workload, size)`, which gives the operations and the seconds
-of processor time that they took; of `idle` the actors and their bytes; of `latency` the two
-numbers of `scripts.benchmarks.workloads.distribution`. The programs are what one would write who
-knows the library and wants them fast.
+Each module defines `measure(workload, size)`, which returns the operation count and the CPU
+seconds. For `idle` it returns the actor count and the bytes used. For `latency` it returns the
+result of `scripts.benchmarks.workloads.distribution`. The implementations are idiomatic and tuned
+for speed.
 """
 
 from __future__ import annotations
@@ -19,11 +19,15 @@ from scripts.benchmarks.workloads import WORKLOADS
 
 @dataclass(frozen=True)
 class Peer:
-    """One of them. `module` is below `scripts.benchmarks.peers`. `distribution` is what must be
-    installed for it, if anything.
+    """A system to compare with.
 
-    `share`: how much it does of what Mesh does, with exceptions in `shares`. `cannot` says why
-    it has no part in a workload."""
+    Attributes:
+        module: Its module in `scripts.benchmarks.peers`.
+        distribution: The Python package that it requires, if any.
+        share: Its workload size as a fraction of Mesh's.
+        shares: Overrides of `share`, by workload.
+        cannot: The reason for each workload that it does not support.
+    """
 
     name: str
     title: str
@@ -34,11 +38,11 @@ class Peer:
     cannot: Mapping[str, str] = field(default_factory=dict)
 
     def size(self, workload: str, size: int) -> int:
-        """How much of `workload` it does, when Mesh does `size`."""
+        """Return this peer's size for a workload that Mesh runs at `size`."""
         return max(1, int(size * self.shares.get(workload, self.share)))
 
     def found(self) -> str | None:
-        """Its version; None if it is not installed."""
+        """Return the installed version, or None if the peer is not installed."""
         if self.name == "beam":
             return _elixir()
         if self.distribution is None:
@@ -72,7 +76,7 @@ PEERS: Mapping[str, Peer] = {
             "pykka_actors",
             "pykka",
             0.02,
-            # A thread each.
+            # Each pykka actor is a thread, so these workloads must be small.
             {"fan-in": 0.05, "idle": 0.02, "spawn": 0.01},
         ),
         Peer(

@@ -1,5 +1,4 @@
-"""The workloads with asyncio alone: a task and a queue for each actor, sent to with
-`put_nowait`."""
+"""Actor workloads in asyncio. Each actor is a task with a queue, and sends use `put_nowait`."""
 
 from __future__ import annotations
 
@@ -14,7 +13,7 @@ from scripts.benchmarks.workloads import TURNS, distribution
 Inbox = asyncio.Queue[Any]
 Result = tuple[float, float]
 
-# The loop refers to its tasks weakly.
+# The event loop holds only weak references to its tasks.
 _TASKS: set[asyncio.Task[None]] = set()
 
 
@@ -185,6 +184,6 @@ WORKLOADS = {
 
 
 def measure(workload: str, size: int) -> Result:
-    """Make one measurement, with the collector set as the runtime of Mesh sets it."""
+    """Run one workload with the Mesh runtime's garbage collector settings."""
     gc.set_threshold(100_000, 20, 50)
     return asyncio.run(WORKLOADS[workload](size))

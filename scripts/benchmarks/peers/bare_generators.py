@@ -1,9 +1,8 @@
-"""The floor of CPython: generators, a run queue, a mailbox for each actor and a function that
-sends.
+"""Minimal actors for CPython: generators, a run queue, mailboxes and a send function.
 
-That is what any system of actors in Python must have, written as fast as is known. There is nothing
-else: no identities, links, monitors, timers, failures or pre-emption, and an actor with a full
-mailbox keeps the processor as long as it likes.
+This baseline contains only the parts that every Python actor system needs, in their fastest known
+form. It has no pids, links, monitors, timers, failure handling or preemption. An actor runs for as
+long as its mailbox has messages.
 """
 
 from __future__ import annotations
@@ -26,8 +25,10 @@ _RESULTS: list[Result] = []
 
 
 class Actor:
-    """It has no deque until a message has to wait, and one that it waits for is the value of its
-    `yield`."""
+    """An actor whose mailbox is allocated when the first message must be queued.
+
+    A waiting actor receives a message directly, as the value of its `yield`.
+    """
 
     __slots__ = ("argument", "entry", "mailbox", "out", "step", "waiting")
 
@@ -66,7 +67,7 @@ def _begin(actor: Actor) -> None:
 
 def _run() -> None:
     queue = _QUEUE
-    # CPython 3.11 does not specialise a loop with a condition in a function that is called once.
+    # CPython 3.11 does not specialize a conditional loop in a function that is called once.
     while True:
         if not queue:
             return
@@ -212,7 +213,7 @@ WORKLOADS = {
 
 
 def measure(workload: str, size: int) -> Result:
-    """Make one measurement, with the collector set as the runtime of Mesh sets it."""
+    """Run one workload with the Mesh runtime's garbage collector settings."""
     gc.set_threshold(100_000, 20, 50)
     spawn(WORKLOADS[workload], size)
     _run()

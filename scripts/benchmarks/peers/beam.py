@@ -1,4 +1,4 @@
-"""The workloads in Elixir (`beam.exs`), with one scheduler."""
+"""Runner for the actor workloads in Elixir (`beam.exs`), on one scheduler."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ from pathlib import Path
 
 Result = tuple[float, float]
 
-# One scheduler, which does not spin while it has nothing to do.
+# Use one scheduler, and disable its busy waiting.
 _COMMAND = ("elixir", "--erl", "+S 1:1 +sbwt none", str(Path(__file__).with_name("beam.exs")))
 
 
 def measure(workload: str, size: int) -> Result:
-    """Make one measurement."""
+    """Run one workload."""
     done = subprocess.run(
         [*_COMMAND, workload, str(size)], capture_output=True, text=True, check=False
     )

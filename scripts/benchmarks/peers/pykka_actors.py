@@ -1,4 +1,4 @@
-"""The workloads with pykka: actors that are threads, sent to with `tell` and asked with `ask`."""
+"""Actor workloads in pykka. Each actor is a thread. Sends use `tell`, and calls use `ask`."""
 
 from __future__ import annotations
 
@@ -104,7 +104,7 @@ def ring(laps: int) -> Result:
 
 
 class Counter(pykka.ThreadingActor):
-    """Sets the event when so many messages have come."""
+    """An actor that sets `done` after it has received `left` messages."""
 
     def __init__(self, left: int, done: threading.Event) -> None:
         super().__init__()
@@ -231,7 +231,7 @@ WORKLOADS = {
 
 
 def measure(workload: str, size: int) -> Result:
-    """Make one measurement."""
+    """Run one workload, pinned to one CPU."""
     one_processor()
     try:
         return WORKLOADS[workload](size)

@@ -1,6 +1,8 @@
-"""The workloads with thespian, in its `simpleSystemBase`: all actors in one thread of one
-process. (Its other systems give each actor a process of the operating system, and are slower
-by far.)"""
+"""Actor workloads in thespian.
+
+They use `simpleSystemBase`, which runs all actors in one thread. The other system bases start an OS
+process per actor and are much slower.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +55,7 @@ class Till(Actor):
 
 
 class Client(Actor):
-    """One call after the other."""
+    """An actor that calls a service sequentially."""
 
     boss: Any
     till: Any
@@ -206,5 +208,5 @@ WORKLOADS = {
 
 
 def measure(workload: str, size: int) -> Result:
-    """Make one measurement."""
+    """Run one workload."""
     return WORKLOADS[workload](ActorSystem("simpleSystemBase"), size)

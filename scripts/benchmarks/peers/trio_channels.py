@@ -1,5 +1,8 @@
-"""The workloads with Trio alone: a task and an unbounded memory channel for each actor, sent
-to with `send_nowait`, which is the fastest that Trio has."""
+"""Actor workloads in Trio.
+
+Each actor is a task with an unbounded memory channel. Sends use `send_nowait`, Trio's fastest
+option.
+"""
 
 from __future__ import annotations
 
@@ -189,7 +192,7 @@ WORKLOADS = {
 
 
 def measure(workload: str, size: int) -> Result:
-    """Make one measurement, with the collector set as the runtime of Mesh sets it."""
+    """Run one workload with the Mesh runtime's garbage collector settings."""
 
     async def main() -> Result:
         async with trio.open_nursery() as nursery:

@@ -1,5 +1,4 @@
-"""The workloads with xoscar: all actors in one pool of one process, where a call of another
-actor's method costs least."""
+"""Actor workloads in xoscar, using one in-process pool, where calls are cheapest."""
 
 from __future__ import annotations
 
@@ -34,14 +33,14 @@ class Pinger(xoscar.Actor):
             begin = process_time_ns()
             await peer.ping(number)
             times.append(process_time_ns() - begin)
-            # A call goes to its end without giving way; the one that computes is to have a turn.
+            # A call never yields to the event loop, so yield here to let the busy actor run.
             await asyncio.sleep(0)
         return times
 
 
 async def start(kind: type, address: str, *arguments: Any) -> Any:
     made = await xoscar.create_actor(kind, *arguments, address=address)
-    # What was given goes through the pool's channels; this one calls the actor here.
+    # The original reference uses the pool's channels. This one calls the actor directly.
     return await xoscar.actor_ref(made)
 
 
@@ -219,7 +218,7 @@ WORKLOADS = {
 
 
 def measure(workload: str, size: int) -> Result:
-    """Make one measurement, with the collector set as the runtime of Mesh sets it."""
+    """Run one workload with the Mesh runtime's garbage collector settings."""
 
     async def main() -> Result:
         pool = await xoscar.create_actor_pool(address="127.0.0.1:0", n_process=0)

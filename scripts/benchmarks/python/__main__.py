@@ -1,9 +1,10 @@
-"""Calls of Python code from Mesh, beside the same by hand.
+"""Benchmark of calls between Mesh and Python, compared with pure Python equivalents.
 
     ./scripts/bench python [--quick] [--rounds N] [--markdown]
 
-`calls.mpl` is what runs, and `from_python.py`, which calls `called.mpl`; `by_hand.py` has what they
-are compared with. A time is the least of all rounds. `ticker.mpl` says how long others wait.
+`calls.mpl` calls Python, and `from_python.py` calls `called.mpl`. The baselines are in
+`by_hand.py`. Each result is the minimum over all rounds. `ticker.mpl` measures how much blocking
+calls delay other actors.
 """
 
 from __future__ import annotations
@@ -24,14 +25,14 @@ SIDES: Sequence[list[str]] = (
     [*RUN, f"{HERE / 'calls.mpl'}", "--"],
     [sys.executable, "-m", "scripts.benchmarks.python.from_python"],
 )
-"""Who calls whom: Mesh calls Python, and Python Mesh."""
+"""The commands for both directions: Mesh calls Python, and Python calls Mesh."""
 
 CALLS = 20_000, 200
-"""How many calls a measurement makes, and with `--quick`; slow ones make fewer."""
+"""The calls per measurement in a full run and with `--quick`. Slow calls use fewer."""
 
 
 def measure(rounds: int, calls: int) -> dict[str, float]:
-    """The nanoseconds of one call between Mesh and Python, by the name of the measurement."""
+    """Return the nanoseconds per call between Mesh and Python, by measurement name."""
     found: dict[str, float] = {}
     for command in SIDES:
         done = subprocess.run(
@@ -48,13 +49,13 @@ def measure(rounds: int, calls: int) -> dict[str, float]:
 
 
 def longest_tick(rounds: int) -> list[int]:
-    """What `ticker.mpl` measures, in order."""
+    """Return the longest timer duration of each run of `ticker.mpl`, sorted, in ms."""
     command = [*RUN, str(HERE / "ticker.mpl")]
     return sorted(int(subprocess.check_output(command, text=True)) for _ in range(rounds))
 
 
 def table(mesh: Mapping[str, float], python: Mapping[str, float]) -> list[list[str]]:
-    """Both times in microseconds, with their ratio."""
+    """Return a table of both times in microseconds, and their ratio."""
     lines = [["with Mesh", "µs", "by hand", "µs", "ratio"]]
     for name, (title, peer, *_) in PEERS.items():
         times = [f"{each[name] / 1000:.2f}" for each in (mesh, python)]
@@ -65,7 +66,7 @@ def table(mesh: Mapping[str, float], python: Mapping[str, float]) -> list[list[s
 
 
 def main(arguments: list[str]) -> int:
-    """Compare them all."""
+    """Run the benchmark and print the results."""
     parser = Parser(
         "python",
         "Compares calls of Python code from Mesh with calls by hand: the least time of all rounds.",

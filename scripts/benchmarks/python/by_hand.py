@@ -1,4 +1,4 @@
-"""What `calls.mpl` and `called.mpl` do, in Python by hand; and the values that they get."""
+"""Python baselines for `calls.mpl` and `called.mpl`, and the data that those programs use."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ def in_asyncio(count: int) -> None:
 
 
 def resident() -> int:
-    """The memory of this process, in KB; 0 where the system does not tell it so."""
+    """Return this process's resident memory in KB, or 0 without `/proc`."""
     status = Path("/proc/self/status")
     return int(status.read_text().partition("VmRSS:")[2].split()[0]) if status.exists() else 0
 
@@ -73,19 +73,19 @@ _stopped = threading.Event()
 
 
 def compute() -> None:
-    """Go on until `stop` is called."""
+    """Use the CPU until `stop` is called."""
     while not _stopped.is_set():
         sum(INTS)
     _stopped.clear()
 
 
 def stop() -> None:
-    """Let `compute` return."""
+    """Signal `compute` to return."""
     _stopped.set()
 
 
 def in_queues(count: int) -> None:
-    """To a thread and back, beside one that computes."""
+    """Run `count` queue round trips to a thread while another thread is CPU-bound."""
     there: SimpleQueue[int | None] = SimpleQueue()
     back: SimpleQueue[int] = SimpleQueue()
 
@@ -106,14 +106,14 @@ def in_queues(count: int) -> None:
 
 
 def in_executor(count: int) -> None:
-    """In another thread, one after the other."""
+    """Run `count` sequential calls in an executor thread."""
     with ThreadPoolExecutor(1) as executor:
         for _ in range(count):
             executor.submit(sqrt, 2.0).result()
 
 
-# What each measurement is compared with, in words and as a function of the number of calls, and the
-# share of the calls that it makes.
+# For each measurement: its label, the baseline's label, a function that runs the baseline a given
+# number of times, and a divisor that reduces the number of calls.
 PEERS: dict[str, tuple[str, str, Callable[[int], None], int]] = {
     "sqrt": ("`math.sqrt` declared `:here`", "a function that calls it", _call(sqrt, 2.0), 1),
     "try_sqrt": ("the same with `Float!String`", "a function that calls it", _call(sqrt, 2.0), 1),
@@ -138,7 +138,7 @@ PEERS: dict[str, tuple[str, str, Callable[[int], None], int]] = {
 
 
 def nanoseconds(name: str, count: int) -> float:
-    """Of one call by hand."""
+    """Return the nanoseconds per call of the named baseline."""
     *_, work, share = PEERS[name]
     count = max(count // share, 1)
     start = perf_counter_ns()

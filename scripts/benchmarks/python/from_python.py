@@ -1,8 +1,8 @@
-"""What calls of Mesh from Python code cost.
+"""Benchmark of calls from Python to Mesh.
 
     python -m scripts.benchmarks.python.from_python ROUNDS CALLS
 
-It prints the name of a measurement and the nanoseconds of one call.
+Prints each measurement's name and its nanoseconds per call.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ def _measured(name: str, count: int, function: Callable[[], object]) -> None:
 
 
 def main(arguments: list[str]) -> None:
-    """Measure as often as told."""
+    """Run both measurements once per round."""
     rounds, calls = map(int, arguments)
     meshc.importer.install(Path(__file__).with_name("called.mpl"))
     called = importlib.import_module("called")

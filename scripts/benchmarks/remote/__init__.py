@@ -1,1 +1,1 @@
-"""Actors of two processes; see `__main__`."""
+"""Benchmark of messaging between two nodes."""

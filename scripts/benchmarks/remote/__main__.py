@@ -1,7 +1,8 @@
-"""Actors of two processes over TLS on loopback: ./scripts/bench remote [--quick] [--rounds N]
+"""Benchmark of two nodes over TLS on loopback: ./scripts/bench remote [--quick] [--rounds N]
 
-Rates are per second of time, because two processes, the system and the clock all take part. The
-sides take turns within a round; a ratio is the median of the rounds' ratios.
+Rates are per second of wall-clock time, because they depend on two OS processes, the kernel and
+timers. The compared systems alternate within a round. Each reported ratio is the median of the
+per-round ratios.
 """
 
 from __future__ import annotations
@@ -25,7 +26,13 @@ MEMBERS = 9
 
 @dataclass(frozen=True, slots=True)
 class Workload:
-    """`size`: how much Mesh does. `goal`: the least ratio to the BEAM. `least`: a second."""
+    """A two-node workload.
+
+    Attributes:
+        size: The number of operations that Mesh runs.
+        goal: The minimum ratio of Mesh's rate to the BEAM's.
+        least: The minimum rate, in operations per second.
+    """
 
     what: str
     size: int
@@ -46,13 +53,13 @@ Results = dict[str, dict[str, list[float]]]
 
 
 def measure(side: Side, place: Place, workload: str, size: int) -> float:
-    """Operations a second."""
+    """Run a client and return its operations per second."""
     count, took = json.loads(answer(side.command(place, "client", workload, size)))
     return float(count / took)
 
 
 def join_time(place: Place, members: int) -> float:
-    """Seconds from `Node.connect` to the last of `members` others in `Node.list()`."""
+    """Return the seconds from `Node.connect` until `Node.list()` has all `members` other nodes."""
     command = [sys.executable, "-m", "scripts.benchmarks.remote.mesh"]
     seed = f"n0@127.0.0.1:{place.ports[0]}"
     with ExitStack() as stack:
@@ -68,7 +75,7 @@ def join_time(place: Place, members: int) -> float:
 def compare(
     sides: list[Side], workloads: list[str], rounds: int, quick: bool
 ) -> tuple[Results, list[float], list[str]]:
-    """Rates by workload and side, times of joining, and notes on what is missing."""
+    """Return the rates by workload and system, the join times, and notes on missing results."""
     results: Results = {}
     joins: list[float] = []
     notes: dict[str, None] = {}
@@ -103,7 +110,7 @@ def compare(
 
 
 def tables(results: Results, sides: list[Side]) -> list[list[list[str]]]:
-    """The rates, and the ratios of Mesh to each peer: rows of cells, the first one titles."""
+    """Return a table of rates and a table of Mesh-to-peer ratios, with headers."""
     peers = [side for side in sides if side.name != MESH]
     rates = [["", *(side.title for side in sides)]]
     shares = [["Mesh divided by", *(peer.title for peer in peers), "goal"]]
@@ -131,7 +138,7 @@ def tables(results: Results, sides: list[Side]) -> list[list[list[str]]]:
 
 
 def main(arguments: list[str]) -> int:
-    """Compare."""
+    """Run the benchmark and print the results."""
     names = [*WORKLOADS, JOIN]
     parser = Parser(
         "remote",

@@ -1,6 +1,7 @@
-"""One process of `bench remote` in Mesh: python -m scripts.benchmarks.remote.mesh SIZE ARGUMENT …
+"""A Mesh node for `bench remote`: python -m scripts.benchmarks.remote.mesh SIZE ARGUMENT …
 
-The rest goes to `nodes.mpl`. What the program records is printed as a line of JSON.
+The arguments after SIZE are passed to `nodes.mpl`. Each recorded result is printed as a line of
+JSON.
 """
 
 from __future__ import annotations

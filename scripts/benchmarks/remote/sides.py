@@ -1,4 +1,4 @@
-"""What takes part in `bench remote`: how a process of each side is started, and its versions."""
+"""The systems that `bench remote` compares, with their launch commands and versions."""
 
 from __future__ import annotations
 
@@ -18,18 +18,18 @@ from scripts.benchmarks.peers import PEERS
 ROOT = Path(__file__).parents[3]
 HERE = Path(__file__).parent
 LIMIT = 300
-"""Seconds that no measurement takes, unless it hangs."""
+"""The timeout for one measurement, in seconds. Only a hung process reaches it."""
 
 REGISTER = "register"
 
 
 class Failed(Exception):
-    """A measurement that came to nothing."""
+    """A measurement failed or timed out."""
 
 
 @dataclass(slots=True)
 class Place:
-    """Where a run takes place: five ports, and files for TLS."""
+    """The resources of one run: five ports, a cookie and a directory for the TLS files."""
 
     directory: Path
     ports: list[int]
@@ -46,7 +46,10 @@ class Place:
 
 @dataclass(frozen=True, slots=True)
 class Side:
-    """`share`: the part that it does of what Mesh does. `cannot`: workloads it has no part in."""
+    """A system under test.
+
+    `share` is its workload size as a fraction of Mesh's. `cannot` lists unsupported workloads.
+    """
 
     name: str
     title: str
@@ -54,7 +57,7 @@ class Side:
     cannot: tuple[str, ...] = ()
 
     def found(self) -> str | None:
-        """Its version; None if it is not installed."""
+        """Return the installed version, or None if the system is not installed."""
         if self.name == "mesh":
             return ""
         if self.name == "beam":
@@ -65,7 +68,7 @@ class Side:
             return None
 
     def command(self, place: Place, role: str, workload: str = "", size: int = 0) -> list[str]:
-        """That of the `server` or of the `client` process."""
+        """Return the command line for `role`, which is `server` or `client`."""
         if self.name == "beam":
             return _elixir(place, role, workload, size)
         module = {"mesh": "mesh", "trio": "trio_tls", "xoscar": "xoscar_pools"}[self.name]
@@ -93,8 +96,11 @@ SIDES = {
 
 
 def _elixir(place: Place, role: str, workload: str, size: int) -> list[str]:
-    """Both nodes listen at one port, each at an address of its own: so they do without the
-    daemon that tells nodes where others listen, which would stay behind."""
+    """Return the command line of a BEAM node.
+
+    Both nodes use the same port on different addresses. This avoids starting epmd, which would
+    outlive the benchmark.
+    """
     last = 1 if role == "server" else 2
     flags = [
         "-proto_dist inet_tls",
@@ -111,7 +117,7 @@ def _elixir(place: Place, role: str, workload: str, size: int) -> list[str]:
 
 
 def prepare(place: Place) -> None:
-    """Write the files for TLS."""
+    """Write a self-signed certificate, its key and the BEAM's TLS configuration."""
     from cryptography import x509
     from cryptography.hazmat.primitives import hashes, serialization
     from cryptography.hazmat.primitives.asymmetric import ec
@@ -148,7 +154,7 @@ def prepare(place: Place) -> None:
 
 @contextmanager
 def running(command: list[str]) -> Iterator[subprocess.Popen[str]]:
-    """A process that has said that it is ready; killed at the end."""
+    """Start a process, yield it once it prints "ready", and kill it afterwards."""
     environment = os.environ | {"PYTHONPATH": os.pathsep.join([str(ROOT), _path()])}
     with subprocess.Popen(
         command,
@@ -170,7 +176,7 @@ def running(command: list[str]) -> Iterator[subprocess.Popen[str]]:
 
 
 def answer(command: list[str]) -> str:
-    """The line of JSON that a process prints."""
+    """Run a command and return the last JSON array that it prints. Raises `Failed`."""
     environment = os.environ | {"PYTHONPATH": os.pathsep.join([str(ROOT), _path()])}
     try:
         done = subprocess.run(

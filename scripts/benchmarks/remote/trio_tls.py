@@ -1,4 +1,4 @@
-"""The workloads without actors: Trio's TLS streams, msgpack, and a length before each message.
+"""Two-node workloads without actors: msgpack messages over Trio's TLS streams.
 
 python -m scripts.benchmarks.remote.trio_tls server PORT CERTIFICATE KEY
 python -m scripts.benchmarks.remote.trio_tls client PORT CERTIFICATE KEY WORKLOAD SIZE
@@ -19,7 +19,7 @@ ANSWERED, COUNTED = 0, 1
 
 
 class Channel:
-    """Messages on a stream."""
+    """A channel of msgpack messages over a byte stream."""
 
     def __init__(self, stream: trio.abc.Stream) -> None:
         self._stream = stream
@@ -39,7 +39,7 @@ class Channel:
 
 
 async def serve(stream: trio.abc.Stream) -> None:
-    """Answer each message, or count them and tell when all have come."""
+    """Reply to each message, or reply once after the announced number of messages."""
     channel = Channel(stream)
     try:
         how, count = await channel.receive()
@@ -54,7 +54,7 @@ async def serve(stream: trio.abc.Stream) -> None:
 
 
 async def measure(stream: trio.abc.Stream, workload: str, size: int) -> tuple[int, float]:
-    """The number of operations, and their seconds."""
+    """Run a workload and return the operation count and the elapsed seconds."""
     channel = Channel(stream)
     begin = perf_counter()
     if workload == "round-trip":
@@ -72,7 +72,7 @@ async def measure(stream: trio.abc.Stream, workload: str, size: int) -> tuple[in
 
 
 async def main(role: str, port: int, certificate: str, key: str, *what: str) -> None:
-    """One of the two processes."""
+    """Run the server or the client."""
     if role == "server":
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(certificate, key)

@@ -1,4 +1,4 @@
-"""The workloads with xoscar: an actor in a pool of another process. xoscar has no TLS.
+"""Two-node workloads in xoscar, with an actor pool in another OS process. xoscar has no TLS.
 
 python -m scripts.benchmarks.remote.xoscar_pools server PORT
 python -m scripts.benchmarks.remote.xoscar_pools client PORT WORKLOAD SIZE
@@ -16,7 +16,7 @@ import xoscar
 
 
 class Sink(xoscar.Actor):
-    """Answers, and counts."""
+    """An actor that replies to calls and counts one-way messages."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -37,7 +37,7 @@ def _address(port: str) -> str:
 
 
 async def server(port: str) -> None:
-    """The pool with the actor."""
+    """Run a pool that hosts the `Sink` actor."""
     pool = await xoscar.create_actor_pool(_address(port), n_process=0)
     async with pool:
         await xoscar.create_actor(Sink, address=_address(port), uid="sink")
@@ -46,7 +46,7 @@ async def server(port: str) -> None:
 
 
 async def client(port: str, workload: str, size: int) -> tuple[int, float]:
-    """The number of operations, and their seconds."""
+    """Run a workload and return the operation count and the elapsed seconds."""
     sink = await xoscar.actor_ref(address=_address(port), uid="sink")
     begin = perf_counter()
     if workload == "round-trip":

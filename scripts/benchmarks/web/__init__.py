@@ -1,1 +1,1 @@
-"""Requests a second, beside other servers."""
+"""HTTP and WebSocket server benchmark."""

@@ -1,8 +1,8 @@
-"""Requests a second: ./scripts/bench web [--quick] [--rounds N]
+"""Benchmark of HTTP and WebSocket throughput: ./scripts/bench web [--quick] [--rounds N]
 
-Each server has one process and does the same: the handlers stand in `web.mpl`, `application.py`,
-`peers.py`, `server.js` and `cowboy.exs`. Server and client have a processor each, where the system
-allows that.
+Each server runs in one OS process and implements the same routes. The handlers are in `web.mpl`,
+`application.py`, `peers.py`, `server.js` and `cowboy.exs`. Server and client are pinned to
+different CPUs if the platform supports it.
 """
 
 from __future__ import annotations
@@ -34,8 +34,13 @@ ROOT = HERE.parents[2]
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Task:
-    """`name`: see `load.request`. `goals`: how many times as many requests as each peer Mesh
-    should answer. `latency` means: what counts is the median, with at most so many ms."""
+    """A load scenario.
+
+    Attributes:
+        name: The kind of request. See `load.request`.
+        goals: The target ratio of Mesh's throughput to each peer's.
+        latency: The target median latency in ms, for a scenario that measures latency.
+    """
 
     title: str
     name: str
@@ -64,14 +69,14 @@ TASKS = (
 
 
 def cowboy() -> str | None:
-    """The folder with cowboy's code, if it is installed; that of Debian's RabbitMQ will do."""
+    """Return the folder that contains cowboy, or None. Debian's RabbitMQ bundles a usable copy."""
     folders = os.environ.get("ERL_LIBS", "").split(":")
     folders += map(str, Path("/usr/lib/rabbitmq/lib").glob("*/plugins"))
     return next((folder for folder in folders if [*Path(folder).glob("cowboy-*/ebin")]), None)
 
 
 def found(peer: str) -> bool:
-    """Whether a peer is installed."""
+    """Return whether a peer is installed."""
     if peer == "cowboy":
         return shutil.which("elixir") is not None and cowboy() is not None
     if peer == "node":
@@ -80,17 +85,17 @@ def found(peer: str) -> bool:
 
 
 Found = tuple[float, float, float]
-"""See `measure`."""
+"""The result of `measure`."""
 
-# How often a server and one of its peers are measured in a round.
+# The number of times per round that Mesh and each peer are measured.
 _TURNS = 10
 
-# Seconds for which a server is asked before: some compile what is called often.
+# The warm-up time in seconds. Some servers have a JIT compiler.
 _WARMING = 3.0
 
 
 class Served(NamedTuple):
-    """A server that runs."""
+    """A running server."""
 
     pid: int
     port: int
@@ -98,7 +103,7 @@ class Served(NamedTuple):
 
 @contextmanager
 def serving(side: str, task: Task, *, pinned: bool = True) -> Iterator[Served]:
-    """A server; `pinned`: on one processor."""
+    """Run a server for the duration of the block, on one CPU if `pinned`."""
     port, other = free_ports(2)
     environment = dict(os.environ)
     if side == "mesh":
@@ -140,23 +145,22 @@ def _wait_for(port: int, server: subprocess.Popen[bytes]) -> None:
 
 
 def _pin(server: int) -> None:
-    """The server, with what it has started, on one processor, and what this one starts on
-    others."""
+    """Pin the server and its child processes to the first CPU."""
     processors = sorted(os.sched_getaffinity(0))
     children = subprocess.run(
         ["ps", "-o", "pid=", "--ppid", str(server)], capture_output=True, text=True, check=False
     )
     if len(processors) > 1:
         for pid in (server, *map(int, children.stdout.split())):
-            # Each thread has a setting of its own.
+            # CPU affinity is per thread.
             for thread in Path(f"/proc/{pid}/task").iterdir():
                 os.sched_setaffinity(int(thread.name), processors[:1])
 
 
 def measure(server: Served, task: Task, seconds: float) -> Found:
-    """Requests a second, and the median and the 99th percentile of their times in µs."""
+    """Return the requests per second, and the median and 99th percentile latency in µs."""
     if task.name == "new" and shutil.which("wrk"):
-        # To open a connection takes a client in Python longer than most servers.
+        # A Python client opens connections more slowly than most servers accept them.
         return _by_wrk(server.port, task.connections, seconds)
     command = [sys.executable, "-m", "scripts.benchmarks.web.load", str(server.port)]
     command += [str(task.connections), str(seconds), task.name]
@@ -167,8 +171,10 @@ def measure(server: Served, task: Task, seconds: float) -> Found:
 def compare(
     task: Task, sides: Iterable[str], turns: int, warming: float
 ) -> Iterator[dict[str, Found]]:
-    """Measure the servers by turns, for half a second each: what else the machine does changes from
-    second to second. Each is asked for `warming` seconds before."""
+    """Warm up each server for `warming` seconds, then yield `turns` sets of measurements.
+
+    The servers alternate every half second, because background load varies from second to second.
+    """
     with ExitStack() as running:
         servers = {side: running.enter_context(serving(side, task)) for side in sides}
         for server in servers.values():
@@ -178,14 +184,14 @@ def compare(
 
 
 def _beside(command: list[str]) -> list[str]:
-    """The same command, on another processor than the server's."""
+    """Return `command` wrapped to run on a different CPU from the server."""
     if not (hasattr(os, "sched_setaffinity") and shutil.which("taskset")):
         return command
     return ["taskset", "-c", str(max(os.sched_getaffinity(0))), *command]
 
 
 def _by_wrk(port: int, connections: int, seconds: float) -> Found:
-    """As `measure`, with a connection for each request. The program only takes whole seconds."""
+    """Like `measure`, but use wrk with a new connection per request. wrk needs whole seconds."""
     command = ["wrk", "-t1", f"-c{connections}", f"-d{max(1, round(seconds))}", "--latency"]
     for field in (*BROWSER_FIELDS, "Connection: close"):
         command += ["-H", field]
@@ -206,8 +212,10 @@ _MICROSECONDS = {"us": 1.0, "ms": 1e3, "s": 1e6}
 
 
 def memory(connections: int = 2000) -> tuple[float, float]:
-    """What a silent connection takes of the server's memory, and one that has been answered, in KB.
-    Where the system tells that."""
+    """Return the server's memory per connection in KB, before and after its first request.
+
+    Requires `/proc`.
+    """
     with serving("mesh", TASKS[0], pinned=False) as server:
 
         def resident() -> int:
@@ -226,7 +234,7 @@ def memory(connections: int = 2000) -> tuple[float, float]:
                 open_.enter_context(socket.create_connection(("127.0.0.1", server.port)))
                 for _ in range(connections)
             ]
-            # It has accepted all that came before.
+            # This response proves that the server has accepted all earlier connections.
             ask(open_.enter_context(socket.create_connection(("127.0.0.1", server.port))))
             silent = resident()
             for stream in streams:
@@ -235,7 +243,7 @@ def memory(connections: int = 2000) -> tuple[float, float]:
 
 
 def table(results: dict[Task, list[dict[str, Found]]]) -> list[list[str]]:
-    """Medians, with a head."""
+    """Return a header and one row of medians per task."""
     lines = [["", "requests/s", "median µs", "99 % µs", "times as many as (goal)"]]
     for task, rounds in results.items():
         rate, half, most = (statistics.median(r["mesh"][at] for r in rounds) for at in range(3))
@@ -254,7 +262,7 @@ def table(results: dict[Task, list[dict[str, Found]]]) -> list[list[str]]:
 
 
 def main(arguments: list[str]) -> int:
-    """Measure everything that is installed."""
+    """Benchmark Mesh and every installed peer."""
     parser = Parser(
         "web",
         "Compares HTTP and WebSocket servers: medians over the rounds. What is not "

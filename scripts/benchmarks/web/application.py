@@ -1,4 +1,4 @@
-"""The server of `bench web` for ASGI: uvicorn and granian run it."""
+"""The ASGI application that uvicorn and granian serve in `bench web`."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Any
 
 
 async def app(scope: dict[str, Any], receive: Any, send: Any) -> None:
-    """The routes of `web.mpl`."""
+    """Serve the same routes as `web.mpl`."""
     if scope["type"] != "http":
         return
     path = scope["path"]

@@ -1,9 +1,9 @@
-"""A client that asks as fast as it is answered, over many connections at once.
+"""Closed-loop load generator: each connection sends a request as soon as it has a response.
 
     python -m scripts.benchmarks.web.load PORT CONNECTIONS SECONDS TASK
 
-It prints how many answers came in how many seconds, and the median and the 99th percentile of the
-time that one took, in microseconds.
+Prints the number of responses, the duration in seconds, and the median and 99th percentile latency
+in microseconds.
 """
 
 from __future__ import annotations
@@ -75,7 +75,7 @@ _HANDSHAKE = (
 
 
 def connect(port: int, task: str) -> tuple[socket.socket, int]:
-    """A connection, and how long each answer will be: all are alike."""
+    """Open a connection and return it with the response length, which is constant for a task."""
     stream = socket.create_connection(("127.0.0.1", port), 10)
     stream.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     if task == "ws":
@@ -99,7 +99,7 @@ def connect(port: int, task: str) -> tuple[socket.socket, int]:
 
 
 def ask(port: int, connections: int, seconds: float, task: str) -> list[float]:
-    """The times that answers took."""
+    """Send requests over persistent connections and return their latencies in seconds."""
     poll = select.epoll()
     open_: dict[int, list[object]] = {}
     times: list[float] = []
@@ -124,7 +124,7 @@ def ask(port: int, connections: int, seconds: float, task: str) -> list[float]:
 
 
 def ask_anew(port: int, seconds: float) -> list[float]:
-    """As `ask`, with a new connection each time, sixteen at once."""
+    """Send each request on a new connection, 16 at a time, and return the latencies in seconds."""
     poll = select.epoll()
     open_: dict[int, tuple[socket.socket, float]] = {}
     times: list[float] = []
@@ -155,7 +155,7 @@ def ask_anew(port: int, seconds: float) -> list[float]:
 
 
 def main(arguments: list[str]) -> None:
-    """Measure, and print what came of it."""
+    """Generate the load and print the results as JSON."""
     port, connections, seconds, task = arguments
     if task == "new":
         times = ask_anew(int(port), float(seconds))

@@ -1,5 +1,7 @@
-"""The other servers of `bench web`, each with one process: python -m scripts.benchmarks.web.peers
-NAME PORT"""
+"""The single-process Python servers that `bench web` compares with.
+
+python -m scripts.benchmarks.web.peers NAME PORT
+"""
 
 from __future__ import annotations
 
@@ -84,7 +86,7 @@ def picows(port: int) -> None:
 
 
 def bare(port: int) -> None:
-    """The limit of what Python can do: constant answers to whatever comes, requests or frames."""
+    """Send constant responses and frames without parsing, as an upper bound for Python."""
     body = json.dumps({"hello": "world"}).encode()
     answer = b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%b" % (len(body), body)
     frame = b"\x81\x20" + b"x" * 32
@@ -104,7 +106,7 @@ def bare(port: int) -> None:
                 continue
             try:
                 data = stream.recv(65536)
-            except ConnectionResetError:  # The client has ended.
+            except ConnectionResetError:  # The client has exited.
                 data = b""
             if data:
                 if data[0] == 0x81:
