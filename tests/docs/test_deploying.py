@@ -1,7 +1,7 @@
-"""The recipes of the guide's chapter on deploying are carried out.
+"""Tests that run the recipes in the guide's deployment chapter.
 
-Where they say `/opt`, `/srv`, `/usr/src` or `/etc`, a scratch folder has it; two addresses of the
-loopback interface are two machines. The packages that the project needs are those of the tests.
+`/opt`, `/srv`, `/usr/src` and `/etc` are mapped into a temporary folder, and two loopback addresses
+simulate two machines. Dependencies come from the test environment.
 """
 
 from __future__ import annotations
@@ -39,8 +39,7 @@ def blocks(language: str) -> list[str]:
 
 
 class Machine:
-    """A folder with the absolute paths of the recipes, a checkout in `mesh` and the program in
-    `shop`."""
+    """A folder that simulates a machine's root, with a checkout in `mesh` and the app in `shop`."""
 
     def __init__(self, root: Path, port: int = 0) -> None:
         self.root = root
@@ -62,7 +61,7 @@ class Machine:
         (root / "shop" / "main.mpl").write_text(program)
 
     def here(self, text: str) -> str:
-        """A recipe as it is right for this folder."""
+        """Rewrite a recipe's paths, user, port and addresses for this simulated machine."""
         text = re.sub(r"(?<![\w./])/(?=opt/|srv/|usr/src/|etc/shop)", f"{self.root}/", text)
         text = text.replace("chown shop", f"chown {os.getuid()}").replace("4370", str(self.port))
         return text.replace("shop-nodes.internal", "127.0.0.2").replace("10.77.0.", "127.0.0.")
@@ -83,7 +82,9 @@ class Machine:
 
     @contextmanager
     def running(self, command: list[str], **settings: str) -> Iterator[subprocess.Popen[str]]:
-        """A program, which ends at SIGTERM, with the status that the recipes name."""
+        """Run a program during the block. Then send SIGTERM and check the documented exit
+        status.
+        """
         process = subprocess.Popen(
             command,
             cwd=self.root,
@@ -102,7 +103,7 @@ class Machine:
 
 
 def health(port: int, others: int) -> dict[str, object]:
-    """What `/health` says once the node sees so many others."""
+    """Poll `/health` until the node reports `others` peers, and return the last response."""
     until = time.monotonic() + TIMEOUT
     while True:
         try:
@@ -116,7 +117,7 @@ def health(port: int, others: int) -> dict[str, object]:
 
 
 def read_until(process: subprocess.Popen[str], pattern: str) -> str:
-    """Read standard error up to a line with that pattern, which is given back."""
+    """Return the next line of stderr that matches `pattern`."""
     assert process.stderr is not None
     for line in process.stderr:
         if re.search(pattern, line):
@@ -126,7 +127,7 @@ def read_until(process: subprocess.Popen[str], pattern: str) -> str:
 
 @pytest.mark.external
 @pytest.mark.skipif(shutil.which("openssl") is None, reason="openssl makes the cookie")
-def test_two_machines(tmp_path: Path) -> None:
+def test_systemd_recipe_forms_a_two_node_cluster(tmp_path: Path) -> None:
     install, cookie, certificates = blocks("sh")
     (unit,) = blocks("ini")
     healthy, refused = blocks("text")
@@ -170,9 +171,11 @@ def test_two_machines(tmp_path: Path) -> None:
 
 
 @pytest.mark.external
-def test_the_image(tmp_path: Path) -> None:
-    """The instructions of the recipe, in an environment of Python in place of the one in the base
-    image. `USER` is left out: others may not be able to read that."""
+def test_dockerfile_recipe_starts_a_healthy_server(tmp_path: Path) -> None:
+    """Emulate the Dockerfile, with a virtual environment instead of the base image.
+
+    `USER` is ignored, because another user may be unable to read that environment.
+    """
     (recipe,) = blocks("dockerfile")
     machine = Machine(tmp_path)
     python = tmp_path / "usr" / "local"
@@ -181,7 +184,7 @@ def test_the_image(tmp_path: Path) -> None:
         if instruction == "FROM":
             assert rest.startswith("python:")
             machine.run(f"python3 -m venv --without-pip {python}")
-            # The pip of the tests installs into it.
+            # The test environment's pip installs into the new environment.
             machine.environment["PIP_PYTHON"] = str(python / "bin" / "python")
             machine.environment["PATH"] = f"{python / 'bin'}:{machine.environment['PATH']}"
         elif instruction == "COPY":

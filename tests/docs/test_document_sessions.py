@@ -1,10 +1,11 @@
-"""What documents show of a shell is true.
+"""Tests that replay the shell sessions in the documentation.
 
-In a document that shows commands of `meshc`, ```` ```KIND FILE ```` is a file of one directory, and
-````
-```console ```` what commands there print, one after the other. A command with `&` behind it runs \
-until the end of the block; `…`
-stands for anything, and so does every time in seconds. That a node is not there yet is left out.
+In a document that shows `meshc` commands, each block labelled `KIND FILE` is written to a shared
+directory. Each `console` block lists commands to run there, with their output. A command followed
+by `&` runs in the background until the end of the block.
+
+In the expected output, `…` and durations in seconds match anything. Warnings about a node that is
+not reachable yet are ignored.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ UNIMPORTANT = re.compile(r" +$|^mesh node: cannot connect to .*\n", re.MULTILINE
 
 
 class Shell:
-    """Runs commands in a directory, those with `&` until it is closed."""
+    """A command runner for one directory. Commands followed by `&` run until `close`."""
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
@@ -51,7 +52,7 @@ class Shell:
         )
 
     def run(self, line: str) -> str:
-        """What the command prints."""
+        """Run a command and return its output, or "" for a background command."""
         program = self.start(line.removesuffix("&"))
         self.behind.append(program)
         if line.endswith("&"):
@@ -59,7 +60,7 @@ class Shell:
         return program.communicate(timeout=TIMEOUT)[0]
 
     def close(self) -> None:
-        """End what runs."""
+        """Kill all commands that are still running."""
         for program in self.behind:
             try:
                 os.killpg(program.pid, signal.SIGKILL)
@@ -97,7 +98,7 @@ def case(document: Path) -> object:
 
 
 @pytest.mark.parametrize("document", [case(document) for document in SESSIONS])
-def test_session(document: Path, tmp_path: Path) -> None:
+def test_shell_session_prints_the_documented_output(document: Path, tmp_path: Path) -> None:
     for package in NEEDED.get(document.name, ()):
         pytest.importorskip(package)
     shell = Shell(tmp_path)
@@ -109,7 +110,7 @@ def test_session(document: Path, tmp_path: Path) -> None:
 
         program = False
         for block in BLOCKS[document]:
-            # What follows a program without a name is for tests/docs/test_readme.py.
+            # test_readme.py checks a console block that follows an unnamed program.
             if block.language == "console" and not program:
                 play(shell, block, here)
             elif block.name and block.name != "wrong":

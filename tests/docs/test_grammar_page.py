@@ -1,7 +1,7 @@
-"""The grammar for readers, `docs/reference/grammar.md`, is that of the parser.
+"""Tests that the grammar in `docs/reference/grammar.md` agrees with the parser.
 
-Its rules are run over the tokens of valid programs: it takes all of them, and needs all of its
-rules for that. What newlines mean, and which `fn` and `do` is which, is told by the layout pass.
+The documented rules must accept the tokens of all valid programs, and every rule must be used. The
+compiler's layout pass first resolves newlines and the different uses of `fn` and `do`.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ describe("a") do
 end
 """
 
-# What the page calls otherwise, or writes as a word that the lexer takes for a name.
+# Token kinds that the page names differently, or spells as words that the lexer reads as names.
 WORDS = {
     '"else if"': 'ELIF "if"',
     '"${"': "IOPEN",
@@ -90,7 +90,7 @@ def grammar() -> Any:
 
 
 def items(path: str, text: str) -> list[tuple[str, str]]:
-    """The kinds of the tokens of each item of a file, and its text."""
+    """Return the token kinds and the source text of each top-level item in a file."""
     source = Source(path, text)
     problems = SyntaxErrors(source)
     scanned = scan(source.text, problems)
@@ -118,7 +118,7 @@ def used_rules(kinds: str) -> set[str]:
 
 @pytest.mark.slow
 @recursion_limit(TREE_LIMIT)
-def test_it_takes_all_programs_and_needs_all_its_rules() -> None:
+def test_grammar_accepts_all_programs_and_has_no_unused_rules() -> None:
     used: set[str] = set()
     refused = []
     for path, text in [
@@ -131,11 +131,11 @@ def test_it_takes_all_programs_and_needs_all_its_rules() -> None:
             except ParseError:
                 refused.append(f"{path}\n{shown}")
     assert refused == []
-    # What is only looked at is in no tree.
+    # A rule that is used only as a lookahead appears in no parse tree.
     assert rules_of_the_page().keys() - used == {"after"}
 
 
-def test_operators_bind_as_they_do_there() -> None:
+def test_operator_precedence_matches_the_parser() -> None:
     rows = re.findall(r"^\| (`.*`) \|", PAGE, re.MULTILINE)
     levels = [row.replace("\\", "").replace("`", "").replace("|2>", "SLOT") for row in rows]
     assert levels == list(OPERATOR_LEVELS)

@@ -1,8 +1,9 @@
-"""What the guide says of other languages is true: their programs print what it shows.
+"""Tests that run the guide's examples in other languages.
 
-* ```` ```python ````, ```` ```elixir ````, ```` ```go ```` and ```` ```gleam ````, before a program
-  in Mesh, print the same as that.
-* In a table whose columns are another language, Mesh and `Result`, both expressions produce that.
+* A `python`, `elixir`, `go` or `gleam` block must print the same output as the Mesh program that
+  follows it.
+* In a table whose columns are another language, Mesh and `Result`, both expressions must evaluate
+  to the result.
 """
 
 from __future__ import annotations
@@ -41,7 +42,7 @@ def outputs(language: str, texts: list[str], directory: Path) -> list[str]:
 
 @pytest.mark.external
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_programs_print_what_is_shown(language: str, tmp_path: Path) -> None:
+def test_programs_print_the_documented_output(language: str, tmp_path: Path) -> None:
     texts, shown = {}, {}
     for document in GUIDE:
         blocks = BLOCKS[document]
@@ -59,7 +60,7 @@ def test_programs_print_what_is_shown(language: str, tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("document", "language"), PHRASE_BOOKS, ids=lambda each: getattr(each, "name", each)
 )
-def test_phrase_book(document: Path, language: str, tmp_path: Path) -> None:
+def test_comparison_table_expressions_have_the_documented_results(document: Path, language: str, tmp_path: Path) -> None:
     _, _, rest = document.read_text().partition(f"| {language.title()} | Mesh | Result |\n")
     table = rest.partition("\n\n")[0]
     rows = re.findall(r"^\| `(.*)` \| `(.*)` \| `(.*)` \|$", table, re.MULTILINE)
@@ -83,7 +84,7 @@ def test_phrase_book(document: Path, language: str, tmp_path: Path) -> None:
 
 
 def bare(value: str) -> str:
-    """The text of a value without what languages write differently."""
+    """Normalize a printed value by removing differences in notation between the languages."""
     for theirs, ours in [(" => ", ": "), ("%{", "{"), ("(", "{"), (")", "}"), ("'", ""), ('"', "")]:
         value = value.replace(theirs, ours)
     return value.lower()

@@ -1,4 +1,4 @@
-"""The samples with packages of Python run and print what their comments say."""
+"""Tests that the samples that use Python packages behave as their comments describe."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def running(line: list[str]) -> Iterator[subprocess.Popen[str]]:
 
 
 def wait_for_listener(port: int, server: subprocess.Popen[str]) -> None:
-    """Until somebody listens on a port."""
+    """Block until `port` accepts connections. Fail if the server exits first."""
     while server.poll() is None:
         try:
             socket.create_connection(("127.0.0.1", port), 60).close()
@@ -51,14 +51,14 @@ def wait_for_listener(port: int, server: subprocess.Popen[str]) -> None:
 
 
 @pytest.mark.external
-def test_walks() -> None:
+def test_walks_prints_the_documented_output() -> None:
     pytest.importorskip("numpy")
     done = run("python/walks.mpl")
     assert (done.stdout, done.stderr) == (promised("python/walks.mpl")[0], "")
 
 
 @pytest.mark.external
-def test_crawler(tmp_path: Path) -> None:
+def test_crawler_reports_links_and_failed_pages(tmp_path: Path) -> None:
     pytest.importorskip("requests")
     (tmp_path / "index.html").write_text('<a href="a.html">a</a> <a href="gone.html">b</a>')
     (tmp_path / "a.html").write_text('<a href="/">back</a> <a href="http://localhost:1/">x</a>')
@@ -80,7 +80,7 @@ def test_crawler(tmp_path: Path) -> None:
 
 
 @pytest.mark.external
-def test_digits() -> None:
+def test_digits_runs_on_three_nodes() -> None:
     pytest.importorskip("sklearn")
     own, *ports = map(str, free_ports(3))
     first, second = (command("python/digits", port) for port in ports)
@@ -93,7 +93,7 @@ def test_digits() -> None:
 
 
 def ordered(port: int, item: str, count: int) -> tuple[int, object]:
-    """The status and the answer."""
+    """Post an order and return the response's status and JSON body."""
     body = json.dumps({"item": item, "count": count}).encode()
     request = urllib.request.Request(
         f"http://127.0.0.1:{port}/orders", body, {"Content-Type": "application/json"}
@@ -106,7 +106,7 @@ def ordered(port: int, item: str, count: int) -> tuple[int, object]:
 
 
 @pytest.mark.external
-def test_shop() -> None:
+def test_shop_accepts_orders_until_stock_runs_out() -> None:
     pytest.importorskip("fastapi")
     pytest.importorskip("uvicorn")
     port, own, warehouse = free_ports(3)

@@ -1,17 +1,19 @@
-"""Every block of code in the README and the documents is true.
+"""Tests for the code blocks in the README and the documentation.
 
-* ```` ```mesh ```` is a complete program; the ```` ```text ```` after it is what it prints.
-* ```` ```mesh wrong ```` is a program with a mistake; the ```` ```text ```` after it is in what
-  the compiler and the program say.
-* Blocks in other languages, and tables that compare them, are for
-  `tests/docs/test_other_languages.py`.
-* ```` ```console ```` after a program shows what its server answers to `curl`.
-* ```` ```mesh NAME ```` is a file of a set, ```` ```text NAME ```` what it prints; the files
-  of a set run together, the last one named is the one that ends by itself.
-* Documents that show commands of `meshc` are for `tests/docs/test_document_sessions.py`.
-* ```` ```sh ```` are commands; each must be one that a clean checkout understands.
-* ```` ```python NAME.py ```` is a file beside the programs of the document.
-* Each other kind has a test of its own: `EXECUTED` says where.
+A block's info string determines how it is checked:
+
+* `mesh` is a complete program. The `text` block after it is its output.
+* `mesh wrong` is a program with an error. The `text` block after it must occur in the output of the
+  compiler or the program.
+* `console` after a program shows its server's responses to `curl`.
+* `mesh NAME` is one of several programs that run together, and `text NAME` is its output. Only the
+  last program exits by itself.
+* `sh` lists commands that must work in a clean checkout.
+* `python NAME.py` is a file that is written next to the document's programs.
+
+`tests/docs/test_other_languages.py` checks examples and comparison tables for other languages.
+`tests/docs/test_document_sessions.py` checks documents that show `meshc` commands. Every other kind
+of block has a dedicated test, and `EXECUTED` lists the documents that may contain it.
 """
 
 from __future__ import annotations
@@ -35,14 +37,14 @@ from tests.support import forking
 from tests.support.free_ports import free_ports
 
 ROOT = Path(__file__).parents[2]
-# The programs of errors.md are wrong on purpose; tests/unit/diagnostics compiles them.
+# The programs in errors.md are deliberately invalid. tests/unit/diagnostics compiles them.
 ERRORS = ROOT / "docs/reference/errors.md"
 DOCUMENTS = [ROOT / "README.md", *sorted({*(ROOT / "docs").rglob("*.md")} - {ERRORS})]
 TIMEOUT = 60
 
 
 class Block:
-    """A fenced block: its language, the name after it, its text and its place."""
+    """A fenced code block, with its language, optional name, text and source location."""
 
     def __init__(self, document: Path, line: int, info: str, text: str) -> None:
         self.language, _, self.name = info.partition(" ")
@@ -64,7 +66,9 @@ README = BLOCKS[ROOT / "README.md"]
 
 
 def programs(shown_by: str) -> list[tuple[Block, Block]]:
-    """The complete programs followed by a block of that language."""
+    """Return each complete program with its output block, if that block's language is
+    `shown_by`.
+    """
     found = []
     for blocks in BLOCKS.values():
         for at, block in enumerate(blocks):
@@ -82,7 +86,7 @@ def command(path: Path) -> list[str]:
 
 
 @pytest.mark.parametrize(("program", "output"), programs("text"), ids=lambda b: b.place)
-def test_program(program: Block, output: Block, tmp_path: Path) -> None:
+def test_program_prints_the_documented_output(program: Block, output: Block, tmp_path: Path) -> None:
     path = tmp_path / "main.mpl"
     for block in BLOCKS[ROOT / program.place.partition(":")[0]]:
         if block.language == "python" and block.name:
@@ -112,7 +116,7 @@ def wrong_programs() -> list[tuple[Block, Block]]:
 
 
 @pytest.mark.parametrize(("program", "report"), wrong_programs(), ids=lambda b: b.place)
-def test_wrong_program(program: Block, report: Block, tmp_path: Path) -> None:
+def test_invalid_program_reports_the_documented_error(program: Block, report: Block, tmp_path: Path) -> None:
     assert report.language == "text"
     (tmp_path / "main.mpl").write_text(program.text)
     done = forking.run(
@@ -129,7 +133,7 @@ def test_wrong_program(program: Block, report: Block, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("program", "session"), programs("console"), ids=lambda b: b.place)
-def test_server(program: Block, session: Block, tmp_path: Path) -> None:
+def test_server_sends_the_documented_responses(program: Block, session: Block, tmp_path: Path) -> None:
     path = tmp_path / "main.mpl"
     path.write_text(program.text.replace("8080", "0"))
     with killing_programs():
@@ -142,7 +146,7 @@ def test_server(program: Block, session: Block, tmp_path: Path) -> None:
 
 
 def curl(words: list[str]) -> str:
-    """What `curl [-d BODY] URL` prints."""
+    """Emulate `curl [-d BODY] URL` and return its output."""
     program, *options, url = words
     assert program == "curl"
     body = None
@@ -166,7 +170,7 @@ ERRORS = {
     "stock.mpl": "Mesh panic at .*stock.mpl:[0-9]+: at most 10 apples per order\n",
     "shop.mpl": "mesh node: cannot connect to missing@localhost:1: Connection refused\n",
 }
-"""What they say on standard error."""
+"""Patterns for the expected stderr of the programs in `PAIRS`."""
 
 
 SESSIONS = [
@@ -174,10 +178,10 @@ SESSIONS = [
     for document, blocks in BLOCKS.items()
     if any(block.language == "console" and "meshc " in block.text for block in blocks)
 ]
-"""Documents whose files and commands are those of a shell: tests/docs/test_document_sessions.py."""
+"""The documents with shell sessions, which tests/docs/test_document_sessions.py replays."""
 
 
-def test_files_that_run_together_are_known() -> None:
+def test_every_named_program_is_listed_in_pairs() -> None:
     for document, blocks in BLOCKS.items():
         if document in SESSIONS:
             continue
@@ -187,7 +191,7 @@ def test_files_that_run_together_are_known() -> None:
 
 
 @pytest.mark.parametrize("document", PAIRS)
-def test_two_nodes(document: str, tmp_path: Path) -> None:
+def test_two_node_example_prints_the_documented_output(document: str, tmp_path: Path) -> None:
     blocks = BLOCKS[ROOT / document]
     sources = {b.name: b.text for b in blocks if b.language == "mesh" and b.name}
     outputs = {b.name: b.text for b in blocks if b.language == "text" and b.name}
@@ -226,7 +230,7 @@ def test_two_nodes(document: str, tmp_path: Path) -> None:
         worker.wait()
 
 
-def test_the_commands_are_those_of_the_checkout() -> None:
+def test_readme_commands_exist_in_the_checkout() -> None:
     commands = [line for b in README if b.language == "sh" for line in b.text.splitlines()]
     # `./scripts/test` runs this suite, so it cannot run here. test_deploying.py installs with pip.
     assert commands == ["./scripts/meshc run samples/hello.mpl", "./scripts/test", "pip install ."]
@@ -248,7 +252,7 @@ def test_the_first_command() -> None:
     assert (done.stdout, done.returncode) == ("Hello, world!\n", 0), done.stderr
 
 
-def test_links_lead_somewhere() -> None:
+def test_relative_links_resolve() -> None:
     for document in DOCUMENTS:
         for target in re.findall(r"\]\(([^)#]+)", document.read_text()):
             if "://" not in target:
@@ -280,7 +284,7 @@ EXECUTED = {
 shell sessions. Each kind has its own test, except for the Python excerpts in docs/internals."""
 
 
-def test_every_block_is_of_a_kind_that_is_tried() -> None:
+def test_every_kind_of_block_is_tested() -> None:
     for document, blocks in BLOCKS.items():
         name = str(document.relative_to(ROOT))
         for block in blocks:
@@ -288,8 +292,8 @@ def test_every_block_is_of_a_kind_that_is_tried() -> None:
                 assert name in EXECUTED[block.language], block.place
 
 
-def test_programs_of_the_guide_fit_the_page() -> None:
-    """Of the website, so that nobody has to scroll sideways to read one."""
+def test_guide_code_lines_are_at_most_90_columns() -> None:
+    """Longer lines need horizontal scrolling on the website."""
     for document, blocks in BLOCKS.items():
         for block in blocks:
             if document.parent.name == "guide" and block.language not in ("text", "console", "peg"):
@@ -298,7 +302,7 @@ def test_programs_of_the_guide_fit_the_page() -> None:
                 )
 
 
-def test_manifests_of_documents_have_no_mistake() -> None:
+def test_documented_manifests_are_valid() -> None:
     found = 0
     for path in sorted(ROOT.glob("docs/**/*.md")):
         for text in re.findall(r"^```toml[^\n]*\n(.*?)^```$", path.read_text(), re.M | re.S):
@@ -308,7 +312,7 @@ def test_manifests_of_documents_have_no_mistake() -> None:
     assert found
 
 
-def test_the_settings_for_a_debugger_fit_the_command() -> None:
+def test_documented_debugger_port_is_the_default() -> None:
     (block,) = (b for blocks in BLOCKS.values() for b in blocks if b.language == "json")
     port = json.loads(block.text)["connect"]["port"]
     parser = Parser()

@@ -1,4 +1,4 @@
-"""Every sample runs and prints what its comment says."""
+"""Tests that each sample prints the output shown in its header comment."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def command(sample: str, *arguments: str) -> list[str]:
 
 
 def promised(sample: str) -> list[str]:
-    """The outputs in a sample's comment: its indented blocks that are not commands."""
+    """Return the expected outputs: the header comment's indented blocks, excluding commands."""
     blocks: list[list[str]] = [[]]
     for line in (SAMPLES / sample).read_text().splitlines():
         if not line.startswith("#"):
@@ -40,7 +40,7 @@ def promised(sample: str) -> list[str]:
         ("shapes.mpl", [[]]),
     ],
 )
-def test_local_samples(sample: str, runs: list[list[str]]) -> None:
+def test_local_sample_prints_the_documented_output(sample: str, runs: list[list[str]]) -> None:
     outputs = promised(sample)
     assert len(outputs) == len(runs)
     for arguments, output in zip(runs, outputs, strict=True):
@@ -50,7 +50,7 @@ def test_local_samples(sample: str, runs: list[list[str]]) -> None:
         assert (done.stdout, done.stderr, done.returncode) == (output, "", 0)
 
 
-def test_cluster_samples() -> None:
+def test_cluster_samples_print_the_documented_output() -> None:
     worker_port, client_port = map(str, free_ports(2))
     (worker_output,) = promised("cluster/worker.mpl")
     (client_output,) = promised("cluster/client.mpl")

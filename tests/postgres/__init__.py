@@ -1,12 +1,12 @@
-"""A PostgreSQL server for tests.
+"""PostgreSQL support for tests.
 
-* `programs`: where its programs are; if nowhere, conda-forge's are installed below the project.
-* `server`: a process that runs one server for all processes of a test run, and ends with them.
-* `databases`: a database of its own for each test.
-* `psql`: asks a database beside the program that is tested.
-* `pooler`: a PgBouncer before the server.
-* `gate`: for tests in which the server goes away.
+* `programs`: locates the server binaries, or installs them from conda-forge inside the project.
+* `server`: runs one server that all processes of a test run share, and stops it afterwards.
+* `databases`: creates a separate database for each test.
+* `psql`: queries a database independently of the program under test.
+* `pooler`: runs PgBouncer in front of the server.
+* `gate`: a TCP proxy that simulates server outages.
 
-`MESH_TEST_DATABASE_URL=postgres://…` names a server to be used instead; the user has to be allowed
-to create databases.
+Set `MESH_TEST_DATABASE_URL=postgres://…` to use an existing server. The user needs permission to
+create databases.
 """

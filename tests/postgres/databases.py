@@ -14,19 +14,21 @@ from typing import Any
 
 ROOT = Path(__file__).parents[2]
 
-# Seconds in which a server has to accept connections.
+# The time in seconds to wait for a server to accept connections.
 _PATIENCE = 60
 
 _numbers = count(1)
 
 
 class Unavailable(Exception):
-    """There is no server; the text says why."""
+    """No PostgreSQL server is available. The message has the reason."""
 
 
 def server(shared: Path, owner: int) -> str:
-    """The URL of a server that runs as long as the process `owner`. All that name the same folder
-    get the same server. Raises `Unavailable`."""
+    """Return the URL of a server that runs until the process with pid `owner` exits.
+
+    Callers that pass the same `shared` folder get the same server. Raises `Unavailable`.
+    """
     named = os.environ.get("MESH_TEST_DATABASE_URL")
     if named:
         return named
@@ -55,7 +57,7 @@ def _start(owner: int) -> str:
 
 
 def connect(url: str) -> Any:
-    """A connection of libpq to the server, which may just have been started."""
+    """Return a libpq connection, retrying while the server starts."""
     from psycopg import pq
 
     until = time.monotonic() + _PATIENCE
@@ -70,14 +72,14 @@ def connect(url: str) -> Any:
 
 
 def run(connection: Any, sql: str) -> None:
-    """Run statements that give nothing."""
+    """Execute statements that return no rows, and assert that they succeed."""
     result = connection.exec_(sql.encode())
     assert not result.error_message, result.error_message.decode()
 
 
 @contextmanager
 def database(connection: Any, url: str) -> Iterator[str]:
-    """A new database on the server of `connection`: its URL."""
+    """Create a database on the server of `connection`, yield its URL, and drop it afterwards."""
     name = f"mesh_test_{os.getpid()}_{next(_numbers)}"
     run(connection, f"CREATE DATABASE {name} TEMPLATE template0")
     try:

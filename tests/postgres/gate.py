@@ -1,4 +1,4 @@
-"""A way to a server that can be shut, as when the server goes away."""
+"""A TCP proxy that can be closed to simulate a server outage."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from contextlib import suppress
 
 
 class Gate:
-    """Hands on what comes to `port` of this machine to a server, and back."""
+    """A proxy that forwards connections from the local `port` to a server."""
 
     def __init__(self, host: str, port: int) -> None:
         self._target = host, port
@@ -18,8 +18,8 @@ class Gate:
         threading.Thread(target=self._admit, args=(self._entrance,), daemon=True).start()
 
     def shut(self) -> None:
-        """Cut off who is connected, and refuse others."""
-        # It is what ends `accept` in the other thread.
+        """Drop all connections and stop listening."""
+        # `shutdown` interrupts the `accept` call in the other thread.
         self._entrance.shutdown(socket.SHUT_RDWR)
         self._entrance.close()
         for end in self._passing:
@@ -28,7 +28,7 @@ class Gate:
         self._passing.clear()
 
     def open(self) -> None:
-        """Let them through again."""
+        """Accept connections again, on the same port."""
         self._entrance = socket.create_server(("127.0.0.1", self.port))
         threading.Thread(target=self._admit, args=(self._entrance,), daemon=True).start()
 

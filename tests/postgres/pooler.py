@@ -1,4 +1,4 @@
-"""A PgBouncer before the PostgreSQL server of a test."""
+"""PgBouncer in front of a test's PostgreSQL server."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def pgbouncer(url: str, mode: str) -> Iterator[str]:
             f"auth_type=any\npool_mode={mode}\ndefault_pool_size=2\nserver_round_robin=1\n"
         )
         settings.chmod(0o644)
-        # It refuses to run as root.
+        # PgBouncer does not run as root.
         user = "nobody" if os.getuid() == 0 else None
         with subprocess.Popen([program, "--quiet", settings], user=user, cwd=folder) as process:
             try:

@@ -1,4 +1,4 @@
-"""Finds the programs of a PostgreSQL server: those of the machine, or conda-forge's."""
+"""Discovery of the PostgreSQL server binaries, from the system or from conda-forge."""
 
 from __future__ import annotations
 
@@ -12,8 +12,11 @@ from tests.support.conda_forge import INSTALL_DIR, programs
 
 
 def find(user: str | None, spare: Path) -> Path:
-    """The folder with `initdb` and `postgres`, which `user` may run (None: who asks). What nobody
-    else may read, as root's projects are, is installed below `spare` as well. Raises `Missing`."""
+    """Return a folder with `initdb` and `postgres` that `user` can run (None: the current user).
+
+    If `user` cannot read the project's copy, as in a checkout owned by root, install another copy
+    under `spare`. Raises `Missing`.
+    """
     for folder in _of_the_machine():
         if _works(folder, user):
             return folder

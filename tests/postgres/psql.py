@@ -1,4 +1,4 @@
-"""Asks a database by PostgreSQL's own client."""
+"""Database queries through `psql`, independent of Mesh's driver."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from tests.postgres.programs import find
 
 
 def psql(url: str, sql: str) -> list[list[str]]:
-    """The rows that a statement gives, as texts."""
+    """Run a statement and return its rows as lists of strings."""
     program = shutil.which("psql") or find(None, Path(tempfile.gettempdir())) / "psql"
     command = [program, "--no-psqlrc", "--csv", "--tuples-only", "--command", sql, url]
     done = subprocess.run(command, capture_output=True, text=True)

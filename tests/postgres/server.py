@@ -1,7 +1,9 @@
-"""Runs a PostgreSQL server for as long as a process lives: `python -m tests.postgres.server PID`.
+"""A PostgreSQL server that runs until a given process exits.
 
-The first line on standard output is the URL of the server, or `missing: ` and the reason why there
-is none. Everything that the server writes lies in a temporary folder, which is removed in the end.
+    python -m tests.postgres.server PID
+
+The first line on stdout is the server's URL, or `missing: ` followed by the reason that it could
+not start. All server files are in a temporary folder, which is removed on exit.
 """
 
 from __future__ import annotations
@@ -24,10 +26,10 @@ from tests.support.free_ports import free_ports
 
 _NOWHERE = subprocess.DEVNULL
 
-# Seconds between two looks at the process for which the server runs.
+# The interval in seconds between checks that the owning process is alive.
 _LOOK = 0.2
 
-# For tests nothing has to survive the machine.
+# Tests do not need durability.
 _SETTINGS = {
     "listen_addresses": "127.0.0.1",
     "max_connections": "200",
@@ -39,7 +41,7 @@ _SETTINGS = {
 }
 
 
-# Members of these roles have passwords.
+# Members of these roles must authenticate with a password.
 _ACCESS = """
 local all all trust
 host all from_file 127.0.0.1/32 scram-sha-256
@@ -51,13 +53,13 @@ host all all 127.0.0.1/32 trust
 
 
 def _user() -> str | None:
-    """Who runs the server: it refuses to be run by root."""
+    """Return the user to run the server as. PostgreSQL does not run as root."""
     return "nobody" if os.getuid() == 0 else None
 
 
 @contextmanager
 def running(folder: Path) -> Iterator[str]:
-    """A server whose files are below `folder`: its URL."""
+    """Run a server with its files under `folder`, and yield its URL."""
     user = _user()
     programs = find(user, folder)
     if user is not None:
@@ -83,7 +85,7 @@ def running(folder: Path) -> Iterator[str]:
         try:
             yield f"postgres://mesh@127.0.0.1:{port}/postgres?sslmode=disable"
         finally:
-            # Disconnects who is connected.
+            # SIGINT requests a fast shutdown, which disconnects all clients.
             server.send_signal(signal.SIGINT)
 
 
@@ -96,7 +98,7 @@ def _alive(process: int) -> bool:
 
 
 def main(process: int) -> None:
-    # The terminal's interrupt is for the tests, whose end is the end of this.
+    # Ctrl-C is meant for the test run. This process stops when the test run exits.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     folder = Path(tempfile.mkdtemp(prefix="mesh-postgres-"))
     folder.chmod(0o755)

@@ -1,4 +1,4 @@
-"""A headless Chromium, told what to do by its DevTools protocol."""
+"""A headless Chromium, controlled through the DevTools protocol."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ import pytest
 from websockets.sync.client import ClientConnection, connect
 
 PATIENCE = 40.0
-"""Seconds to wait for anything; a passing test never waits so long."""
+"""The timeout in seconds for every wait. A passing test never reaches it."""
 
 NAMES = ("chromium", "chromium-browser", "google-chrome", "chrome")
 
@@ -27,8 +27,8 @@ QUIET = (
     *("--disable-background-networking", "--disable-component-update", "--disable-dev-shm-usage"),
 )
 
-# Resolves when a condition holds; it is looked at whenever something in the page, or its size, has
-# changed.
+# A promise that resolves when a condition is true. The condition is evaluated again after every DOM
+# mutation and resize.
 WAITING = """new Promise(resolve => {
   const look = () => { if (%s) { observer.disconnect(); resolve(true) } }
   const observer = new MutationObserver(look)
@@ -40,7 +40,7 @@ attributes: true})
 
 
 class Page:
-    """A tab."""
+    """A browser tab."""
 
     def __init__(self, browser: Browser, url: str) -> None:
         self._browser = browser
@@ -52,11 +52,11 @@ class Page:
         self.loaded()
 
     def ask(self, method: str, **parameters: Any) -> Any:
-        """The result of a command of the protocol."""
+        """Send a DevTools command to this tab and return its result."""
         return self._browser.ask(method, self._session, **parameters)
 
     def loaded(self) -> None:
-        """Wait until the page has come that was asked for."""
+        """Wait for the next page load event."""
         self._browser.event("Page.loadEventFired", self._session)
 
     def wait_for_path(self, path: str) -> None:
@@ -66,12 +66,12 @@ class Page:
             self.loaded()
 
     def reload(self) -> None:
-        """Load the page again."""
+        """Reload the page and wait until it has loaded."""
         self.ask("Page.reload")
         self.loaded()
 
     def value(self, script: str) -> Any:
-        """What a script gives; it may be a promise."""
+        """Evaluate JavaScript and return its value, awaiting it if it is a promise."""
         answer = self.ask(
             "Runtime.evaluate", expression=script, awaitPromise=True, returnByValue=True
         )
@@ -79,14 +79,14 @@ class Page:
         return answer["result"].get("value")
 
     def wait(self, condition: str) -> None:
-        """Wait until a condition holds in the page."""
+        """Wait until a JavaScript condition is true in the page."""
         try:
             self.value(WAITING % condition)
         except TimeoutError:
             raise AssertionError(f"it never came to: {condition}") from None
 
     def type(self, selector: str, text: str) -> None:
-        """Write into a field, and press Enter."""
+        """Type `text` into a field and press Enter."""
         self.value(f"document.querySelector({json.dumps(selector)}).focus()")
         self.ask("Input.insertText", text=text)
         key = {"key": "Enter", "code": "Enter", "windowsVirtualKeyCode": 13, "text": "\r"}
@@ -94,13 +94,13 @@ class Page:
             self.ask("Input.dispatchKeyEvent", type=kind, **key)
 
     def resize(self, width: int, height: int) -> None:
-        """Lay the page out for a screen of that size."""
+        """Emulate a mobile screen of the given size."""
         size = {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": True}
         self.ask("Emulation.setDeviceMetricsOverride", **size)
 
 
 class Browser:
-    """A running browser. `open` gives pages of it."""
+    """A DevTools connection to a running browser."""
 
     def __init__(self, connection: ClientConnection) -> None:
         self._connection = connection
@@ -108,11 +108,11 @@ class Browser:
         self._events: list[dict[str, Any]] = []
 
     def open(self, url: str) -> Page:
-        """A new page, when it has loaded."""
+        """Open `url` in a new tab and wait until it has loaded."""
         return Page(self, url)
 
     def ask(self, method: str, session: str = "", **parameters: Any) -> Any:
-        """The result of a command of the protocol."""
+        """Send a DevTools command and return its result."""
         number = next(self._numbers)
         command = {"id": number, "method": method, "params": parameters}
         self._connection.send(json.dumps(command | ({"sessionId": session} if session else {})))
@@ -124,7 +124,7 @@ class Browser:
             self._events.append(message)
 
     def event(self, method: str, session: str) -> None:
-        """Wait for an event, unless it has come already."""
+        """Consume an event, waiting for it if necessary."""
         while True:
             for at, message in enumerate(self._events):
                 if (message.get("method"), message.get("sessionId")) == (method, session):
@@ -138,13 +138,13 @@ class Browser:
 
 
 def address_of(process: subprocess.Popen[str]) -> str:
-    """Where a browser that has just been started takes commands."""
+    """Return the DevTools URL that a starting browser prints to stderr."""
     assert process.stderr is not None
     said = ""
     for line in process.stderr:
         said += line
         if found := re.match("DevTools listening on (.+)", line):
-            # What else it has to say must not fill the pipe.
+            # Drain the remaining output, so that a full pipe cannot block the browser.
             threading.Thread(target=process.stderr.read, daemon=True).start()
             return found[1]
     raise AssertionError(f"the browser does not start:\n{said}")
@@ -152,11 +152,11 @@ def address_of(process: subprocess.Popen[str]) -> str:
 
 @contextmanager
 def running_browser() -> Iterator[Browser]:
-    """A browser with nothing in its memory. The test is skipped where none is installed."""
+    """Run a browser with an empty profile. Skip the test if no browser is installed."""
     program = next(filter(None, map(shutil.which, NAMES)), None)
     if program is None:
         pytest.skip(f"no browser on the path: none of {', '.join(NAMES)}")
-    # As root, Chromium does not start with its sandbox.
+    # Chromium's sandbox does not work as root.
     sandbox = ["--no-sandbox"] if hasattr(os, "geteuid") and os.geteuid() == 0 else []
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as profile:
         process = subprocess.Popen(

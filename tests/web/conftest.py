@@ -1,4 +1,4 @@
-"""Servers written in Mesh, and clients that say what they like."""
+"""Shared fixtures for the tests of Mesh web servers."""
 
 from __future__ import annotations
 
@@ -15,6 +15,6 @@ PROGRAMS = Path(__file__).parent / "programs"
 
 @pytest.fixture(scope="session")
 def http() -> Iterator[int]:
-    """The port of a server that runs programs/http.mpl."""
+    """Run programs/http.mpl and yield its port."""
     with killing_programs():
         yield port_of(Program(PROGRAMS / "http.mpl"))

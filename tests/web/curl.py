@@ -1,5 +1,4 @@
-"""Requests to a service that speaks JSON, by curl where it is installed, and the routes that it
-has."""
+"""A client for JSON APIs that tracks route coverage. It uses curl if that is installed."""
 
 from __future__ import annotations
 
@@ -13,15 +12,17 @@ from typing import Any
 from tests.web.http_client import SECONDS, Client
 
 Route = tuple[str, str]
-"""A method and a pattern."""
+"""An HTTP method and a path pattern."""
 
 Said = tuple[int, Any]
-"""A status and what the JSON of the body says; None without a body."""
+"""A status code and the decoded JSON body, or None for an empty body."""
 
 
 class Api:
-    """A service on this machine, asked with some header fields. `asked`: methods and paths so
-    far."""
+    """A client for a local service that sends the headers in `fields` with every request.
+
+    `requested` records the method and path of each request.
+    """
 
     def __init__(self, port: int, fields: dict[str, str] | None = None) -> None:
         self.port = port
@@ -29,13 +30,13 @@ class Api:
         self.asked: list[tuple[str, str]] = []
 
     def with_field(self, name: str, value: str) -> Api:
-        """The same with one field more."""
+        """Return a client that sends an additional header and shares this one's request log."""
         other = Api(self.port, self.fields | {name: value})
         other.asked = self.asked
         return other
 
     def unasked(self, routes: set[Route]) -> set[Route]:
-        """Those for which there has been no request."""
+        """Return the routes that no request has matched."""
         return {
             (method, pattern)
             for method, pattern in routes
@@ -85,7 +86,7 @@ class Api:
 
 
 def routes(project: Path) -> set[Route]:
-    """What a program serves, by its text."""
+    """Return the routes declared in a project's source code."""
     text = "\n".join(path.read_text() for path in project.rglob("*.mpl"))
     found = re.findall(r'HTTP\.on_(\w+)\("([^"]+)"', text)
     return {(method.upper(), pattern) for method, pattern in found}

@@ -1,4 +1,4 @@
-"""A client that sends bytes as they are."""
+"""A raw HTTP client that can send arbitrary bytes."""
 
 from __future__ import annotations
 
@@ -11,17 +11,17 @@ from dataclasses import dataclass
 from tests.cluster.mesh_programs import Program
 
 SECONDS = 30.0
-"""How long a test waits for a server before it fails."""
+"""The socket timeout in seconds."""
 
 
 def port_of(program: Program) -> int:
-    """Where a server listens that is starting."""
+    """Wait for a program's next "listening" log line and return the port."""
     return int(program.error(r"server listening on .*:(\d+)$").group(1))
 
 
 @dataclass
 class Answer:
-    """What a server has answered. `fields` by their names in lower case."""
+    """An HTTP response. `fields` holds the headers by lowercase name."""
 
     status: int
     fields: dict[str, str]
@@ -29,7 +29,7 @@ class Answer:
 
 
 class Client:
-    """A connection, over TLS if there is a `context`."""
+    """A connection to a local server. It uses TLS if `context` is given."""
 
     def __init__(self, port: int, context: ssl.SSLContext | None = None) -> None:
         self.socket = socket.create_connection(("127.0.0.1", port), SECONDS)
@@ -44,26 +44,26 @@ class Client:
         self.socket.close()
 
     def send(self, data: bytes) -> None:
-        """Send it. A server that does not like it may have closed by now."""
+        """Send raw bytes, ignoring the error if the server has already closed the connection."""
         with suppress(BrokenPipeError, ConnectionResetError):
             self.socket.sendall(data)
 
     def end(self) -> None:
-        """Say that nothing more will come."""
+        """Shut down the sending side of the connection."""
         self.socket.shutdown(socket.SHUT_WR)
 
     def rest(self) -> bytes:
-        """Everything until the server closes the connection."""
+        """Read until the server closes the connection, and return the remaining bytes."""
         while data := self.socket.recv(65536):
             self._rest += data
         rest, self._rest = self._rest, b""
         return rest
 
     def head(self) -> tuple[int, dict[str, str]]:
-        """Return the status and the fields of the next response.
+        """Return the status and the headers of the next response.
 
-        Every response except `100 Continue` must have a `Date`. It varies, so the result
-        leaves it out.
+        Every response except `100 Continue` must have a `Date` header. Its value varies, so it is
+        omitted from the result.
         """
         while b"\r\n\r\n" not in self._rest:
             data = self.socket.recv(65536)
@@ -82,7 +82,7 @@ class Client:
         return status, by_name
 
     def take(self, size: int) -> bytes:
-        """The next bytes, so many."""
+        """Read exactly `size` bytes."""
         while len(self._rest) < size:
             data = self.socket.recv(1 << 20)
             assert data, f"the connection ended after {self._rest!r}"
@@ -91,7 +91,7 @@ class Client:
         return taken
 
     def answer(self, *, bodiless: bool = False) -> Answer:
-        """The next answer."""
+        """Read the next response."""
         status, fields = self.head()
         length = 0 if bodiless else int(fields.get("content-length", 0))
         body = self.take(length)
@@ -100,19 +100,19 @@ class Client:
     def ask(
         self, target: str, *, method: str = "GET", body: bytes = b"", fields: str = ""
     ) -> Answer:
-        """What is answered to a request."""
+        """Send a request and return its response."""
         self.send(request(target, method=method, body=body, fields=fields))
         return self.answer(bodiless=method == "HEAD")
 
 
 def request(target: str, *, method: str = "GET", body: bytes = b"", fields: str = "") -> bytes:
-    """The bytes of a request. `fields`: lines, each with its end."""
+    """Serialize a request. `fields` contains extra header lines, each terminated by CRLF."""
     length = f"Content-Length: {len(body)}\r\n" if body else ""
     return f"{method} {target} HTTP/1.1\r\nHost: x\r\n{length}{fields}\r\n".encode() + body
 
 
 def answers(data: bytes) -> list[tuple[int, str]]:
-    """Status and body of all answers in what a server has sent."""
+    """Parse consecutive responses and return the status and body of each."""
     found = []
     while data:
         head, _, data = data.partition(b"\r\n\r\n")

@@ -66,7 +66,7 @@ def test_compression_keeps_the_default_content_type(port: int) -> None:
         (request("/cookie", fields="Cookie: a=%ED%A0%80\r\n"), "a cookie"),
     ],
 )
-def test_text_accessors_answer_400_for_invalid_utf8(port: int, data: bytes, what: str) -> None:
+def test_text_accessors_respond_with_400_for_invalid_utf8(port: int, data: bytes, what: str) -> None:
     with Client(port) as client:
         client.send(data)
         answer = client.answer()
@@ -126,7 +126,7 @@ def test_middleware_reads_the_body_unless_it_is_a_file(port: int) -> None:
 
 
 @pytest.mark.parametrize("target", ["/parts", "/upload"])
-def test_multipart_form(port: int, target: str) -> None:
+def test_multipart_form_is_parsed(port: int, target: str) -> None:
     body = (
         b'--x\r\nContent-Disposition: form-data; name="a"\r\n\r\n1\r\n'
         b'--x\r\nContent-Disposition: form-data; name="f"; filename="a.png"\r\n'
@@ -143,7 +143,7 @@ def test_multipart_form(port: int, target: str) -> None:
 
 
 @pytest.mark.external
-def test_form_of_a_browser(port: int, tmp_path: Path) -> None:
+def test_form_submitted_by_a_browser_is_parsed(port: int, tmp_path: Path) -> None:
     photo = tmp_path / 'grün "1".png'
     photo.write_bytes(BINARY)
     with running_browser() as browser:

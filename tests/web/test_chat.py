@@ -1,4 +1,4 @@
-"""The sample `chat`: two nodes, with people at both."""
+"""Tests for the `chat` sample, with users on two nodes."""
 
 from __future__ import annotations
 
@@ -20,8 +20,10 @@ SAMPLE = Path(__file__).parents[2] / "samples" / "chat"
 
 @pytest.fixture
 def nodes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[list[tuple[Program, int]]]:
-    """The first node and one that has joined it, each with the port of its server. The sample is
-    copied, to have ports that are free and a history of its own."""
+    """Start two clustered nodes and yield each with its HTTP port.
+
+    The sample is copied so that it can use free ports and a separate chat history.
+    """
     copy = Path(shutil.copytree(SAMPLE, tmp_path / "chat"))
     monkeypatch.chdir(tmp_path)
     with reserved_ports(1) as (port,), killing_programs():
@@ -41,7 +43,7 @@ def browser() -> Iterator[Browser]:
 
 
 @pytest.mark.external
-def test_two_browsers_at_two_nodes(browser: Browser, nodes: list[tuple[Program, int]]) -> None:
+def test_browsers_on_two_nodes_chat_and_survive_a_node_failure(browser: Browser, nodes: list[tuple[Program, int]]) -> None:
     (first, here), (_, there) = nodes
     ada = browser.open(f"http://localhost:{here}/?room=garden")
     grace = browser.open(f"http://localhost:{there}/?room=garden")
@@ -65,7 +67,7 @@ def test_two_browsers_at_two_nodes(browser: Browser, nodes: list[tuple[Program, 
     grace.resize(360, 640)
     grace.wait("document.documentElement.scrollWidth == 360")
 
-    # The hall was at the first node. Now the second opens one.
+    # The hall service ran on the first node, so the second node must start a replacement.
     first.kill()
     grace.wait("people.innerText == 'Grace'")
     grace.type("#say input", "Ada?")
@@ -74,7 +76,7 @@ def test_two_browsers_at_two_nodes(browser: Browser, nodes: list[tuple[Program, 
 
 
 class Guest(Peer):
-    """A client that says what it likes."""
+    """A chat client that can send arbitrary messages."""
 
     def __init__(self, port: int) -> None:
         super().__init__(port, "/live")
@@ -83,13 +85,13 @@ class Guest(Peer):
         self.say(json.dumps({"tag": tag, "fields": fields}))
 
     def news(self, key: str) -> list[object]:
-        """The next news of a kind."""
+        """Return the value of `key` from the next update in which it is not empty."""
         while True:
             if found := json.loads(self.heard()).get(key):
                 return list(found)
 
 
-def test_guests_with_bad_manners(nodes: list[tuple[Program, int]]) -> None:
+def test_invalid_and_hostile_messages_do_not_disturb_the_room(nodes: list[tuple[Program, int]]) -> None:
     here, there = (port for _, port in nodes)
     with Guest(here) as ada:
         ada.ask("Enter", "garden", "Ada")
@@ -117,14 +119,15 @@ def test_guests_with_bad_manners(nodes: list[tuple[Program, int]]) -> None:
         assert ada.news("people") == ["Ada"]
 
 
-def test_a_node_that_comes_back_finds_the_others(nodes: list[tuple[Program, int]]) -> None:
+def test_restarted_node_rejoins_the_cluster(nodes: list[tuple[Program, int]]) -> None:
     (first, _), (_, there) = nodes
     first.kill()
     with Guest(there) as grace:
         grace.ask("Enter", "garden", "Grace")
         assert grace.news("people") == ["Grace"]
         here = port_of(Program(first.path))
-        # Before it knows the other node it may open a hall of its own, which ends when they meet.
+        # The node may start its own hall before it rejoins. The duplicate exits when the nodes
+        # connect, so retry.
         met = False
         while not met:
             with (

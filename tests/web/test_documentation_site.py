@@ -1,4 +1,4 @@
-"""`meshc doc --html`: a site whose links lead somewhere, and whose search works from a file."""
+"""Tests for the site that `meshc doc --html` generates: links, content and offline search."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return directory / "site"
 
 
-def test_every_link_leads_somewhere(site: Path) -> None:
+def test_every_link_resolves(site: Path) -> None:
     texts = {path: path.read_text(encoding="utf-8") for path in site.rglob("*.html")}
     places = {path: set(re.findall(r'\bid="([^"]+)"', text)) for path, text in texts.items()}
     found = 0
@@ -99,7 +99,7 @@ def test_file_names_differ_in_more_than_case(site: Path) -> None:
     assert len(set(paths)) == len(paths)
 
 
-def test_the_page_of_a_module(site: Path) -> None:
+def test_module_page_shows_only_the_public_api(site: Path) -> None:
     text = (site / "project" / "Main.html").read_text(encoding="utf-8")
     text = unescape(re.sub(r"<[^>]*>", "", text.partition("<main>")[2]))
     assert "A shop. Its prices are whole numbers." in text
@@ -110,7 +110,7 @@ def test_the_page_of_a_module(site: Path) -> None:
 
 
 @pytest.mark.external
-def test_the_search(site: Path) -> None:
+def test_search_works_from_a_file_url(site: Path) -> None:
     with running_browser() as browser:
         page = browser.open((site / "how-to" / "web.html").as_uri())
         page.value("document.querySelector('header input').focus()")
@@ -126,7 +126,7 @@ def test_the_search(site: Path) -> None:
             assert topic.lower() in page.value("found.querySelector('a').textContent").lower()
 
 
-def test_mistakes(tmp_path: Path) -> None:
+def test_compile_and_file_system_errors_are_reported(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() do x end\n")
     done = write(tmp_path)
     assert done.returncode == 1 and "undefined variable: x" in done.stderr

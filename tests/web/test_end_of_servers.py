@@ -1,4 +1,4 @@
-"""What a server still does when its program ends."""
+"""Tests for graceful shutdown and startup failures of HTTP and WebSocket servers."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def start(tmp_path):  # type: ignore[no-untyped-def]
         yield run
 
 
-def test_requests_under_way_are_answered(start: Callable[[str], Program]) -> None:
+def test_in_flight_requests_complete_on_shutdown(start: Callable[[str], Program]) -> None:
     program = start(SERVER)
     port = port_of(program)
     with Client(port) as idle, Client(port) as busy:
@@ -55,7 +55,7 @@ def test_requests_under_way_are_answered(start: Callable[[str], Program]) -> Non
     assert program.end() == (143, [], f"[mesh-rt] HTTP server listening on [::]:{port}\n")
 
 
-def test_websocket_clients_hear_that_the_server_goes(start: Callable[[str], Program]) -> None:
+def test_websocket_clients_receive_1001_on_shutdown(start: Callable[[str], Program]) -> None:
     program = start(
         "fn main() do\n"
         '  Ws.serve(fn conn -> Ws.send(conn, "hi") end, fn conn, '
@@ -93,7 +93,7 @@ end
         'HTTP.serve(HTTP.router() |> HTTP.ws_route("/", fn _ -> 1 end, heard, left), 0)',
     ],
 )
-def test_websocket_messages_under_way_are_handled(
+def test_running_websocket_handler_completes_on_shutdown(
     start: Callable[[str], Program], main: str
 ) -> None:
     program = start(TALKING.replace("MAIN", main))
@@ -114,7 +114,7 @@ def test_websocket_messages_under_way_are_handled(
     assert (status, lines) == (143, ["left 1001"])
 
 
-def test_messages_of_a_server_are_handled(start: Callable[[str], Program]) -> None:
+def test_running_websocket_client_handler_completes_on_shutdown(start: Callable[[str], Program]) -> None:
     serve = 'Ws.serve(fn conn -> Ws.send(conn, "hello") end, heard, left, 0)'
     server = start(TALKING.replace("MAIN", serve))
     connect = f'Ws.connect("ws://localhost:{port_of(server)}", heard, left)'
@@ -128,7 +128,7 @@ def test_messages_of_a_server_are_handled(start: Callable[[str], Program]) -> No
     server.expect("left 1001")
 
 
-def test_a_port_that_is_taken(start: Callable[[str], Program]) -> None:
+def test_port_in_use_exits_the_program(start: Callable[[str], Program]) -> None:
     port = port_of(start(SERVER))
     second = start(SERVER.replace("), 0)", f"), {port})"))
     status, _, errors = second.end()

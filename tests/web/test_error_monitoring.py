@@ -1,6 +1,7 @@
-"""An error monitoring service as people write them: 14 tables, 37 routes, live streams.
+"""End-to-end tests of a realistic error monitoring service.
 
-`programs/lookout` uses nothing but what the reference has.
+`programs/lookout` has 14 tables, 37 routes and live streams. It uses only core Mesh features,
+without this implementation's extensions.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ TABLES = """
 
 
 class Lookout:
-    """A running service and who uses it."""
+    """A running Lookout service, with its ports, its database and an API client."""
 
     def __init__(self, program: Program, url: str) -> None:
         self.program = program
@@ -49,7 +50,7 @@ class Lookout:
         self.api = Api(self.port)
 
     def member(self, email: str, name: str) -> Api:
-        """Somebody who has an account and a session."""
+        """Register a user, log in, and return an authenticated client."""
         account = {"email": email, "name": name, "password": PASSWORD}
         assert self.api.post("/api/v1/users", account)[0] == 201
         status, session = self.api.post("/api/v1/sessions", account)
@@ -60,14 +61,14 @@ class Lookout:
         return psql(self.database, sql)
 
     def written(self, count: int) -> None:
-        """Return when so many events are in the database."""
+        """Wait until `count` events have been written to the database."""
         while (writer := self.api.get("/health")[1]["writer"])["written"] < count:
             assert writer["failures"] == 0, writer
 
 
 @contextmanager
 def webhook() -> Iterator[tuple[str, Queue[Any]]]:
-    """The URL of a server that takes notices, and what it has been told."""
+    """Run a webhook receiver, and yield its URL and a queue of the received requests."""
     told: Queue[Any] = Queue()
 
     class Handler(http.server.BaseHTTPRequestHandler):
@@ -87,7 +88,7 @@ def webhook() -> Iterator[tuple[str, Queue[Any]]]:
 
 
 def meshc(*arguments: object, **environment: str) -> str:
-    """What a command of the compiler has said."""
+    """Run a `meshc` command that must succeed, and return its output."""
     command = [sys.executable, "-m", "meshc", *map(str, arguments)]
     done = forking.run(command, capture_output=True, text=True, env=os.environ | environment)
     assert done.returncode == 0, done.stderr
@@ -96,7 +97,7 @@ def meshc(*arguments: object, **environment: str) -> str:
 
 @contextmanager
 def running(path: Path, url: str) -> Iterator[Lookout]:
-    """The service with a database that `meshc migrate` makes."""
+    """Migrate the database and run the service."""
     said = meshc("migrate", PROJECT, DATABASE_URL=url)
     assert said.endswith("Applied 7 migration(s)\n")
     settings = {"PORT": "0", "STREAM_PORT": "0", "FLUSH_MS": "20", "ALERT_MS": "100"}
@@ -112,14 +113,14 @@ def lookout(postgres: str) -> Iterator[Lookout]:
 
 @pytest.fixture
 def built_lookout(postgres: str, tmp_path: Path) -> Iterator[Lookout]:
-    """The same as one file, which `meshc build` makes."""
+    """Run the service from the single-file executable that `meshc build` produces."""
     project = shutil.copytree(PROJECT, tmp_path / "lookout")
     assert meshc("build", project) == f"  Compiled: {project}/lookout\n"
     with running(project / "lookout", postgres) as service:
         yield service
 
 
-def test_a_team_and_its_errors(lookout: Lookout) -> None:
+def test_team_workflow_covers_every_route(lookout: Lookout) -> None:
     assert len(lookout.rows(TABLES)) == 14
     ada, bob, eve = (
         lookout.member(f"{name}@x.org", name.title()) for name in ("ada", "bob", "eve")
@@ -149,13 +150,13 @@ def test_a_team_and_its_errors(lookout: Lookout) -> None:
 
 
 def end(lookout: Lookout) -> None:
-    """It ends when it is told to, and has had no failure of its own."""
+    """Send SIGTERM, and check that the service exits and has logged no errors."""
     status, _, errors = lookout.program.end(signal.SIGTERM)
     assert (status, errors.splitlines()[2:]) == (128 + signal.SIGTERM, [])
 
 
-def test_nothing_is_lost_when_much_is_reported_at_once(built_lookout: Lookout) -> None:
-    """Over many connections, each of which waits for its answers."""
+def test_no_events_are_lost_under_concurrent_load(built_lookout: Lookout) -> None:
+    """Each of 25 connections sends its requests sequentially."""
     clients, each = 25, 20
     ada = built_lookout.member("ada@x.org", "Ada")
     team = ada.post("/api/v1/teams", {"slug": "shop", "name": "The shop"})[1]
@@ -184,7 +185,7 @@ def test_nothing_is_lost_when_much_is_reported_at_once(built_lookout: Lookout) -
 
 
 def found_a_team(ada: Api, bob: Api) -> str:
-    """Ada owns a team, Bob is in it."""
+    """Create a team owned by Ada, add Bob, and return the team's id."""
     assert ada.get("/api/v1/me")[1]["email"] == "ada@x.org"
     status, team = ada.post("/api/v1/teams", {"slug": "shop", "name": "The shop"})
     assert status == 201
@@ -211,7 +212,7 @@ def found_a_team(ada: Api, bob: Api) -> str:
 
 
 def open_a_project(ada: Api, bob: Api, eve: Api, team: str) -> tuple[str, str]:
-    """A project and an API key of it."""
+    """Create and configure a project, and return its id and API key."""
     projects = f"/api/v1/teams/{team}/projects"
     assert ada.post(projects, {"name": "web", "platform": "toaster"})[0] == 422
     status, made = ada.post(projects, {"name": "web", "platform": "web"})
@@ -250,8 +251,7 @@ def open_a_project(ada: Api, bob: Api, eve: Api, team: str) -> tuple[str, str]:
 
 
 def talk_and_narrow(lookout: Lookout, bob: Api, project: str, stream: Peer) -> None:
-    """Strangers are turned away. Bob watches too, says something, and then wants fatal errors
-    only."""
+    """Check that streams reject invalid tokens, relay chat messages and filter by level."""
     with Peer(lookout.streams, f"/stream/{project}?token=1234") as stranger:
         assert stranger.closed() == (1008).to_bytes(2, "big") + b"rejected"
     token = bob.fields["Authorization"].removeprefix("Bearer ")
@@ -265,7 +265,7 @@ def talk_and_narrow(lookout: Lookout, bob: Api, project: str, stream: Peer) -> N
         stream.say("?")
         assert json.loads(stream.heard()) == {"kind": "error", "text": "what?"}
         other.say("?")
-        # Nothing came before it: the room of the project is left.
+        # "Yes, me." did not arrive first, so Bob has left the project's room.
         assert json.loads(other.heard())["kind"] == "error"
 
 
@@ -275,7 +275,7 @@ def report(message: str, level: str = "error", **tags: str) -> dict[str, Any]:
 
 
 def report_errors(lookout: Lookout, app: Api, stream: Peer) -> str:
-    """An application reports events of two issues; the first one's id."""
+    """Report events for two issues, and return the id of the first issue."""
     events = "/api/v1/ingest/events"
     assert lookout.api.post(events, report("x"))[0] == 401
     assert app.post(events, {"message": "x"}) == (
@@ -312,7 +312,7 @@ def report_errors(lookout: Lookout, app: Api, stream: Peer) -> str:
 
 
 def settle_the_issue(ada: Api, bob: Api, project: str, issue: str, stream: Peer) -> None:
-    """People find it, talk about it and close it."""
+    """Search for an issue, comment on it and resolve it."""
     issues = f"/api/v1/projects/{project}/issues"
     page = bob.get(f"{issues}?size=1")[1]
     assert (len(page["issues"]), page["total"]) == (1, 2)
@@ -348,7 +348,7 @@ def settle_the_issue(ada: Api, bob: Api, project: str, issue: str, stream: Peer)
 
 
 def look_at_the_dashboard(bob: Api, project: str) -> None:
-    """All four of its parts."""
+    """Check all four dashboard endpoints."""
     path = f"/api/v1/projects/{project}/dashboard"
     for unit in ("day", "hour"):
         assert bob.get(f"{path}/volume?by={unit}")[1]["total"] == 5
@@ -363,7 +363,7 @@ def look_at_the_dashboard(bob: Api, project: str) -> None:
 def be_alerted(
     lookout: Lookout, ada: Api, project: str, url: str, told: Queue[Any], stream: Peer
 ) -> None:
-    """A rule is broken; that is told once, here and elsewhere."""
+    """Trigger an alert rule, and check that the stream and the webhook report a single alert."""
     path = f"/api/v1/projects/{project}"
     assert ada.put(f"{path}/settings", {"webhook_url": url})[0] == 200
     rule = {"name": "Many errors", "level": "error", "threshold": 3}
@@ -382,7 +382,7 @@ def be_alerted(
 
 
 def leave(lookout: Lookout, ada: Api, bob: Api, team: str, project: str) -> None:
-    """Bob leaves the team, and the session ends."""
+    """Remove Bob from the team and log him out."""
     members = f"/api/v1/teams/{team}/members"
     ids = {each["name"]: each["id"] for each in ada.get(members)[1]}
     assigned = "SELECT count(assigned_to) FROM issues"

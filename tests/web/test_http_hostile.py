@@ -1,6 +1,7 @@
-"""Requests that have broken servers, or were read differently by two of them.
+"""Tests with malformed requests that have crashed other servers or enabled request smuggling.
 
-Behind each stands another request, which must not be run."""
+Each is followed by a valid request, which the server must not run.
+"""
 
 from __future__ import annotations
 
@@ -103,7 +104,7 @@ REFUSED = {
 
 
 @pytest.mark.parametrize("name", REFUSED)
-def test_refused(http: int, name: str) -> None:
+def test_malformed_request_is_rejected(http: int, name: str) -> None:
     status, data = REFUSED[name]
     with Client(http) as client:
         client.send(
@@ -114,25 +115,25 @@ def test_refused(http: int, name: str) -> None:
 
 
 @pytest.mark.parametrize("name", ["two lengths", "a chunk that is longer than said"])
-def test_a_good_request_before_a_bad_one_is_answered(http: int, name: str) -> None:
+def test_valid_request_before_a_malformed_one_is_served(http: int, name: str) -> None:
     status, data = REFUSED[name]
     with Client(http) as client:
         client.send(request("/after") + data.encode() + request("/after"))
         assert [got for got, _ in answers(client.rest())] == [200, status]
 
 
-def test_what_is_unusual_but_right(http: int) -> None:
+def test_unusual_but_valid_requests_are_accepted(http: int) -> None:
     with Client(http) as client:
         client.send(b"\r\n" + request("/after"))
         assert client.answer().body == "after"
-        # Another method than POST, which has a route for any.
+        # Methods are case-sensitive. `post` is not POST, but this route accepts any method.
         assert client.ask("/echo", method="post").body == "post /echo 0 "
         assert client.ask("*", method="OPTIONS").status == 404
         upgrade = "Upgrade: h2c, unheard-of\r\nConnection: upgrade\r\n"
         assert client.ask("/echo", method="POST", body=b"a", fields=upgrade).status == 200
 
 
-def test_others_are_served_beside_silent_and_slow_clients(http: int) -> None:
+def test_idle_and_slow_clients_do_not_block_others(http: int) -> None:
     silent = [Client(http) for _ in range(300)]
     slow = [Client(http) for _ in range(100)]
     for client in slow:

@@ -1,4 +1,4 @@
-"""What a server answers, over sockets."""
+"""Tests for the HTTP server over real sockets."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import pytest
 from tests.web.http_client import Client, answers, request
 
 
-def test_a_connection_stays_open(http: int) -> None:
+def test_connections_are_persistent(http: int) -> None:
     with Client(http) as client:
         first = client.ask("/echo", method="POST", body=b"abc")
         assert (first.status, first.body) == (200, "POST /echo 3 abc")
@@ -38,12 +38,12 @@ def test_a_connection_stays_open(http: int) -> None:
         ("/a" + "/.." * 500, "", "Not Found"),
     ],
 )
-def test_requests(http: int, target: str, fields: str, body: str) -> None:
+def test_handler_sees_headers_query_and_path(http: int, target: str, fields: str, body: str) -> None:
     with Client(http) as client:
         assert client.ask(target, fields=fields).body == body
 
 
-def test_chunks_and_trailers(http: int) -> None:
+def test_chunked_body_is_decoded_and_trailers_are_ignored(http: int) -> None:
     chunks = b"5;x=y\r\nhello\r\n006\r\n world\r\n0\r\nX-Test: no\r\n\r\n"
     with Client(http) as client:
         head = request("/echo", method="POST", fields="Transfer-Encoding: chunked\r\n")
@@ -52,7 +52,7 @@ def test_chunks_and_trailers(http: int) -> None:
         assert client.ask("/field").body == "none"
 
 
-def test_a_byte_at_a_time(http: int) -> None:
+def test_request_may_arrive_one_byte_at_a_time(http: int) -> None:
     data = request("/echo", method="POST", body="grün".encode())
     with Client(http) as client:
         client.socket.setsockopt(6, 1, 1)
@@ -61,7 +61,7 @@ def test_a_byte_at_a_time(http: int) -> None:
         assert client.answer().body == "POST /echo 4 grün"
 
 
-def test_pipelined_requests_are_answered_in_order(http: int) -> None:
+def test_pipelined_requests_are_served_in_order(http: int) -> None:
     with Client(http) as client:
         client.send(b"".join(request(f"/query?q={n}") for n in range(1000)) + request("/slow"))
         assert [client.answer().body for _ in range(1000)] == [f"[{n}]" for n in range(1000)]
@@ -69,21 +69,21 @@ def test_pipelined_requests_are_answered_in_order(http: int) -> None:
 
 
 @pytest.mark.parametrize("status", [204, 304])
-def test_answers_without_a_body(http: int, status: int) -> None:
+def test_204_and_304_responses_have_no_body(http: int, status: int) -> None:
     with Client(http) as client:
         answer = client.ask(f"/status/{status}")
         assert (answer.status, answer.fields) == (status, {})
         assert client.ask("/after").body == "after"
 
 
-def test_head_has_the_fields_of_get(http: int) -> None:
+def test_head_returns_the_headers_of_get(http: int) -> None:
     with Client(http) as client:
         answer = client.ask("/after", method="HEAD")
         assert (answer.status, answer.fields["content-length"], answer.body) == (200, "5", "")
         assert client.ask("/after").body == "after"
 
 
-def test_wrong_responses_are_errors(http: int) -> None:
+def test_panic_or_invalid_response_becomes_500(http: int) -> None:
     with Client(http) as client:
         for target in ("/boom", "/split", "/status/7", "/status/101", "/status/1000"):
             answer = client.ask(target)
@@ -92,7 +92,7 @@ def test_wrong_responses_are_errors(http: int) -> None:
         assert client.ask("/after").body == "after"
 
 
-def test_fields_of_a_response(http: int) -> None:
+def test_handler_sets_response_headers(http: int) -> None:
     with Client(http) as client:
         fields = client.ask("/plain").fields
     assert fields == {"content-type": "text/plain", "content-length": "5", "x-own": "ü"}
@@ -106,7 +106,7 @@ def test_fields_of_a_response(http: int) -> None:
         ("GET /after HTTP/1.0", "Connection: Keep-Alive\r\n", False),
     ],
 )
-def test_when_a_connection_ends(http: int, line: str, fields: str, closed: bool) -> None:
+def test_keep_alive_depends_on_version_and_connection_header(http: int, line: str, fields: str, closed: bool) -> None:
     with Client(http) as client:
         client.send(f"{line}\r\n{fields}\r\n".encode())
         answer = client.answer()
@@ -118,13 +118,13 @@ def test_when_a_connection_ends(http: int, line: str, fields: str, closed: bool)
             assert client.ask("/after").body == "after"
 
 
-def test_what_stands_behind_the_last_request_is_not_run(http: int) -> None:
+def test_request_after_connection_close_is_ignored(http: int) -> None:
     with Client(http) as client:
         client.send(request("/after", fields="Connection: close\r\n") + request("/after"))
         assert answers(client.rest()) == [(200, "after")]
 
 
-def test_expecting_to_be_told_to_continue(http: int) -> None:
+def test_expect_header_gets_100_continue(http: int) -> None:
     with Client(http) as client:
         expect = "Expect: 100-continue\r\nContent-Length: 3\r\n"
         client.send(request("/echo", method="POST", fields=expect))
@@ -133,21 +133,21 @@ def test_expecting_to_be_told_to_continue(http: int) -> None:
         assert client.answer().body == "POST /echo 3 abc"
 
 
-def test_a_client_that_sends_no_more_is_answered(http: int) -> None:
+def test_half_closed_client_receives_its_responses(http: int) -> None:
     with Client(http) as client:
         client.send(request("/slow") + request("/after"))
         client.end()
         assert answers(client.rest()) == [(200, "slow"), (200, "after")]
 
 
-def test_a_request_that_is_cut_off_is_not_run(http: int) -> None:
+def test_truncated_request_is_not_run(http: int) -> None:
     with Client(http) as client:
         client.send(request("/echo", method="POST", body=b"abcd")[:-1])
         client.end()
         assert client.rest() == b""
 
 
-def test_a_large_answer_for_a_slow_reader(http: int) -> None:
+def test_slow_reader_of_a_large_response_does_not_block_others(http: int) -> None:
     with Client(http) as slow, Client(http) as other:
         slow.send(request("/big") + request("/after"))
         assert other.ask("/after").body == "after"
@@ -155,7 +155,7 @@ def test_a_large_answer_for_a_slow_reader(http: int) -> None:
         assert slow.answer().body == "after"
 
 
-def test_clients_that_vanish(http: int) -> None:
+def test_server_survives_connection_resets(http: int) -> None:
     for target in ("/big", "/slow", "/echo"):
         for _ in range(20):
             with Client(http) as client:

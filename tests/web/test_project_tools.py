@@ -1,4 +1,4 @@
-"""What the compiler's commands say of whole projects."""
+"""Tests that run `meshc check` and `meshc test` on a complete project."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from meshc.cli import main
 PROGRAMS = Path(__file__).parent / "programs"
 
 
-def test_nothing_is_wrong_and_the_tests_pass(capfd: pytest.CaptureFixture[str]) -> None:
+def test_lookout_has_no_diagnostics_and_its_tests_pass(capfd: pytest.CaptureFixture[str]) -> None:
     assert main(["check", str(PROGRAMS / "lookout")]) == 0
     assert capfd.readouterr() == ("", "")
     assert main(["test", "--quiet", str(PROGRAMS / "lookout")]) == 0

@@ -1,4 +1,4 @@
-"""Rooms with members on several nodes."""
+"""Tests for WebSocket rooms with members on several nodes."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def test_a_broadcast_reaches_the_room_on_other_nodes() -> None:
         programs[0].expect("connected 0")
         ports = [port_of(program) for program in programs]
         with Peer(ports[0]) as here, Peer(ports[1]) as there:
-            # From here on both are in the room.
+            # The welcome message shows that a client has joined the room.
             assert [here.heard(), there.heard()] == ["welcome", "welcome"]
             for number in range(20):
                 here.say(f"one {number}")
@@ -34,7 +34,7 @@ def test_a_broadcast_reaches_the_room_on_other_nodes() -> None:
             here.say("much")
             for _ in range(500):
                 text = there.heard()
-                # It has more to do than to read.
+                # Simulate a slow reader.
                 sha256(text.encode() * 20)
                 assert text == "x" * 100_000
             there.say("three")

@@ -1,4 +1,4 @@
-"""What a site needs besides answers of text."""
+"""Tests for static files, streaming, uploads, cookies, compression and WebSocket routes."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def site(program: Program) -> int:
     return port_of(program)
 
 
-def test_websockets_on_the_port_of_the_server(site: int) -> None:
+def test_websocket_route_shares_the_http_port(site: int) -> None:
     with Peer(site, "/live/x?y=1") as peer:
         assert peer.heard() == "/live/x?y=1"
         peer.say("hello")
@@ -65,7 +65,7 @@ def test_handshake_with_invalid_utf8_is_rejected(site: int) -> None:
         assert client.answer().body == "Bad Request: a header is not valid UTF-8"
 
 
-def test_a_handshake_goes_through_middleware(site: int) -> None:
+def test_middleware_runs_for_a_websocket_handshake(site: int) -> None:
     with Client(site) as client:
         client.send(handshake("/live/x", X_Forbidden="yes"))
         assert client.answer().status == 403
@@ -85,7 +85,7 @@ def test_a_handshake_goes_through_middleware(site: int) -> None:
         ("/files/gr%C3%BCn.css?v=1", "text/css; charset=utf-8", "p {}"),
     ],
 )
-def test_files(site: int, target: str, type_: str, body: str) -> None:
+def test_static_file_supports_get_head_and_conditional_requests(site: int, target: str, type_: str, body: str) -> None:
     with Client(site) as client:
         answer = client.ask(target)
         assert (answer.status, answer.fields["content-type"], answer.body) == (200, type_, body)
@@ -107,7 +107,7 @@ def test_files(site: int, target: str, type_: str, body: str) -> None:
         *("/files/up/", "/files/data.bin/"),
     ],
 )
-def test_files_that_are_not_for_everybody(site: int, target: str) -> None:
+def test_hidden_missing_and_outside_files_are_not_served(site: int, target: str) -> None:
     with Client(site) as client:
         answer = client.ask(target)
         assert (answer.status, answer.body) == (404, "Not Found")
@@ -127,7 +127,7 @@ def test_link_created_after_the_path_was_resolved_is_not_followed(
         static_files._open(str(folder / resolved), str(folder))
 
 
-def test_a_folder_without_a_slash(site: int) -> None:
+def test_folder_without_a_trailing_slash_redirects(site: int) -> None:
     with Client(site) as client:
         answer = client.ask("/files/sub%20dir")
         assert (answer.status, answer.fields["location"]) == (301, "/files/sub%20dir/")
@@ -144,8 +144,8 @@ def test_a_folder_without_a_slash(site: int) -> None:
         "/files%2Fgr%C3%BCn.css",
     ],
 )
-def test_files_have_one_path(site: int, target: str) -> None:
-    """Else what looks at paths, such as middleware that guards some, would not know them."""
+def test_file_is_served_only_at_its_canonical_path(site: int, target: str) -> None:
+    """Otherwise, another spelling of a path could bypass middleware that protects it."""
     with Client(site) as client:
         answer = client.ask(target)
         assert answer.status in (301, 404)
@@ -164,7 +164,7 @@ def test_files_have_one_path(site: int, target: str) -> None:
         ("grün.css", "gr%C3%BCn.css"),
     ],
 )
-def test_other_spellings_lead_to_the_one_path(site: int, written: str, own: str) -> None:
+def test_other_encodings_redirect_to_the_canonical_path(site: int, written: str, own: str) -> None:
     with Client(site) as client:
         answer = client.ask(f"/files/{written}")
         assert (answer.status, answer.fields.get("location")) == (301, f"/files/{own}")
@@ -186,7 +186,7 @@ def test_other_spellings_lead_to_the_one_path(site: int, written: str, own: str)
         ("bytes=-", 200, slice(None)),
     ],
 )
-def test_parts_of_files(site: int, wanted: str, status: int, part: slice) -> None:
+def test_range_request_returns_the_requested_bytes(site: int, wanted: str, status: int, part: slice) -> None:
     with Client(site) as client:
         client.send(request("/one", fields=f"Range: {wanted}\r\n"))
         got, fields = client.head()
@@ -201,7 +201,7 @@ def test_parts_of_files(site: int, wanted: str, status: int, part: slice) -> Non
 
 
 def unchunked(client: Client) -> str:
-    """The body of an answer that comes in chunks."""
+    """Read and decode a chunked response body."""
     body = b""
     while True:
         size = b""
@@ -213,7 +213,7 @@ def unchunked(client: Client) -> str:
             return body.decode()
 
 
-def test_answers_that_are_written_piece_by_piece(site: int) -> None:
+def test_streamed_response_is_chunked_except_in_http_1_0(site: int) -> None:
     events = "data: 1\n\ndata: 2\n\ndata: 3\n\n"
     with Client(site) as client:
         client.send(request("/events") + request("/flood"))
@@ -232,7 +232,7 @@ def test_answers_that_are_written_piece_by_piece(site: int) -> None:
         assert client.rest().decode() == events
 
 
-def test_an_actor_that_writes_what_it_is_sent(site: int) -> None:
+def test_actor_streams_the_messages_that_it_receives(site: int) -> None:
     with Client(site) as client, Client(site) as other:
         client.send(request("/feed"))
         client.head()
@@ -240,20 +240,20 @@ def test_an_actor_that_writes_what_it_is_sent(site: int) -> None:
         other.ask("/feed", method="POST", body=b"second")
         assert client.take(11) == b"6\r\nsecond\r\n"
         assert other.ask("/alive").body == "true"
-        # It ends with its client, although nobody sends it anything.
+        # The actor exits when its client disconnects, even though it receives no message.
         client.socket.close()
         while other.ask("/alive").body != "false":
             pass
 
 
-def test_an_answer_that_breaks_off(site: int) -> None:
+def test_failed_stream_closes_without_a_final_chunk(site: int) -> None:
     with Client(site) as client:
         client.send(request("/broken"))
         client.head()
         assert client.rest() == b"5\r\nfirst\r\n"
 
 
-def test_bodies_that_go_into_a_file(site: int, folder: Path) -> None:
+def test_upload_is_saved_to_a_file(site: int, folder: Path) -> None:
     data = bytes(range(256)) * 100_000
     with Client(site) as client:
         assert client.ask("/upload", method="PUT", body=data).body == "Ok(())"
@@ -268,14 +268,14 @@ def test_bodies_that_go_into_a_file(site: int, folder: Path) -> None:
         assert client.ask("/").body == "page"
 
 
-def test_uploads_that_are_not_taken(site: int, folder: Path) -> None:
+def test_rejected_or_truncated_upload_leaves_the_file_unchanged(site: int, folder: Path) -> None:
     (folder / "kept").write_text("old")
     expect = "Expect: 100-continue\r\nContent-Length: 30000000\r\n"
     with Client(site) as client:
         client.send(request("/upload", method="PUT", fields="Content-Length: 30000001\r\n"))
         assert client.answer().status == 413
     with Client(site) as client:
-        # Middleware says no before the body has come.
+        # The middleware rejects the request before its body is sent.
         client.send(request("/upload", method="PUT", fields=f"X-Forbidden: yes\r\n{expect}"))
         answer = client.answer()
         assert (answer.status, answer.fields["connection"]) == (403, "close")
@@ -289,7 +289,7 @@ def test_uploads_that_are_not_taken(site: int, folder: Path) -> None:
     assert (folder / "kept").read_text() == "old"
 
 
-def test_cookies(site: int) -> None:
+def test_cookies_round_trip(site: int) -> None:
     with Client(site) as client:
         client.send(request("/visit"))
         head = b""
@@ -306,7 +306,7 @@ def test_cookies(site: int) -> None:
 
 
 @pytest.mark.parametrize("target", ["/long", "/files/"])
-def test_compression(site: int, target: str) -> None:
+def test_response_is_compressed_if_the_client_accepts_gzip(site: int, target: str) -> None:
     with Client(site) as client:
         plain = client.ask(target)
         assert "content-encoding" not in plain.fields
@@ -319,7 +319,7 @@ def test_compression(site: int, target: str) -> None:
         assert refused.fields == plain.fields
 
 
-def test_the_access_log(program: Program, site: int) -> None:
+def test_access_log_records_path_and_status(program: Program, site: int) -> None:
     with Client(site) as client:
         client.ask("/nowhere?secret=1")
         client.ask("/files/index.html", fields="Range: bytes=0-1\r\n")

@@ -1,4 +1,4 @@
-"""Servers over TLS."""
+"""Tests for HTTP and WebSocket servers over TLS."""
 
 from __future__ import annotations
 
@@ -34,10 +34,10 @@ def ports(authority: TestAuthority) -> Iterator[tuple[int, int]]:
         yield port_of(program), port_of(program)
 
 
-def test_requests(ports: tuple[int, int], context: ssl.SSLContext) -> None:
+def test_https_transfers_small_and_large_bodies(ports: tuple[int, int], context: ssl.SSLContext) -> None:
     with Client(ports[1], context) as client:
         assert client.ask("/echo", method="POST", body=b"abc").body == "abc"
-        # More than OpenSSL decrypts, or takes, at a time.
+        # This is more than OpenSSL reads or writes in one call.
         body = b"0123456789" * 100_000
         assert client.ask("/echo", method="POST", body=body).body == body.decode()
         client.send(request("/big") * 2)
@@ -51,7 +51,7 @@ def test_cookies_are_secure(ports: tuple[int, int], context: ssl.SSLContext) -> 
     assert cookie == "id=7; Path=/; HttpOnly; SameSite=Lax; Secure"
 
 
-def test_websockets(ports: tuple[int, int], context: ssl.SSLContext) -> None:
+def test_websocket_messages_round_trip_over_tls(ports: tuple[int, int], context: ssl.SSLContext) -> None:
     with Peer(ports[0], "/", context) as peer:
         for size in (5, 500_000):
             peer.say("a" * size)
@@ -69,7 +69,7 @@ def test_origins_are_checked_by_servers_and_routes(
                 assert client.head()[0] == status
 
 
-def test_who_does_not_finish_the_handshake_holds_up_nobody(
+def test_stalled_or_invalid_handshake_does_not_block_other_clients(
     ports: tuple[int, int], context: ssl.SSLContext
 ) -> None:
     with Client(ports[1]) as silent, Client(ports[1]) as plain:
@@ -81,7 +81,7 @@ def test_who_does_not_finish_the_handshake_holds_up_nobody(
         silent.send(b"\x16\x03\x01")
 
 
-def test_certificates_that_are_of_no_use(authority: TestAuthority, tmp_path: Path) -> None:
+def test_unusable_certificate_or_key_exits_the_program(authority: TestAuthority, tmp_path: Path) -> None:
     certificate, key = authority.files("localhost")
     locked = authority.environment("locked", password=b"secret")["MESH_TLS_KEY"]
     reasons: list[tuple[str, str, Callable[[str], bool]]] = [

@@ -1,5 +1,7 @@
-"""The todo service of `meshc init --template todo-api`: ten routes on a database, and a limit for
-those that write."""
+"""Tests for the service that `meshc init --template todo-api` generates.
+
+It has ten routes, a database and a rate limit for writes.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +23,7 @@ from tests.web.http_client import Client, port_of
 
 
 def made(directory: Path, database: str) -> Path:
-    """A new project from the template."""
+    """Generate a project from the template and return its path."""
     command = [sys.executable, "-m", "meshc", "init", "--template", "todo-api", "--db", database]
     done = forking.run([*command, "todos"], cwd=directory, capture_output=True, text=True)
     assert (done.stdout, done.stderr) == ("Created todo-api project 'todos'\n", "")
@@ -29,13 +31,13 @@ def made(directory: Path, database: str) -> Path:
 
 
 def migrate(project: Path, url: str) -> None:
-    """Make its tables."""
+    """Apply the project's migrations."""
     command = [sys.executable, "-m", "meshc", "migrate", str(project), "up"]
     forking.run(command, env=os.environ | {"DATABASE_URL": url}, check=True)
 
 
 def all_routes(project: Path, **settings: str) -> None:
-    """Start the service, ask for all that it can, and end it."""
+    """Start the service, exercise every route, and stop it."""
     with killing_programs():
         program = Program(project, PORT="0", WRITE_LIMIT="9", **settings)
         api = Api(port_of(program)).with_field("X-Client", "ann")
@@ -48,7 +50,7 @@ def all_routes(project: Path, **settings: str) -> None:
         assert program.end(signal.SIGTERM)[0] == 128 + signal.SIGTERM
 
 
-def test_all_routes(tmp_path: Path) -> None:
+def test_all_routes_with_sqlite(tmp_path: Path) -> None:
     database = tmp_path / "todos.sqlite3"
     all_routes(made(tmp_path, "sqlite"), TODO_DB=str(database))
     with sqlite3.connect(database) as connection:
@@ -62,8 +64,8 @@ def test_all_routes_with_postgresql(tmp_path: Path, postgres: str) -> None:
     all_routes(project, DATABASE_URL=postgres)
 
 
-def test_what_has_been_acknowledged_is_there(tmp_path: Path) -> None:
-    """Whoever deletes what there is not takes nothing back that others write at the same time."""
+def test_acknowledged_writes_are_not_lost(tmp_path: Path) -> None:
+    """A failed delete must not roll back concurrent inserts by other clients."""
     project = made(tmp_path, "sqlite")
     with killing_programs():
         program = Program(
@@ -92,8 +94,8 @@ def test_what_has_been_acknowledged_is_there(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("database", ["sqlite", "postgres"])
-def test_a_service_that_cannot_start(database: str, tmp_path: Path) -> None:
-    """It ends with a status by which whoever has started it notices."""
+def test_startup_failure_exits_with_status_1(database: str, tmp_path: Path) -> None:
+    """A process manager needs the exit status to detect the failure."""
     project = made(tmp_path, database)
     url = f"sqlite:{tmp_path / 'todos.sqlite3'}"
     missing = str(tmp_path / "missing" / "todos.sqlite3")
@@ -107,7 +109,7 @@ def test_a_service_that_cannot_start(database: str, tmp_path: Path) -> None:
         assert status == 1 and "unable to open database file" in errors
 
 
-def test_the_first_todo_of_a_cluster(tmp_path: Path, postgres: str) -> None:
+def test_cluster_startup_creates_the_first_todo(tmp_path: Path, postgres: str) -> None:
     project = made(tmp_path, "postgres")
     migrate(project, postgres)
     with killing_programs(), reserved_ports(1) as (port,):
@@ -125,7 +127,7 @@ def test_the_first_todo_of_a_cluster(tmp_path: Path, postgres: str) -> None:
 
 
 def create(api: Api) -> None:
-    """Two todos."""
+    """Create two todos."""
     assert api.get("/todos")[1] == {"todos": [], "count": 0}
     status, salt = api.post("/todos", {"title": " salt "})
     assert (status, salt["id"], salt["title"], salt["done"], salt["due"]) == (
@@ -141,14 +143,14 @@ def create(api: Api) -> None:
 
 
 def change(api: Api) -> None:
-    """What is done to them."""
+    """Update, tag, filter and delete the todos."""
     assert api.put("/todos/2", {"title": "Tee für zwei"})[1]["title"] == "Tee für zwei"
     assert api.put("/todos/2/toggle")[1]["done"] is True
     assert [todo["id"] for todo in api.get("/todos?filter=open")[1]["todos"]] == [1]
     assert api.get("/todos?filter=best") == (400, {"error": "unknown filter: best"})
     assert api.post("/todos/2/tags", {"tag": "kitchen"}) == (201, {"tags": ["kitchen"]})
     assert api.get("/todos/2/tags") == (200, {"tags": ["kitchen"]})
-    # An exact route comes before one with a parameter.
+    # An exact route takes precedence over one with a parameter.
     assert api.get("/todos/tags") == (200, {"kitchen": 1})
     assert api.get("/todos/two") == (400, {"error": "'two' is not a valid id"})
     assert api.delete("/todos/1") == (204, None)
@@ -159,7 +161,7 @@ def change(api: Api) -> None:
 
 
 def refuse(api: Api) -> None:
-    """Texts that no database keeps, and those that are missing."""
+    """Check that NUL characters, missing fields and unknown ids are rejected."""
     unfit = "must not contain NUL characters"
     assert api.post("/todos", {"title": "t\0"}) == (400, {"error": f"title {unfit}"})
     assert api.post("/todos", {"title": "t", "due": "\0"}) == (400, {"error": f"due {unfit}"})
@@ -169,7 +171,7 @@ def refuse(api: Api) -> None:
 
 
 def limit(api: Api) -> None:
-    """Ann has written enough, Bob has not."""
+    """Check that Ann reaches the write limit and that Bob is unaffected."""
     assert api.put("/todos/2/toggle")[0] == 200
     assert api.put("/todos/2/toggle") == (429, {"error": "slow down"})
     assert api.get("/todos/2")[0] == 200

@@ -1,7 +1,7 @@
-"""The server under the Autobahn Testsuite, the one by which WebSocket implementations are measured.
+"""WebSocket conformance test of the server, using the Autobahn Testsuite.
 
-It wants Python 2.7. Where that is found, the suite is installed from PyPI below the project, in
-`.programs`; a `wstest` that is there is taken as it is.
+An existing `wstest` on PATH is used if there is one. Otherwise the suite, which requires Python
+2.7, is installed from PyPI into the project's `.programs` folder.
 """
 
 from __future__ import annotations
@@ -26,13 +26,14 @@ CASES = ["1.*", "2.*", "3.*", "4.*", "5.*", "6.*", "7.*", "10.*"]
 
 RIGHT = {"OK", "INFORMATIONAL"}
 
-# Refused when the frame is whole, not with the octet that is wrong. The suite leaves one free.
+# The server rejects invalid UTF-8 at the end of the frame, not at the first invalid byte. The suite
+# allows this and rates it NON-STRICT.
 WHEN_WHOLE = {"6.4.3", "6.4.4"}
 
 
 @pytest.fixture(scope="module")
 def suite() -> list[str]:
-    """The command that runs it."""
+    """Return the command that runs the suite, installing it if necessary."""
     if found := shutil.which("wstest"):
         return [found]
     python = _python_2()
@@ -47,7 +48,8 @@ def suite() -> list[str]:
             done = subprocess.run([*command, "autobahntestsuite==25.10.1"], capture_output=True)
             if done.returncode != 0:
                 pytest.skip("the Autobahn Testsuite cannot be installed")
-            # For a package without one Python 2 needs the file that pip leaves out with --target.
+            # Python 2 needs an `__init__.py` for this namespace package, and `pip --target` does
+            # not create it.
             (INSTALL_DIR / "zope" / "__init__.py").touch()
             complete.touch()
     return [python, str(INSTALL_DIR / "bin" / "wstest")]
@@ -68,7 +70,7 @@ def _python_2() -> str | None:
 
 
 @pytest.mark.external
-def test_the_server_conforms(suite: list[str], tmp_path: Path) -> None:
+def test_server_passes_the_autobahn_testsuite(suite: list[str], tmp_path: Path) -> None:
     with killing_programs():
         url = f"ws://127.0.0.1:{port_of(Program(PROGRAM))}"
         plan = {

@@ -1,4 +1,4 @@
-"""Servers on systems without `epoll`, where each socket has a Trio task of its own."""
+"""Tests for the fallback on systems without `epoll`, which uses one Trio task per socket."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.web.http_client import Client, answers, request
 
 PROGRAM = Path(__file__).parent / "programs" / "http.mpl"
 
-# Trio has `epoll` all the same.
+# This hides `epoll` from the reactor only. Trio still uses it.
 LAUNCHER = """
 import sys, types
 from meshrt.sockets import reactor as hub
@@ -32,7 +32,7 @@ def port() -> Iterator[int]:
         server.terminate()
 
 
-def test_requests(port: int) -> None:
+def test_pipelined_requests_and_large_responses_are_served(port: int) -> None:
     with Client(port) as client, Client(port) as other:
         client.send(b"".join(request(f"/query?q={n}") for n in range(200)))
         assert [client.answer().body for _ in range(200)] == [f"[{n}]" for n in range(200)]
@@ -42,7 +42,7 @@ def test_requests(port: int) -> None:
         assert answers(client.rest()) == [(200, "slow")]
 
 
-def test_clients_that_come_and_go(port: int) -> None:
+def test_short_lived_and_half_closed_connections_are_served(port: int) -> None:
     for _ in range(50):
         with Client(port) as client:
             assert client.ask("/after").body == "after"

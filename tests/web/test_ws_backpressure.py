@@ -1,4 +1,4 @@
-"""WebSocket clients that read more slowly than the server speaks, or not at all."""
+"""Tests for WebSocket backpressure, with clients that read slowly or not at all."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.web.websocket_client import Peer
 PROGRAM = Path(__file__).parent / "programs" / "pace.mpl"
 LONG = "x" * 100_000
 
-# Runs the program with the backpressure timeout that the second argument gives, in seconds.
+# Runs a program. The second argument is the backpressure timeout in seconds.
 LAUNCHER = """
 import sys
 from meshrt.web.websocket import backpressure
@@ -33,7 +33,7 @@ def server(request: pytest.FixtureRequest) -> Iterator[Program]:
 
 
 @pytest.mark.parametrize("server", [3600], indirect=True)
-def test_who_speaks_waits_for_clients_that_read(server: Program) -> None:
+def test_sender_waits_for_a_slow_client_without_losing_messages(server: Program) -> None:
     with Peer(port_of(server)) as peer:
         for how in ("send", "broadcast"):
             peer.say(how)
@@ -47,14 +47,14 @@ def test_who_speaks_waits_for_clients_that_read(server: Program) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("how", ["send", "once"])
-def test_a_client_that_does_not_read_is_given_up(server: Program, how: str) -> None:
+def test_client_that_does_not_read_is_disconnected(server: Program, how: str) -> None:
     with Peer(port_of(server)) as peer:
         peer.say(how)
         server.error("WebSocket connection 1 dropped: the peer is not reading")
         server.expect("left 1008 [does not read]")
 
 
-def test_one_client_does_not_hold_up_a_room(server: Program) -> None:
+def test_stalled_client_does_not_block_a_room(server: Program) -> None:
     port = port_of(server)
     with Peer(port), Peer(port) as other:
         other.say("broadcast")

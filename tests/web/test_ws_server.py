@@ -1,4 +1,4 @@
-"""A WebSocket server, over sockets."""
+"""Tests for the WebSocket server over real sockets."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def port(ports: tuple[int, int]) -> int:
     return ports[0]
 
 
-def test_talking(server: Program, port: int) -> None:
+def test_server_handles_messages_ping_and_close(server: Program, port: int) -> None:
     with Peer(port, "/a?b=c") as peer:
         server.expect("joined /a?b=c x")
         assert peer.heard() == "welcome"
@@ -52,7 +52,7 @@ def test_talking(server: Program, port: int) -> None:
     server.expect("left 4000 [enough] -1")
 
 
-def test_ipv6(port: int) -> None:
+def test_server_accepts_ipv6_connections(port: int) -> None:
     try:
         socket.create_server(("::1", 0), family=socket.AF_INET6).close()
     except OSError:
@@ -62,7 +62,7 @@ def test_ipv6(port: int) -> None:
         assert client.recv(1000).startswith(b"HTTP/1.1 101 ")
 
 
-def test_ends(server: Program, port: int) -> None:
+def test_on_close_receives_the_code_for_disconnect_panic_and_close(server: Program, port: int) -> None:
     with Peer(port) as peer:
         pass
     server.expect("left 1006 [] -1")
@@ -81,7 +81,7 @@ def test_ends(server: Program, port: int) -> None:
     ("target", "payload"),
     [("/reject", b"\x03\xf0rejected"), ("/panic", b"\x03\xf3internal error")],
 )
-def test_who_is_not_let_in(server: Program, port: int, target: str, payload: bytes) -> None:
+def test_rejection_or_panic_in_on_connect_closes_the_connection(server: Program, port: int, target: str, payload: bytes) -> None:
     with Peer(port, target) as peer:
         peer.say("hello")
         assert peer.closed() == payload
@@ -91,9 +91,9 @@ def test_who_is_not_let_in(server: Program, port: int, target: str, payload: byt
     server.expect("left 1006 [] -1")
 
 
-def test_rooms(port: int) -> None:
+def test_broadcast_reaches_room_members(port: int) -> None:
     with Peer(port, "/room") as a, Peer(port, "/room") as b, Peer(port, "/room") as c:
-        # Each is in the room when it is answered.
+        # The echo proves that the client has joined the room.
         for peer in (a, b, c):
             peer.say("here")
             assert peer.heard() == "echo here"
@@ -106,7 +106,7 @@ def test_rooms(port: int) -> None:
         assert b.heard() == "echo x"
 
 
-def test_short_callbacks(server: Program, ports: tuple[int, int]) -> None:
+def test_callbacks_may_omit_optional_parameters(server: Program, ports: tuple[int, int]) -> None:
     with Peer(ports[1]) as peer:
         assert peer.heard() == "short"
         peer.say("hi")
@@ -152,7 +152,7 @@ def test_a_broken_connection_gets_no_status_code(server: Program, port: int) -> 
         (b"\x81\xff" + (1 << 40).to_bytes(8, "big"), b"\x03\xf1message too big"),
     ],
 )
-def test_what_breaks_the_protocol(server: Program, port: int, data: bytes, payload: bytes) -> None:
+def test_protocol_violation_closes_the_connection(server: Program, port: int, data: bytes, payload: bytes) -> None:
     with Peer(port) as peer:
         peer.send(client_frame(1, b"before") + data + client_frame(1, b"after"))
         assert (peer.heard(), peer.heard()) == ("welcome", "echo before")
@@ -160,14 +160,14 @@ def test_what_breaks_the_protocol(server: Program, port: int, data: bytes, paylo
     server.expect(f"left {int.from_bytes(payload[:2])} [{payload[2:].decode()}] -1")
 
 
-def test_a_flood_of_pings(port: int) -> None:
+def test_ping_flood_triggers_backpressure_without_blocking_others(port: int) -> None:
     ping = client_frame(9, b"x" * 125)
     with Peer(port) as flood, Peer(port) as other:
         assert flood.heard() == "welcome"
         sent = 0
         flood.socket.settimeout(0.5)
         with suppress(TimeoutError):
-            # Until the server reads no more, because nobody reads its answers.
+            # The server stops reading once enough unread pongs have accumulated.
             while sent < 1_000_000:
                 flood.socket.sendall(ping * 1000)
                 sent += 1000
@@ -194,7 +194,7 @@ def test_a_flood_of_pings(port: int) -> None:
         (handshake(Content_Length="1") + b"a", "method must be GET"),
     ],
 )
-def test_what_is_no_handshake(server: Program, port: int, data: bytes, reason: str) -> None:
+def test_invalid_handshake_is_rejected_with_400(server: Program, port: int, data: bytes, reason: str) -> None:
     with Client(port) as client:
         client.send(data)
         answer = client.answer()

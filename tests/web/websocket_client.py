@@ -1,4 +1,4 @@
-"""A WebSocket client that shows every frame."""
+"""A raw WebSocket client that exposes individual frames."""
 
 from __future__ import annotations
 
@@ -18,21 +18,21 @@ HANDSHAKE = {
 
 
 class Peer(Client):
-    """A client after its handshake."""
+    """A client that has completed the WebSocket handshake."""
 
     def __init__(self, port: int, target: str = "/", context: ssl.SSLContext | None = None) -> None:
         super().__init__(port, context)
         self.send(handshake(target))
         status, fields = self.head()
         assert status == 101
-        # The example of RFC 6455, section 1.3.
+        # The example from RFC 6455, section 1.3.
         assert fields["sec-websocket-accept"] == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo="
 
     def say(self, text: str) -> None:
         self.send(client_frame(1, text.encode()))
 
     def frame(self) -> tuple[int, bytes]:
-        """Kind and payload of the next frame."""
+        """Return the opcode and payload of the next frame."""
         first, size = self.take(2)
         assert first & 128
         if size > 125:
@@ -45,7 +45,9 @@ class Peer(Client):
         return payload.decode()
 
     def closed(self) -> bytes:
-        """What the close frame says with which the server ends the connection."""
+        """Wait for the server's close frame, complete the closing handshake and return its
+        payload.
+        """
         while True:
             kind, payload = self.frame()
             if kind == 8:

@@ -1,4 +1,4 @@
-"""Processes for tests of what they wait for."""
+"""Fixtures for database tests that run inside a Mesh process."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.postgres.databases import connect
 
 @pytest.fixture(autouse=True)
 def no_hanging() -> Iterator[None]:
-    """A program that does not end fails the run instead of blocking it."""
+    """Abort the test run with a stack dump if a test hangs for 60 seconds."""
     faulthandler.dump_traceback_later(60, exit=True)
     yield
     faulthandler.cancel_dump_traceback_later()
@@ -23,7 +23,7 @@ def no_hanging() -> Iterator[None]:
 
 @pytest.fixture
 def in_process() -> Callable[[Callable[..., Any]], Any]:
-    """Run a generator function as the `main` of a program: what it returns."""
+    """Return a function that runs a generator function as `main` and returns its result."""
 
     def start(main: Callable[..., Any]) -> Any:
         results = []

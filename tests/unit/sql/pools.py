@@ -1,4 +1,4 @@
-"""Pools for tests of what runs statements: one that notes them, and one over SQLite."""
+"""Fake connection pools: one that records statements, and one backed by SQLite."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from meshrt.values import List, Map, Ok
 
 
 def finished(running: Generator[Any, Any, Any]) -> Any:
-    """What a generator gives that has nothing to wait for."""
+    """Return the result of a generator that must finish without suspending."""
     try:
         next(running)
     except StopIteration as end:
@@ -26,8 +26,10 @@ def row(**columns: str) -> Map:
 
 
 class NotingPool:
-    """Gives prepared answers, and notes each statement with its parameters. It is its own
-    session."""
+    """A pool that records each statement with its parameters and returns canned results.
+
+    It also acts as its own session.
+    """
 
     aborted = False
 
@@ -57,11 +59,11 @@ class NotingPool:
         yield
 
     def end(self) -> None:
-        """Nothing is open."""
+        """Do nothing, since there is no connection to close."""
 
 
 class SqlitePool(NotingPool):
-    """A database in memory behind the same functions."""
+    """A pool with the same interface that runs statements on an in-memory SQLite database."""
 
     def __init__(self, *statements: str) -> None:
         super().__init__(dialect="sqlite")

@@ -1,4 +1,4 @@
-"""Changesets on their way into a table, and what the database says against them."""
+"""Tests for saving changesets and for mapping database errors to field errors."""
 
 from __future__ import annotations
 
@@ -33,11 +33,11 @@ REFUSALS = [
 
 
 @pytest.mark.parametrize(("error", "field", "message"), REFUSALS)
-def test_refusal(error: str, field: str, message: str) -> None:
+def test_constraint_error_maps_to_a_field_error(error: str, field: str, message: str) -> None:
     assert constraint_violation(error, "users") == (field, message)
 
 
-def test_a_nul_that_the_database_refuses_is_the_fault_of_its_field() -> None:
+def test_nul_character_error_is_attributed_to_its_field() -> None:
     refused = changeset(name="Al", email="a\0@b").refused("a parameter has a NUL in it", "users")
     assert refused.errors.pairs() == [("email", "is invalid")]
 
@@ -52,7 +52,7 @@ def save(pool: Any, changes: Changeset, id: str | None = None) -> Any:
     return finished(repo.update_changeset(None, pool, "users", id, changes))
 
 
-def test_statements() -> None:
+def test_changeset_generates_insert_and_update_statements() -> None:
     pool = NotingPool(Ok(List.of(row(id="1"))), Ok(List.of(row(id="2"))))
     assert save(pool, changeset(a="x")) == Ok(row(id="1"))
     assert save(pool, changeset(a="x"), "7") == Ok(row(id="2"))
@@ -62,14 +62,14 @@ def test_statements() -> None:
     ]
 
 
-def test_nothing_is_done_with_errors_or_without_changes() -> None:
+def test_invalid_or_empty_changeset_runs_no_statement() -> None:
     pool = NotingPool()
     for changes in (changeset(), changeset(a="x").with_error("a", "is invalid")):
         assert save(pool, changes) == save(pool, changes, "7") == Err(changes)
     assert pool.noted == []
 
 
-def test_the_database_has_the_last_word() -> None:
+def test_database_errors_become_changeset_errors() -> None:
     pool = SqlitePool(
         "CREATE TABLE teams (id INTEGER PRIMARY KEY)",
         "CREATE TABLE users (id INTEGER PRIMARY KEY, email TEXT NOT NULL UNIQUE, "
@@ -90,7 +90,7 @@ def test_the_database_has_the_last_word() -> None:
     assert save(pool, changeset(email="c@d"), "1") == Ok(row(id="1", email="c@d", team_id=""))
 
 
-def test_booleans_are_numbers_in_sqlite() -> None:
+def test_booleans_are_stored_as_integers_in_sqlite() -> None:
     pool: Any = SqlitePool("CREATE TABLE t (id INTEGER PRIMARY KEY, a BOOLEAN, b BOOLEAN, c TEXT)")
     types = ["a:BOOLEAN", "b:BOOLEAN NULL", "c:TEXT"]
     made = cast(Map(), row(a="yes", b="F", c="true"), "abc", types)

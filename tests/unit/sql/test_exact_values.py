@@ -1,4 +1,4 @@
-"""Values are stored and read exactly, or cause an error."""
+"""Tests that values are stored and read exactly, or else cause an error."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from tests.unit.sql.pools import SqlitePool, finished, row
 
 TABLE = "CREATE TABLE t (r REAL, n NUMERIC(30, 2), s TEXT, i INTEGER)"
 
-# SQLite 3.40 converts this text to a neighbouring float.
+# SQLite 3.40 parses this string as an adjacent float.
 HARD = "0.390514"
 LONG = "12345678901234567.89"
 
@@ -116,7 +116,7 @@ def test_a_struct_does_not_get_the_id_of_the_wrong_table() -> None:
             read(joined, name, str)
 
 
-def test_preload_tells_an_empty_key_from_null_and_rejects_an_ambiguous_one() -> None:
+def test_preload_distinguishes_an_empty_key_from_null_and_rejects_an_ambiguous_one() -> None:
     pool = SqlitePool("CREATE TABLE beds (id TEXT)", "INSERT INTO beds VALUES ('')")
 
     def preloaded(sql: str) -> Any:
@@ -129,11 +129,11 @@ def test_preload_tells_an_empty_key_from_null_and_rejects_an_ambiguous_one() -> 
     assert "ambiguous column: bed_id" in preloaded("SELECT 1 AS bed_id, 2 AS bed_id")._0
 
 
-def test_a_number_beyond_the_floats_is_not_read_as_infinity() -> None:
+def test_number_outside_the_float_range_is_an_error() -> None:
     assert isinstance(decode_row("1" + "0" * 400, row_float), Err)
 
 
-def test_null_and_blobs_survive_the_way_to_another_node_or_os_process() -> None:
+def test_null_and_blobs_survive_serialization() -> None:
     codec = TermCodec(lambda _: None, lambda _: None)
     values = {"empty": EMPTY, "null": NULL, "blob": Blob(b"a", "a")}
     for copy in (
@@ -155,11 +155,11 @@ def test_null_and_blobs_survive_the_way_to_another_node_or_os_process() -> None:
         ("1890-01-01 00:53:28+00:53:28", "1890-01-01T00:00:00.000Z"),
     ],
 )
-def test_a_timestamptz_of_postgresql_is_read(text: str, expected: str) -> None:
+def test_postgresql_timestamptz_is_parsed(text: str, expected: str) -> None:
     assert dates.from_iso8601(text) == dates.from_iso8601(expected) == Ok(parse_timestamp(text))
 
 
-def test_microseconds_survive_the_way_to_another_node_or_os_process() -> None:
+def test_microseconds_survive_serialization() -> None:
     codec = TermCodec(lambda _: None, lambda _: None)
     for text in ("1969-12-31T23:59:59.999999Z", "+262142-12-31T23:59:59.999999Z"):
         instant = parse_timestamp(text)
@@ -167,7 +167,7 @@ def test_microseconds_survive_the_way_to_another_node_or_os_process() -> None:
             assert (type(copy), dates.to_iso8601(copy)) == (type(instant), text)
 
 
-def test_timestamps() -> None:
+def test_timestamps_round_trip_and_invalid_ones_are_rejected() -> None:
     assert dates.parse("1970-01-01 01:00:00+01", "%Y-%m-%d %H:%M:%S%z") == Ok(0)
     assert parse_timestamp("1970-01-01 00:00:01.5") == 1500
     assert parse_timestamp("1970-01-02") == 86_400_000

@@ -1,4 +1,4 @@
-"""Names, operators, directions and types cannot carry SQL of their own."""
+"""Tests against SQL injection through identifiers, operators, sort directions and types."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ BUILDERS: dict[str, Callable[[str], Any]] = {
         ("join", "cross"),
     ],
 )
-def test_sql_in_place_of_a_word_panics(builder: str, text: str) -> None:
+def test_injected_sql_panics(builder: str, text: str) -> None:
     with pytest.raises(Panic):
         BUILDERS[builder](text)
 
@@ -66,7 +66,7 @@ def test_sql_in_place_of_a_word_panics(builder: str, text: str) -> None:
         ("alias", '"a b"', '"u" "a b" ON true'),
     ],
 )
-def test_valid_words_are_accepted(builder: str, text: str, written: str) -> None:
+def test_valid_identifiers_and_keywords_are_accepted(builder: str, text: str, written: str) -> None:
     assert display(BUILDERS[builder](text)).endswith(written)
 
 
@@ -74,7 +74,7 @@ def test_valid_words_are_accepted(builder: str, text: str, written: str) -> None
     "entry",
     ["a:TEXT, DROP COLUMN b", "a:TEXT) INHERITS (users", "a TEXT --:TEXT", "a:TEXT:'", "a;"],
 )
-def test_a_column_cannot_reach_beyond_its_definition(entry: str) -> None:
+def test_injection_in_a_column_definition_is_rejected(entry: str) -> None:
     pool: Any = NotingPool()
     me: Any = None
     assert isinstance(finished(migration.add_column(me, pool, "t", entry)), Err)
@@ -82,19 +82,19 @@ def test_a_column_cannot_reach_beyond_its_definition(entry: str) -> None:
     assert pool.noted == []
 
 
-def test_a_column_keeps_its_name_and_literals() -> None:
+def test_column_definition_preserves_its_name_and_literals() -> None:
     assert ddl.column("a TEXT UNIQUE:TEXT").sql == '"a TEXT UNIQUE" TEXT'
     assert ddl.column("a:TEXT DEFAULT '12:30'::text").sql == "\"a\" TEXT DEFAULT '12:30'::text"
 
 
-def test_partitions_with_truncated_names_are_refused() -> None:
+def test_partition_names_that_would_be_truncated_are_rejected() -> None:
     pool: Any = NotingPool()
     me: Any = None
     result = finished(pg_schema.create_daily_partitions_ahead(me, pool, "t" * 55, 2))
     assert "would exceed 63 bytes" in result._0
 
 
-def test_a_change_does_not_ignore_the_bounds_of_its_query() -> None:
+def test_update_and_delete_reject_a_query_with_limit_offset_or_join() -> None:
     pool: Any = NotingPool()
     me: Any = None
     some = query.where(T, Atom("a"), "1")

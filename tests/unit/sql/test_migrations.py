@@ -1,4 +1,4 @@
-"""`Migration` and the helpers of `Pg`: their statements in both dialects, and what they refuse."""
+"""Tests for the DDL that `Migration` and the `Pg` schema helpers generate, and their errors."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ STATEMENTS: list[tuple[str, tuple[Any, ...], str]] = [
 
 
 @pytest.mark.parametrize(("name", "arguments", "sql"), STATEMENTS)
-def test_statement(name: str, arguments: tuple[Any, ...], sql: str) -> None:
+def test_migration_generates_the_expected_sql(name: str, arguments: tuple[Any, ...], sql: str) -> None:
     pool = NotingPool()
     assert finished(getattr(migration, name)(None, pool, *arguments)) == Ok(0)
     assert pool.noted == [(sql, [])]
@@ -80,14 +80,14 @@ REFUSED = [
 
 
 @pytest.mark.parametrize(("columns", "options", "message"), REFUSED)
-def test_refused_index(columns: list[str], options: str, message: str) -> None:
+def test_invalid_index_is_rejected(columns: list[str], options: str, message: str) -> None:
     pool = NotingPool()
     result = finished(migration.create_index(None, pool, "t", List.of(*columns), options))
     assert result == Err(f"Migration.create_index {message}")
     assert pool.noted == []
 
 
-def test_sqlite_has_the_same_changes() -> None:
+def test_schema_changes_work_in_sqlite() -> None:
     pool = SqlitePool("CREATE TABLE t (id INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1)")
     for name, *arguments in (
         ("add_column", "t", "a:TEXT:DEFAULT 'x'"),
@@ -128,7 +128,7 @@ HELPERS: list[tuple[str, tuple[Any, ...], str]] = [
 
 
 @pytest.mark.parametrize(("name", "arguments", "sql"), HELPERS)
-def test_helper(name: str, arguments: tuple[Any, ...], sql: str) -> None:
+def test_pg_helper_generates_the_expected_sql(name: str, arguments: tuple[Any, ...], sql: str) -> None:
     pool = NotingPool()
     assert finished(getattr(pg_schema, name)(None, pool, *arguments)) == Ok(0)
     assert pool.noted == [(sql, [])]
@@ -157,14 +157,14 @@ REFUSED_HELPERS: list[tuple[str, tuple[Any, ...], str]] = [
 
 
 @pytest.mark.parametrize(("name", "arguments", "message"), REFUSED_HELPERS)
-def test_refused_helper(name: str, arguments: tuple[Any, ...], message: str) -> None:
+def test_pg_helper_rejects_invalid_arguments(name: str, arguments: tuple[Any, ...], message: str) -> None:
     pool = NotingPool()
     result = finished(getattr(pg_schema, name)(None, pool, *arguments))
     assert result == Err(f"Pg.{name}: {message}")
     assert pool.noted == []
 
 
-def test_a_partition_for_each_day() -> None:
+def test_daily_partitions_are_created_until_the_first_error() -> None:
     pool = NotingPool(Ok(0), Ok(0), Err("gone"))
     assert finished(pg_schema.create_daily_partitions_ahead(None, pool, " t ", 5)) == Err("gone")
     assert [sql.startswith("DO E'") for sql, _ in pool.noted] == [True] * 3

@@ -1,4 +1,4 @@
-"""Pools: who gets a connection, when, and what becomes of it."""
+"""Tests for connection pools: checkout, checkin, timeouts, transactions and reconnection."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ InProcess = Callable[[Callable[..., Any]], Any]
 
 @pytest.fixture(params=["sqlite", pytest.param("postgres", marks=pytest.mark.external)])
 def url(request: pytest.FixtureRequest, tmp_path: Path) -> str:
-    """A database of either kind."""
+    """Return the URL of a SQLite or a PostgreSQL database."""
     if request.param == "sqlite":
         return f"sqlite:{tmp_path / 'db'}"
     address: str = request.getfixturevalue("postgres")
@@ -58,12 +58,12 @@ def received(me: Any) -> Generator[Any, Any, Any]:
 
 
 def waiting(me: Any, pool: Pool, count: int) -> Generator[Any, Any, None]:
-    """Wait until so many processes are in the line."""
+    """Wait until `count` processes are queued for a connection."""
     while len(pool._waiters) < count:
         yield from me.sleep(1)
 
 
-def test_statements(in_process: InProcess, url: str) -> None:
+def test_pool_runs_statements_and_queries(in_process: InProcess, url: str) -> None:
     def main(me: Any) -> Any:
         pool = yield from opened(me, url)
         return [
@@ -77,8 +77,8 @@ def test_statements(in_process: InProcess, url: str) -> None:
     assert display(in_process(main)[2]) == "Ok([%{n => 2}])"
 
 
-def test_what_would_run_in_part_does_not_run(in_process: InProcess, url: str) -> None:
-    """Several statements, and statements without all of their parameters."""
+def test_multiple_statements_and_wrong_parameter_counts_are_rejected(in_process: InProcess, url: str) -> None:
+    """No part of a rejected statement may run."""
     two = "CREATE TABLE a (x integer); CREATE TABLE b (x integer)"
 
     def main(me: Any) -> Any:
@@ -102,8 +102,8 @@ def test_what_would_run_in_part_does_not_run(in_process: InProcess, url: str) ->
     assert display(rows) == "Ok([%{n => 0}])"
 
 
-def test_statements_of_a_repo_within_a_transaction(in_process: InProcess, url: str) -> None:
-    """They are part of it, and a transaction in it can be undone alone."""
+def test_nested_repo_transaction_rolls_back_independently(in_process: InProcess, url: str) -> None:
+    """`Repo` calls on the transaction's connection are part of that transaction."""
 
     def main(me: Any) -> Any:
         pool = yield from opened(me, url)
@@ -133,8 +133,8 @@ def test_statements_of_a_repo_within_a_transaction(in_process: InProcess, url: s
     ]
 
 
-def test_transactions_that_read_before_they_write(in_process: InProcess, tmp_path: Path) -> None:
-    """SQLite would refuse all but one of them at once."""
+def test_concurrent_read_then_write_transactions_all_commit(in_process: InProcess, tmp_path: Path) -> None:
+    """With deferred transactions, SQLite would fail all but one of them immediately."""
 
     def add_one(me: Any, boss: Any, pool: Pool) -> Any:
         def body(me: Any, connection: Any) -> Any:
@@ -161,7 +161,7 @@ def test_transactions_that_read_before_they_write(in_process: InProcess, tmp_pat
     assert display(rows) == "Ok([%{n => 8}])"
 
 
-def test_how_sqlite_refuses_them(in_process: InProcess) -> None:
+def test_sqlite_reports_multiple_statements_and_missing_parameters(in_process: InProcess) -> None:
     def main(me: Any) -> Any:
         pool = yield from opened(me, "sqlite::memory:")
         return [
@@ -175,7 +175,7 @@ def test_how_sqlite_refuses_them(in_process: InProcess) -> None:
     ]
 
 
-def test_who_comes_first_is_served_first(in_process: InProcess, url: str) -> None:
+def test_waiters_get_connections_in_fifo_order(in_process: InProcess, url: str) -> None:
     def visitor(me: Any, boss: Any, pool: Pool, n: int) -> Any:
         handle = yield from borrowed(me, pool)
         boss.send(n)
@@ -196,7 +196,7 @@ def test_who_comes_first_is_served_first(in_process: InProcess, url: str) -> Non
     assert in_process(main) == [0, 1, 2, 3, 4]
 
 
-def test_nobody_waits_for_ever(in_process: InProcess, url: str) -> None:
+def test_checkout_times_out(in_process: InProcess, url: str) -> None:
     def visitor(me: Any, boss: Any, pool: Pool) -> Any:
         boss.send((yield from pool.checkout(me)))
 
@@ -214,8 +214,8 @@ def test_nobody_waits_for_ever(in_process: InProcess, url: str) -> None:
     assert in_process(main) == [*[Err("pool checkout timeout")] * 3, Ok]
 
 
-def test_a_connection_comes_back(in_process: InProcess, url: str) -> None:
-    """By `checkin`, `close`, the end of the process, and when it is forgotten; once."""
+def test_connection_returns_to_the_pool_exactly_once(in_process: InProcess, url: str) -> None:
+    """It returns on `checkin`, on `close`, when the process exits, and on garbage collection."""
 
     def killed(me: Any, pool: Pool, handles: list[Handle]) -> Any:
         handles.append((yield from borrowed(me, pool)))
@@ -244,7 +244,7 @@ def test_a_connection_comes_back(in_process: InProcess, url: str) -> None:
     assert in_process(main) == [Err("connection is closed"), 0, 1]
 
 
-def test_what_is_left_open_is_rolled_back(in_process: InProcess, url: str) -> None:
+def test_open_transaction_is_rolled_back_when_its_connection_is_released(in_process: InProcess, url: str) -> None:
     def killed(me: Any, pool: Pool) -> Any:
         handle = yield from borrowed(me, pool)
         yield from handle.run(me, "BEGIN")
@@ -269,7 +269,7 @@ def test_what_is_left_open_is_rolled_back(in_process: InProcess, url: str) -> No
     assert [display(answer) for answer in in_process(main)] == ["Ok([])", "Ok([])", "Ok(1)"]
 
 
-def test_a_closed_pool(in_process: InProcess, url: str) -> None:
+def test_closed_pool_rejects_waiters_and_new_queries(in_process: InProcess, url: str) -> None:
     def visitor(me: Any, boss: Any, pool: Pool) -> Any:
         boss.send((yield from pool.checkout(me)))
 
@@ -302,7 +302,7 @@ def test_a_closed_pool(in_process: InProcess, url: str) -> None:
         ("x", "URL must start with postgres:// or postgresql://, or be sqlite:PATH for a file"),
     ],
 )
-def test_what_cannot_be_opened(
+def test_connection_errors_are_reported_on_open_or_first_use(
     in_process: InProcess, tmp_path: Path, url: str, reason: str
 ) -> None:
     if url.startswith("postgres:"):
@@ -317,7 +317,7 @@ def test_what_cannot_be_opened(
     assert in_process(main) == [Err(f"pool open: {reason}"), Err(f"pool connect: {reason}")]
 
 
-def test_a_database_in_memory_has_one_connection(in_process: InProcess) -> None:
+def test_in_memory_database_has_one_connection(in_process: InProcess) -> None:
     def main(me: Any) -> Any:
         pool = yield from opened(me, "sqlite::memory:", most=5)
         yield from pool.execute(me, "CREATE TABLE t (n)", [])
@@ -328,7 +328,7 @@ def test_a_database_in_memory_has_one_connection(in_process: InProcess) -> None:
     assert display(in_process(main)) == "Ok([])"
 
 
-def test_a_file_that_is_made_anew_is_opened_anew(in_process: InProcess, tmp_path: Path) -> None:
+def test_replaced_sqlite_file_is_reopened(in_process: InProcess, tmp_path: Path) -> None:
     file = tmp_path / "db"
 
     def main(me: Any) -> Any:
@@ -355,8 +355,7 @@ def test_a_file_that_is_made_anew_is_opened_anew(in_process: InProcess, tmp_path
 def test_lost_connections_are_replaced(
     in_process: InProcess, postgres: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Whether the loss is noticed at once, or by the test of a connection that was idle for
-    long."""
+    """The loss is detected either immediately or by the health check of an idle connection."""
     others = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid <> pg_backend_pid()"
 
     def main(me: Any) -> Any:
@@ -373,7 +372,7 @@ def test_lost_connections_are_replaced(
     assert [display(answer) for answer in in_process(main)] == ["Ok([%{n => 1}])"] * 3
 
 
-def test_a_server_goes_away_and_comes_back(in_process: InProcess, postgres: str) -> None:
+def test_pool_reconnects_after_a_server_outage(in_process: InProcess, postgres: str) -> None:
     address = urlsplit(postgres)
     gate = Gate(str(address.hostname), address.port or 5432)
     server = f"{address.hostname}:{address.port}"
@@ -383,7 +382,7 @@ def test_a_server_goes_away_and_comes_back(in_process: InProcess, postgres: str)
         pool = yield from opened(me, postgres.replace(server, f"127.0.0.1:{gate.port}"), 2, 2)
         answers = [(yield from pool.query(me, "SELECT 1 AS n", []))]
         gate.shut()
-        # What is under way fails in the way of the moment.
+        # The first errors depend on timing. Wait until the pool tries to reconnect.
         while (yield from pool.query(me, "SELECT 1", [])) != refused:
             yield from me.sleep(1)
         gate.open()
@@ -420,7 +419,7 @@ end
 """
 
 
-def test_a_program(url: str, tmp_path: Path) -> None:
+def test_mesh_program_uses_a_pool(url: str, tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(PROGRAM)
     command = [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl"), "--", url]
     done = forking.run(command, capture_output=True, text=True, timeout=60, check=False)
@@ -465,7 +464,7 @@ end
 """
 
 
-def test_nothing_is_kept_of_a_transaction_that_fails(url: str, tmp_path: Path) -> None:
+def test_failed_transactions_leave_no_changes(url: str, tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(ALL_OR_NOTHING)
     command = [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl"), "--", url]
     done = forking.run(command, capture_output=True, text=True, timeout=60, check=False)
@@ -476,7 +475,7 @@ def test_nothing_is_kept_of_a_transaction_that_fails(url: str, tmp_path: Path) -
     ]
 
 
-def test_a_patient_pool_waits_for_a_silent_server(
+def test_pool_without_a_read_timeout_waits_for_a_slow_query(
     postgres: str, in_process: InProcess, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("meshrt.sql.postgres.session._READ_TIMEOUT", 0.0)

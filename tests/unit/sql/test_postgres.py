@@ -1,4 +1,4 @@
-"""PostgreSQL connections of processes, with a real server."""
+"""Tests for PostgreSQL connections, against a real server."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def opened(me: Any, url: str) -> Generator[Any, Any, Handle]:
 
 
 def running(me: Any, db: Handle) -> Generator[Any, Any, None]:
-    """Wait until the server has been asked something."""
+    """Wait until a statement is in flight on `db`."""
     session = db.session
     assert isinstance(session, PostgresSession)
     while not session._in_flight:
@@ -45,8 +45,10 @@ def running(me: Any, db: Handle) -> Generator[Any, Any, None]:
 
 @pytest.fixture
 def answers(in_process: InProcess, postgres: str) -> Callable[..., list[str]]:
-    """What a connection gives for statements, one after the other. What begins with `!` is
-    executed, anything else is a query."""
+    """Return a function that runs statements on one connection and returns the displayed results.
+
+    A statement that starts with `!` is run with `execute`, and any other with `query`.
+    """
 
     def ask(*statements: str | tuple[str, ...]) -> list[str]:
         def main(me: Any) -> Any:
@@ -66,7 +68,7 @@ def answers(in_process: InProcess, postgres: str) -> Callable[..., list[str]]:
     return ask
 
 
-def test_values_are_the_texts_of_the_server(answers: Any) -> None:
+def test_values_are_returned_in_the_server_text_format(answers: Any) -> None:
     sql = "SELECT true AS a, 2 AS b, 1.50 AS c, NULL AS d, '{1,2}'::int[] AS e, 'é' AS f, 3 AS a"
     assert answers(sql, ("SELECT $1 || $1 AS a, $2::int + 1 AS b", "x", "4"), "") == [
         "Ok([%{a:1 => t, b => 2, c => 1.50, d => , e => {1,2}, f => é, a => 3}])",
@@ -75,7 +77,7 @@ def test_values_are_the_texts_of_the_server(answers: Any) -> None:
     ]
 
 
-def test_a_program_cannot_make_results_inexact_by_a_setting(answers: Any) -> None:
+def test_session_settings_cannot_make_results_inexact(answers: Any) -> None:
     query = "SELECT 0.1::float8 + 0.2 AS x, '2024-03-10 06:00Z'::timestamptz AS t, $1::text AS s"
     changes = ["SET DateStyle = German", "SET extra_float_digits = 0", "SET NAMES 'LATIN1'"]
     found = answers(
@@ -87,7 +89,7 @@ def test_a_program_cannot_make_results_inexact_by_a_setting(answers: Any) -> Non
     ] * len(changes)
 
 
-def test_special_floats_and_invalid_unicode(answers: Any) -> None:
+def test_special_floats_round_trip_and_invalid_unicode_is_rejected(answers: Any) -> None:
     sql = "SELECT $1::float8 AS a, $2::float8 AS b, $3::float8 AS c, $4::float4 AS d"
     assert answers((sql, "-0", "NaN", "-inf", "0.1"), ("SELECT $1", "\udcff")) == [
         "Ok([%{a => -0, b => NaN, c => -Infinity, d => 0.1}])",
@@ -110,7 +112,7 @@ def test_the_commit_of_an_aborted_transaction_is_an_error(
     )
 
 
-def test_counts(answers: Any) -> None:
+def test_execute_returns_the_number_of_affected_rows(answers: Any) -> None:
     assert answers(
         "!CREATE TABLE t (id int PRIMARY KEY, name text UNIQUE NOT NULL)",
         "!INSERT INTO t VALUES (1, 'a'), (2, 'b'), (3, 'c')",
@@ -120,7 +122,7 @@ def test_counts(answers: Any) -> None:
     ) == ["Ok(0)", "Ok(3)", "Ok(2)", "Ok(0)", "Ok([%{id => 4}])"]
 
 
-def test_errors_of_the_server_have_five_fields(answers: Any) -> None:
+def test_server_errors_have_five_fields(answers: Any) -> None:
     assert answers(
         "!CREATE TABLE t (id int PRIMARY KEY, name text UNIQUE NOT NULL)",
         "!INSERT INTO t VALUES (1, 'a')",
@@ -142,7 +144,7 @@ def test_errors_of_the_server_have_five_fields(answers: Any) -> None:
     ]
 
 
-def test_what_this_side_refuses(answers: Any) -> None:
+def test_client_rejects_nul_bytes_and_copy(answers: Any) -> None:
     refusal = "Err(read query: COPY from and to the client is not supported)"
     assert answers(
         "SELECT 1 \0",
@@ -159,7 +161,7 @@ def test_what_this_side_refuses(answers: Any) -> None:
     ]
 
 
-def test_a_large_statement_and_a_large_answer(answers: Any) -> None:
+def test_large_parameter_and_large_result_are_transferred(answers: Any) -> None:
     text = "x" * 5_000_000
     (answer,) = answers(("SELECT $1 || $1 AS a", text))
     assert len(answer) == 10_000_000 + len("Ok([%{a => }])")
@@ -168,13 +170,13 @@ def test_a_large_statement_and_a_large_answer(answers: Any) -> None:
 # ---------------------------------------------------------------- prepared statements
 
 
-def test_a_plan_that_is_outdated_is_made_anew(answers: Any) -> None:
+def test_stale_prepared_statement_is_prepared_again(answers: Any) -> None:
     query = "SELECT * FROM t"
     found = answers(
         "!CREATE TABLE t (a int)",
         "!INSERT INTO t VALUES (1)",
         *[query] * 6,
-        # Hidden from the one who keeps the plans.
+        # The DO block hides the schema change from the client's statement cache.
         "!DO $$ BEGIN ALTER TABLE t ADD COLUMN b int; END $$",
         *[query] * 6,
         "!ALTER TABLE t DROP COLUMN a",
@@ -213,7 +215,7 @@ def test_a_statement_with_an_error_is_not_prepared(answers: Any) -> None:
     assert prepared == "Ok([%{n => 0}])"
 
 
-def test_indexes_with_long_names_stay_apart(answers: Any) -> None:
+def test_indexes_with_long_names_do_not_collide(answers: Any) -> None:
     table, first = "organization_membership_invitations", "inviting_organization_ïd"
     found = answers(
         f"!CREATE TABLE {table} ({first} int, a int, b int)",
@@ -227,7 +229,7 @@ def test_indexes_with_long_names_stay_apart(answers: Any) -> None:
     assert len(ddl.index_name("tt", ["ä" * 40]).encode()) <= 63
 
 
-# ---------------------------------------------------------------- several processes
+# ---------------------------------------------------------------- concurrency
 
 
 def test_processes_share_a_connection(in_process: InProcess, postgres: str) -> None:
@@ -253,7 +255,7 @@ def test_processes_share_a_connection(in_process: InProcess, postgres: str) -> N
     assert in_process(main) == set(range(20))
 
 
-def test_the_query_of_a_killed_process_is_stopped(in_process: InProcess, postgres: str) -> None:
+def test_query_of_a_killed_process_is_cancelled(in_process: InProcess, postgres: str) -> None:
     def sleeper(me: Any, db: Handle) -> Any:
         yield from db.query(me, "SELECT pg_sleep(1000)", [])
 
@@ -273,7 +275,7 @@ def test_the_query_of_a_killed_process_is_stopped(in_process: InProcess, postgre
     assert display(in_process(main)) == "Ok([%{n => 1}])"
 
 
-def test_a_server_that_is_silent_for_too_long(
+def test_query_times_out_and_the_connection_stays_usable(
     in_process: InProcess, postgres: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(sessions, "_READ_TIMEOUT", 0.01)
@@ -289,7 +291,7 @@ def test_a_server_that_is_silent_for_too_long(
     assert display(after) == "Ok([%{n => 1}])"
 
 
-def test_a_connection_that_is_lost(in_process: InProcess, postgres: str) -> None:
+def test_lost_connection_fails_the_query_and_is_closed(in_process: InProcess, postgres: str) -> None:
     def main(me: Any) -> Any:
         db, other = (yield from opened(me, postgres)), (yield from opened(me, postgres))
         rows: Any = yield from db.query(me, "SELECT pg_backend_pid() AS pid", [])
@@ -309,7 +311,7 @@ def test_a_connection_that_is_lost(in_process: InProcess, postgres: str) -> None
     assert after == Err("connection is closed")
 
 
-def test_a_closed_connection(in_process: InProcess, postgres: str) -> None:
+def test_query_on_a_closed_connection_is_an_error(in_process: InProcess, postgres: str) -> None:
     def main(me: Any) -> Any:
         db = yield from opened(me, postgres)
         db.close()
@@ -319,7 +321,7 @@ def test_a_closed_connection(in_process: InProcess, postgres: str) -> None:
     assert in_process(main) == Err("connection is closed")
 
 
-def test_a_connection_that_nobody_has_is_closed(in_process: InProcess, postgres: str) -> None:
+def test_unreferenced_connection_is_closed(in_process: InProcess, postgres: str) -> None:
     others = (
         "SELECT count(*) AS n FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND datname = "
     )
@@ -346,7 +348,7 @@ def panics(_connection: Handle) -> Any:
     raise Panic("boiled over")
 
 
-def test_transactions(
+def test_transaction_commits_on_ok_and_otherwise_rolls_back(
     in_process: InProcess, postgres: str, capfd: pytest.CaptureFixture[str]
 ) -> None:
     def main(me: Any) -> Any:
@@ -421,11 +423,11 @@ def test_the_transaction_of_a_killed_process_is_rolled_back(
     assert display(in_process(main)) == "Ok([%{n => 0}])"
 
 
-# ---------------------------------------------------------------- who may connect, and how
+# ---------------------------------------------------------------- authentication
 
 
 def outcome(me: Any, url: str) -> Generator[Any, Any, str]:
-    """Whether the connection is encrypted, or why there is none."""
+    """Connect, and return whether the connection uses TLS, or the error, as a displayed result."""
     result: Any = yield from open_session(me, url)
     if result.__class__ is Err:
         return display(result)
@@ -434,7 +436,7 @@ def outcome(me: Any, url: str) -> Generator[Any, Any, str]:
     return display((yield from db.query(me, sql, [])))
 
 
-def test_passwords(in_process: InProcess, postgres: str, control: Any) -> None:
+def test_scram_md5_and_cleartext_password_authentication(in_process: InProcess, postgres: str, control: Any) -> None:
     methods = ("scram", "md5", "password")
     for method in methods:
         encryption = "md5" if method == "md5" else "scram-sha-256"
@@ -490,7 +492,7 @@ end
 """
 
 
-def test_a_program(postgres: str, tmp_path: Path) -> None:
+def test_mesh_program_queries_postgresql(postgres: str, tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(PROGRAM)
     command = [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl"), "--", postgres]
     done = forking.run(command, capture_output=True, text=True, timeout=60, check=False)
@@ -507,8 +509,8 @@ end
 """
 
 
-def test_a_program_is_interrupted_while_a_statement_runs(postgres: str, tmp_path: Path) -> None:
-    """The server does not go on either."""
+def test_sigint_stops_a_program_during_a_statement(postgres: str, tmp_path: Path) -> None:
+    """The statement must also be cancelled on the server."""
     (tmp_path / "p.mpl").write_text(INTERRUPTED)
     running = (
         b"SELECT 1 FROM pg_stat_activity WHERE query LIKE 'SELECT pg_sleep(%' AND state = 'active'"
@@ -529,7 +531,7 @@ def test_a_program_is_interrupted_while_a_statement_runs(postgres: str, tmp_path
         pass
 
 
-def test_without_psycopg(tmp_path: Path) -> None:
+def test_missing_psycopg_error_suggests_installing_it(tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(PROGRAM)
     (tmp_path / "psycopg.py").write_text("raise ImportError")
     command = [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl"), "--"]

@@ -1,4 +1,4 @@
-"""Connection strings work as in `psql`, and errors never show a password."""
+"""Tests that connection strings work as in `psql`, and that errors never show a password."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def connect(in_process: InProcess, monkeypatch: pytest.MonkeyPatch, tmp_path: Pa
 
 @pytest.fixture
 def place(postgres: str, control: Any) -> str:
-    """The options that name the test's database, without the host."""
+    """Return the connection options for the test's database, without the host."""
     return "port={port} user={user} dbname={dbname}".format(**conninfo_to_dict(postgres))
 
 
@@ -108,12 +108,12 @@ def test_unix_socket_service_file_password_file_and_environment(
     assert connect(place) == ENCRYPTED
 
 
-def test_hosts_that_are_unknown_down_or_silent_are_skipped(
+def test_unknown_down_and_unresponsive_hosts_are_skipped(
     connect: Connect, postgres: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async def establish(connection: Any, timeout: float) -> bool:
         timeouts.append(timeout)
-        # Only the first attempt, which waits for the silent server, gets a short timeout.
+        # Only the first attempt, which reaches the unresponsive server, gets a short timeout.
         return await real(connection, 0.2 if len(timeouts) == 1 else 60)
 
     real = connecting._establish

@@ -1,4 +1,4 @@
-"""`Pg.listen` delivers notifications, and never stops silently."""
+"""Tests that `Pg.listen` delivers notifications and reports every failure."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def test_a_program_receives_typed_messages(postgres: str) -> None:
     assert printed("notifications", postgres) == 'jobs: [é]\nOdd "name"; --: []\n'
 
 
-def test_notifications_arrive_in_order_and_before_the_loss(
+def test_notifications_arrive_in_order_and_before_the_disconnect_error(
     in_process: InProcess, postgres: str, control: Any
 ) -> None:
     def main(me: Any) -> Any:

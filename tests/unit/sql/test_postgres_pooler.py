@@ -1,4 +1,4 @@
-"""Sessions behind a real PgBouncer in transaction mode."""
+"""Tests for connections through a real PgBouncer, mostly in transaction mode."""
 
 from __future__ import annotations
 

@@ -1,5 +1,4 @@
-"""A connection that has run a statement often answers like a new one after another has changed the
-table."""
+"""Tests that cached prepared statements stay correct when another connection alters a table."""
 
 from __future__ import annotations
 
@@ -18,7 +17,7 @@ INSERT = "INSERT INTO t VALUES ($1) RETURNING a::text"
 COUNT = "SELECT count(*) AS n FROM t WHERE a = $1"
 ONE = "Ok([%{n => 1}])"
 
-# The type before and a value of it, the same for afterwards, the statement, and its answer.
+# Old column type, old value, new column type, new value, statement, expected result.
 CHANGES = [
     ("int", "1", "text", "01234", INSERT, "Ok([%{a => 01234}])"),
     ("int", "1", "text", "01", f"WITH i AS ({INSERT}) SELECT a FROM i", "Ok([%{a => 01}])"),
@@ -37,7 +36,7 @@ CHANGES = [
 
 @pytest.mark.parametrize("in_transaction", [False, True])
 @pytest.mark.parametrize("change", CHANGES, ids=lambda change: f"{change[0]} to {change[2]}")
-def test_a_column_gets_another_type(
+def test_results_are_correct_after_a_column_type_changes(
     in_process: InProcess, postgres: str, change: tuple[str, ...], in_transaction: bool
 ) -> None:
     old_type, old, new_type, new, sql, expected = change
@@ -60,7 +59,7 @@ def test_a_column_gets_another_type(
     assert in_process(main) == [expected] * 10
 
 
-def test_a_query_by_key_keeps_its_plan_after_a_wrong_value(
+def test_statement_stays_prepared_after_an_invalid_parameter(
     in_process: InProcess, postgres: str
 ) -> None:
     def main(me: Any) -> Any:

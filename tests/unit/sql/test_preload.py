@@ -1,4 +1,4 @@
-"""`Repo.preload`: one query for each association, and rows inside of rows."""
+"""Tests for `Repo.preload`, which nests associated rows using one query per association."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def all_of(pool: SqlitePool, table: str) -> Any:
     return finished(pool.query(None, f"SELECT * FROM {table}", []))._0
 
 
-def test_has_many_and_has_one() -> None:
+def test_has_many_and_has_one_are_loaded() -> None:
     pool = database()
     ada, bob = load(pool, all_of(pool, "users"), "profile", "posts")._0
     assert [*ada.keys()] == ["id", "name", "profile", "posts"]
@@ -50,14 +50,14 @@ def test_has_many_and_has_one() -> None:
     assert (bob.get("posts"), bob.get("profile")) == (List.of(), Map())
 
 
-def test_belongs_to_nobody() -> None:
+def test_belongs_to_with_a_null_key_loads_an_empty_row() -> None:
     pool = database()
     tea, _, lost = load(pool, all_of(pool, "posts"), "user")._0
     assert tea.get("user") == row(id="1", name="Ada")
     assert lost.get("user") == Map()
 
 
-def test_a_path_leads_into_loaded_rows_whatever_the_order() -> None:
+def test_nested_paths_load_in_any_order() -> None:
     pool = database()
     paths = ("posts.comments.user", "posts.comments", "posts")
     ada, bob = load(pool, all_of(pool, "users"), *paths)._0
@@ -67,7 +67,7 @@ def test_a_path_leads_into_loaded_rows_whatever_the_order() -> None:
     assert bob.get("posts") == List.of()
 
 
-def test_one_statement_for_all_rows() -> None:
+def test_each_association_needs_one_query() -> None:
     pool = NotingPool()
     rows = List.of(row(id="1", user_id="5"), row(id="2", user_id="5"), row(id="3", user_id=""))
     load(pool, rows, "posts", "user", "posts.comments")
@@ -77,7 +77,7 @@ def test_one_statement_for_all_rows() -> None:
     ]
 
 
-def test_nothing_to_load_for() -> None:
+def test_no_query_runs_without_parent_rows() -> None:
     pool = NotingPool()
     assert load(pool, List.of(), "posts") == Ok(List.of())
     without_posts = List.of(row(id="1"))
@@ -96,11 +96,11 @@ def test_nothing_to_load_for() -> None:
         ("pets.toys", "Repo.preload: unknown parent association 'pets' in nested path"),
     ],
 )
-def test_unknown_associations(path: str, message: str) -> None:
+def test_unknown_association_is_an_error(path: str, message: str) -> None:
     assert load(NotingPool(), List.of(row(id="1")), path) == Err(message)
 
 
-def test_an_error_of_the_database() -> None:
+def test_database_error_is_propagated() -> None:
     assert load(NotingPool(Err("gone")), List.of(row(id="1")), "posts") == Err("gone")
 
 
@@ -120,7 +120,7 @@ COLUMNS = Map.from_pairs(
         ("none", ("List", "String")),
     ],
 )
-def test_a_column_of_the_right_type(name: str, shape: tuple[str, ...]) -> None:
+def test_column_of_the_expected_type_is_returned(name: str, shape: tuple[str, ...]) -> None:
     assert loaded_column(COLUMNS, name, shape) == COLUMNS.get(name)
 
 
@@ -134,7 +134,7 @@ def test_a_column_of_the_right_type(name: str, shape: tuple[str, ...]) -> None:
         ("pets", ("String",), "Map.get: key not found: pets"),
     ],
 )
-def test_a_column_of_another_type(name: str, shape: tuple[str, ...], message: str) -> None:
+def test_missing_or_mistyped_column_panics(name: str, shape: tuple[str, ...], message: str) -> None:
     with pytest.raises(Panic) as failure:
         loaded_column(COLUMNS, name, shape)
     assert failure.value.message == message

@@ -1,4 +1,4 @@
-"""Programs that use tables, against SQLite and a real PostgreSQL server."""
+"""End-to-end tests of Mesh programs against SQLite and a real PostgreSQL server."""
 
 from __future__ import annotations
 
@@ -24,12 +24,12 @@ def printed(name: str, url: str) -> str:
     return done.stdout
 
 
-def test_tables_in_sqlite(tmp_path: Path) -> None:
+def test_garden_program_runs_on_sqlite(tmp_path: Path) -> None:
     expected = (PROGRAMS / "garden.out").read_text()
     assert printed("garden", f"sqlite:{tmp_path / 'garden.db'}") == expected
 
 
-def test_tables_in_postgresql(postgres: str) -> None:
+def test_garden_program_runs_on_postgresql(postgres: str) -> None:
     assert printed("garden", postgres) == (PROGRAMS / "garden.out").read_text()
 
 
@@ -37,7 +37,7 @@ def test_values_round_trip_in_sqlite() -> None:
     assert printed("round_trips", "sqlite::memory:") == (PROGRAMS / "round_trips.out").read_text()
 
 
-def test_values_round_trip_in_postgresql_whatever_its_settings(postgres: str, control: Any) -> None:
+def test_values_round_trip_in_postgresql_with_unusual_settings(postgres: str, control: Any) -> None:
     for setting in (
         "DateStyle = 'SQL, DMY'",
         "TimeZone = 'America/St_Johns'",
@@ -48,5 +48,5 @@ def test_values_round_trip_in_postgresql_whatever_its_settings(postgres: str, co
     assert printed("round_trips", postgres) == (PROGRAMS / "round_trips.out").read_text()
 
 
-def test_what_only_postgresql_has(postgres: str) -> None:
+def test_postgresql_specific_features(postgres: str) -> None:
     assert printed("postgres", postgres) == (PROGRAMS / "postgres.out").read_text()

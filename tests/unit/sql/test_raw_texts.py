@@ -1,4 +1,4 @@
-"""SQL of the program ends where its text does: it takes nothing of the clauses behind it."""
+"""Tests that a raw SQL fragment cannot affect the parameters or clauses that follow it."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ T = query.from_("t")
     ("sql", "wanted", "given"),
     [("? < ?", 2, 1), ("a = $2", 2, 1), ("a = ?", 1, 0), ("a = ?", 1, 2), ("a -- ?", 0, 1)],
 )
-def test_miscounted_parameters(add: Any, sql: str, wanted: int, given: int) -> None:
+def test_wrong_parameter_count_panics(add: Any, sql: str, wanted: int, given: int) -> None:
     with pytest.raises(Panic, match=f"takes {wanted} parameters, but has {given}"):
         add(T, sql, List.of(*["1"] * given))
 
@@ -27,7 +27,7 @@ def test_miscounted_parameters(add: Any, sql: str, wanted: int, given: int) -> N
     "before",
     ["/* why? */", "-- it's $2?\n", "'--?' ||", "$$ ? -- $$ ||", "$q$ $$ $2 $q$ ||", "a$2 ||"],
 )
-def test_what_is_no_placeholder(before: str) -> None:
+def test_placeholders_in_comments_literals_and_names_are_ignored(before: str) -> None:
     asked = query.where_raw(T, f"{before} ? = 'x'", List.of("1"))
     assert render(asked.text()) == (f"SELECT * FROM \"t\" WHERE {before} $1 = 'x'", ["1"])
 
@@ -45,7 +45,7 @@ def test_what_is_no_placeholder(before: str) -> None:
         lambda sql: query.join_as(T, Atom("inner"), "u", "v", sql),
     ],
 )
-def test_comments_end_with_their_text(add: Any) -> None:
+def test_comment_cannot_extend_past_its_fragment(add: Any) -> None:
     sql, _ = render(query.limit(add("a -- note"), 1).text())
     assert "a -- note\n " in sql
     with pytest.raises(Panic, match="comment is not closed"):

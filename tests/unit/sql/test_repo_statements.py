@@ -1,4 +1,4 @@
-"""The statements that `Repo` sends to PostgreSQL, and what it makes of the answers."""
+"""Tests for the SQL that `Repo` generates for PostgreSQL, and for its handling of the results."""
 
 from __future__ import annotations
 
@@ -120,7 +120,7 @@ STATEMENTS: list[tuple[str, tuple[Any, ...], str, list[str], Any]] = [
 
 
 @pytest.mark.parametrize(("name", "arguments", "sql", "parameters", "result"), STATEMENTS)
-def test_statement(
+def test_function_generates_the_expected_sql_and_result(
     name: str, arguments: tuple[Any, ...], sql: str, parameters: list[str], result: Any
 ) -> None:
     pool = NotingPool(Ok(ROWS))
@@ -129,13 +129,13 @@ def test_statement(
 
 
 @pytest.mark.parametrize("name", [name for name, *_ in STATEMENTS])
-def test_errors_of_the_database_pass_through(name: str) -> None:
+def test_database_errors_are_propagated(name: str) -> None:
     arguments = next(arguments for other, arguments, *_ in STATEMENTS if other == name)
     pool = NotingPool(Err("42P01\t\t\t\tno table"))
     assert finished(function(name)(None, pool, *arguments)) == Err("42P01\t\t\t\tno table")
 
 
-def test_counts_of_changed_rows() -> None:
+def test_affected_row_count_is_returned() -> None:
     pool = NotingPool(Ok(3), Ok(4))
     assert finished(repo.delete_where(None, pool, "t", CONDITIONS)) == Ok(3)
     assert finished(repo.execute_raw(None, pool, "VACUUM", List.of())) == Ok(4)
@@ -175,7 +175,7 @@ REFUSED = [
 
 
 @pytest.mark.parametrize(("name", "arguments", "message"), REFUSED)
-def test_refused_without_a_statement(name: str, arguments: tuple[Any, ...], message: str) -> None:
+def test_invalid_arguments_are_rejected_before_any_statement_runs(name: str, arguments: tuple[Any, ...], message: str) -> None:
     pool = NotingPool()
     assert finished(function(name)(None, pool, *arguments)) == Err(message)
     assert pool.noted == []
@@ -194,7 +194,7 @@ WITHOUT_ROWS = [
 
 
 @pytest.mark.parametrize(("name", "arguments", "message"), WITHOUT_ROWS)
-def test_without_rows(name: str, arguments: tuple[Any, ...], message: str) -> None:
+def test_empty_result_is_an_error(name: str, arguments: tuple[Any, ...], message: str) -> None:
     assert finished(function(name)(None, NotingPool(), *arguments)) == Err(message)
 
 
@@ -209,7 +209,7 @@ def noted(pool: NotingPool) -> list[str]:
     return [sql for sql, _ in pool.noted]
 
 
-def test_a_transaction_is_kept() -> None:
+def test_transaction_commits_on_ok() -> None:
     pool = NotingPool()
     given: list[Any] = []
     work = lambda connection: given.append(connection.session) or Ok("done")  # noqa: E731
@@ -218,7 +218,7 @@ def test_a_transaction_is_kept() -> None:
     assert noted(pool) == ["checkout", "BEGIN", "COMMIT", "checkin"]
 
 
-def test_a_transaction_is_taken_back() -> None:
+def test_transaction_rolls_back_on_err_or_panic() -> None:
     for work, result in (
         (lambda _: Err("no"), Err("no")),
         (lambda _: 1 // 0, Err("transaction aborted: panic in callback")),
@@ -228,14 +228,14 @@ def test_a_transaction_is_taken_back() -> None:
         assert noted(pool) == ["checkout", "BEGIN", "ROLLBACK", "checkin"]
 
 
-def test_a_transaction_that_cannot_be_kept() -> None:
+def test_failed_commit_is_rolled_back() -> None:
     pool = NotingPool(Ok(0), Err("40001\t\t\t\tserialization"))
     result = finished(repo.transaction(None, pool, lambda _: Ok(1)))
     assert result == Err("transaction: COMMIT failed")
     assert noted(pool) == ["checkout", "BEGIN", "COMMIT", "ROLLBACK", "checkin"]
 
 
-def test_a_transaction_without_a_beginning() -> None:
+def test_failed_begin_releases_the_connection() -> None:
     pool = NotingPool(Err("gone"))
     assert finished(repo.transaction(None, pool, lambda _: Ok(1))) == Err("BEGIN: gone")
     assert noted(pool) == ["checkout", "BEGIN", "checkin"]

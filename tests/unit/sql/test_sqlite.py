@@ -1,4 +1,4 @@
-"""SQLite databases: values, counts, errors, without processes."""
+"""Tests for the synchronous SQLite layer: values, row counts and errors."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def database() -> Database:
 
 
 def shown(database: Database, sql: str, *parameters: str) -> str:
-    """The rows of a query, or its error."""
+    """Run a query and return its displayed rows or error."""
     found = database.select(sql, parameters)
     return display(sqlite_table(*found) if isinstance(found, tuple) else found)
 
@@ -47,12 +47,12 @@ VALUES = [
 
 
 @pytest.mark.parametrize(("expression", "text"), VALUES)
-def test_values_are_texts(database: Database, expression: str, text: str) -> None:
+def test_values_are_returned_as_strings(database: Database, expression: str, text: str) -> None:
     assert shown(database, f"SELECT {expression} AS v") == f"[%{{v => {text}}}]"
 
 
 @given(st.integers(-(10**9), 10**9), st.integers(-30, 30))
-def test_reals_are_written_as_sqlite_writes_them_if_that_is_exact(digits: int, power: int) -> None:
+def test_reals_use_the_sqlite_format_when_it_is_exact(digits: int, power: int) -> None:
     value = digits * 10.0**power
     with sqlite3.connect(":memory:") as connection:
         (text,) = connection.execute("SELECT printf('%!.15g', ?)", (value,)).fetchone()
@@ -60,13 +60,13 @@ def test_reals_are_written_as_sqlite_writes_them_if_that_is_exact(digits: int, p
     assert sqlite_text(value) == text or float(text) != value
 
 
-def test_columns_keep_their_order_and_equal_names_are_numbered(database: Database) -> None:
+def test_column_order_is_preserved_and_duplicate_names_are_numbered(database: Database) -> None:
     assert shown(database, "SELECT 1 AS b, 2 AS a, 3 AS b") == "[%{b:1 => 1, a => 2, b => 3}]"
     found = shown(database, 'SELECT 1 AS a, 2 AS "a:1", 3 AS a, 4 AS a')
     assert found == "[%{a:2 => 1, a:1 => 2, a:3 => 3, a => 4}]"
 
 
-def test_parameters_are_texts_and_missing_ones_are_an_error(database: Database) -> None:
+def test_parameters_are_bound_as_text_and_must_all_be_present(database: Database) -> None:
     sql = "SELECT typeof(?) AS a, ? = 1 AS b"
     assert shown(database, sql, "1", "1") == "[%{a => text, b => 0}]"
     assert shown(database, sql, "1") == "Err(the statement has 2 parameter(s), 1 given)"
@@ -87,16 +87,16 @@ COUNTS = [
 ]
 
 
-def test_the_number_of_changed_rows(database: Database) -> None:
+def test_execute_returns_the_number_of_affected_rows(database: Database) -> None:
     assert [database.execute(sql, ()) for sql, _ in COUNTS] == [Ok(count) for _, count in COUNTS]
 
 
-def test_foreign_keys_are_off(database: Database) -> None:
-    """As SQLite has them; a pool's connections have them on."""
+def test_foreign_keys_are_off_by_default(database: Database) -> None:
+    """This is SQLite's default. Pools enable foreign keys on their connections."""
     assert shown(database, "PRAGMA foreign_keys") == "[%{foreign_keys => 0}]"
 
 
-def test_returning_gives_rows(database: Database) -> None:
+def test_returning_clause_produces_rows(database: Database) -> None:
     database.execute("CREATE TABLE t (id INTEGER PRIMARY KEY, name)", ())
     sql = "INSERT INTO t (name) VALUES (?), (?) RETURNING id, name"
     assert shown(database, sql, "a", "b") == "[%{id => 1, name => a}, %{id => 2, name => b}]"
@@ -115,7 +115,7 @@ ERRORS = [
 
 
 @pytest.mark.parametrize(("sql", "parameters", "message"), ERRORS)
-def test_errors(database: Database, sql: str, parameters: tuple[str, ...], message: str) -> None:
+def test_error_is_reported_and_the_database_stays_usable(database: Database, sql: str, parameters: tuple[str, ...], message: str) -> None:
     database.execute("CREATE TABLE t (id INTEGER PRIMARY KEY)", ())
     database.execute("INSERT INTO t VALUES (1)", ())
     assert database.execute(sql, parameters) == Err(message)
@@ -123,7 +123,7 @@ def test_errors(database: Database, sql: str, parameters: tuple[str, ...], messa
     assert database.execute("INSERT INTO t VALUES (2)", ()) == Ok(1)
 
 
-def test_what_cannot_be_opened(tmp_path: Path) -> None:
+def test_invalid_path_or_file_is_an_error(tmp_path: Path) -> None:
     missing = str(tmp_path / "no" / "file")
     assert open_database(missing) == Err(f"unable to open database file: {missing}")
     assert open_database("a\0b") == Err("path contains null byte")
@@ -132,20 +132,20 @@ def test_what_cannot_be_opened(tmp_path: Path) -> None:
     assert database.select("SELECT * FROM t", ()) == Err("file is not a database")
 
 
-def test_a_closed_database(database: Database) -> None:
+def test_statement_on_a_closed_database_is_an_error(database: Database) -> None:
     database.close()
     database.close()
     assert database.select("SELECT 1", ()) == Err("connection is closed")
     assert database.execute("SELECT 1", ()) == Err("connection is closed")
 
 
-# ---------------------------------------------------------------- in place
+# ---------------------------------------------------------------- inline queries
 
 ENDLESS = "SELECT a.id FROM t a, t b, t c, t d WHERE a.id + b.id + c.id + d.id < 0"
 
 
 def numbers(path: str) -> Database:
-    """A database with a table of a thousand numbers."""
+    """Return a database with a table `t` of 1,000 numbers."""
     database = Database(path)
     database.execute("CREATE TABLE t (id INTEGER PRIMARY KEY)", ())
     sql = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000)"
@@ -153,14 +153,14 @@ def numbers(path: str) -> Database:
     return database
 
 
-def test_a_short_query_is_done_in_place() -> None:
+def test_short_query_runs_inline() -> None:
     database = numbers(":memory:")
     found = database.select_inline("SELECT id FROM t WHERE id = ?", ["7"])
     assert found == (["id"], [(7,)])
     assert database.select_inline("SELECT FOO", []) == Err("no such column: FOO")
 
 
-def test_a_long_query_is_not_done_in_place() -> None:
+def test_long_query_does_not_run_inline() -> None:
     database = numbers(":memory:")
     assert database.select_inline(ENDLESS, []) is None
     assert database.select_inline("SELECT count(*) FROM t", []) is None
@@ -168,7 +168,7 @@ def test_a_long_query_is_not_done_in_place() -> None:
     assert database.select("SELECT count(*) FROM t", []) == (["count(*)"], [(1000,)])
 
 
-def test_a_query_that_has_to_wait_for_a_lock_is_not_done_in_place(tmp_path: Path) -> None:
+def test_query_blocked_by_a_lock_does_not_run_inline(tmp_path: Path) -> None:
     database = numbers(str(tmp_path / "db"))
     other = Database(str(tmp_path / "db"))
     assert other.execute("BEGIN EXCLUSIVE", ()) == Ok(0)

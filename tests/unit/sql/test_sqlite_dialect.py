@@ -1,4 +1,4 @@
-"""Queries and statements that mean the same in SQLite as in PostgreSQL."""
+"""Tests that generated SQL has the same meaning in SQLite as in PostgreSQL."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ CONDITIONS = [
 
 
 @pytest.mark.parametrize(("asked", "found"), CONDITIONS)
-def test_condition(pool: Any, asked: Any, found: str) -> None:
+def test_condition_selects_the_expected_rows(pool: Any, asked: Any, found: str) -> None:
     assert ids(pool, asked) == found
 
 
@@ -79,11 +79,11 @@ MISSPELT = [
 
 
 @pytest.mark.parametrize("asked", MISSPELT)
-def test_a_column_that_does_not_exist_is_no_text(pool: Any, asked: Any) -> None:
+def test_unknown_column_is_not_treated_as_a_string_literal(pool: Any, asked: Any) -> None:
     assert finished(repo.all_(None, pool, asked)) == Err("no such column: corp")
 
 
-def test_nothing_is_changed_by_a_column_that_does_not_exist(pool: Any) -> None:
+def test_write_with_an_unknown_column_changes_nothing(pool: Any) -> None:
     missing = Err("no such column: corp")
     misspelt = where("neq", "corp", "a")
     assert finished(repo.delete_where(None, pool, "beds", misspelt)) == missing
@@ -96,7 +96,7 @@ def test_nothing_is_changed_by_a_column_that_does_not_exist(pool: Any) -> None:
     assert ids(pool, where("gt", "width", "1")) == "1 2 3 4"
 
 
-def test_groups(pool: Any) -> None:
+def test_group_by_having_count_and_exists(pool: Any) -> None:
     by_size = query.group_by_raw(query.select_count(BEDS), "width > 9")
     assert finished(repo.all_(None, pool, query.having(by_size, "sum(width) >", "50"))) == Ok(
         List.of(row(count="2"))
@@ -106,7 +106,7 @@ def test_groups(pool: Any) -> None:
     assert finished(repo.exists(None, pool, where("gte", "width", "100"))) == Ok(True)
 
 
-def test_changes(pool: Any) -> None:
+def test_update_upsert_and_delete(pool: Any) -> None:
     more = Map.from_pairs([("width", expr.add(expr.column("width"), expr.value("10")))])
     first = query.where(BEDS, Atom("id"), "1")
     changed = row(id="1", crop="Leek", width="30")
@@ -122,7 +122,7 @@ def test_changes(pool: Any) -> None:
     assert finished(repo.get(None, pool, "beds", "1")) == Err("not found")
 
 
-def test_a_row_refers_to_one_that_is_there(pool: Any) -> None:
+def test_foreign_keys_are_enforced(pool: Any) -> None:
     table = "CREATE TABLE plants (bed_id INTEGER REFERENCES beds ON DELETE CASCADE)"
     assert finished(pool.execute(None, table, [])) == Ok(0)
     refused = finished(repo.insert(None, pool, "plants", row(bed_id="7")))
@@ -132,7 +132,7 @@ def test_a_row_refers_to_one_that_is_there(pool: Any) -> None:
     assert finished(repo.count(None, pool, query.from_("plants"))) == Ok(0)
 
 
-def test_a_transaction_that_fails_leaves_nothing(pool: Any) -> None:
+def test_failed_transaction_is_rolled_back(pool: Any) -> None:
     def work(connection: Any) -> Any:
         finished(connection.execute(None, "DELETE FROM beds", []))
         return Err("changed my mind")
@@ -141,7 +141,7 @@ def test_a_transaction_that_fails_leaves_nothing(pool: Any) -> None:
     assert finished(repo.count(None, pool, BEDS)) == Ok(4)
 
 
-def test_placeholders() -> None:
+def test_placeholders_are_renumbered_for_sqlite() -> None:
     asked = query.where_raw(where("eq", "a", "x"), "b = $1 OR c = $1", List.of("y"))
     sql = 'SELECT * FROM "beds" WHERE "a" = ?1 AND b = ?2 OR c = ?2'
     assert render(asked.text(), "sqlite") == (sql, ["x", "y"])

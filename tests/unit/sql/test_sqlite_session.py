@@ -1,4 +1,4 @@
-"""SQLite connections of processes."""
+"""Tests for SQLite connections used by concurrent processes."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from tests.support import forking
 
 InProcess = Callable[[Callable[..., Any]], Any]
 
-# Takes years, and is not tried in place.
+# A query that never finishes and is not attempted inline.
 ENDLESS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n"
 ENDLESS_SELECT = f"SELECT * FROM ({ENDLESS})"
 
@@ -35,14 +35,14 @@ def opened(me: Any, path: str = ":memory:") -> Generator[Any, Any, Handle]:
 
 
 def wait_for(me: Any, db: Handle, requests: int) -> Generator[Any, Any, None]:
-    """Wait until so many requests have been made."""
+    """Wait until the worker thread has `requests` pending requests."""
     session = db.session
     assert isinstance(session, SqliteSession)
     while session._worker.waiting < requests:
         yield from me.sleep(1)
 
 
-def test_statements_of_several_processes_run_one_after_the_other(in_process: InProcess) -> None:
+def test_statements_of_concurrent_processes_run_sequentially(in_process: InProcess) -> None:
     def writer(me: Any, boss: Any, db: Handle, n: int) -> Any:
         for _ in range(5):
             yield from db.execute(me, "UPDATE t SET n = n + 1, last = ?", [str(n)])
@@ -65,7 +65,7 @@ def test_statements_of_several_processes_run_one_after_the_other(in_process: InP
     assert display(in_process(main)) == "Ok([%{n => 100}])"
 
 
-def test_the_query_of_a_killed_process_is_stopped(in_process: InProcess) -> None:
+def test_query_of_a_killed_process_is_cancelled(in_process: InProcess) -> None:
     def endless(me: Any, db: Handle) -> Any:
         yield from db.query(me, ENDLESS_SELECT, [])
 
@@ -84,7 +84,7 @@ def test_query_is_stopped_if_its_caller_is_killed_before_sqlite_starts_it(
     in_process: InProcess,
 ) -> None:
     taken, killed, finished = threading.Event(), threading.Event(), []
-    # The bound only makes a failure of this test finite.
+    # The bound makes a regression fail this test instead of hanging it.
     long_query = ENDLESS_SELECT.replace("FROM n)", "FROM n WHERE i < 1000000)", 1)
 
     def caller(me: Any, db: Handle) -> Any:
@@ -110,7 +110,7 @@ def test_query_is_stopped_if_its_caller_is_killed_before_sqlite_starts_it(
     assert finished == [Err("interrupted")]
 
 
-def test_what_a_killed_process_has_begun_to_write_is_written(in_process: InProcess) -> None:
+def test_write_in_progress_completes_when_its_process_is_killed(in_process: InProcess) -> None:
     held, begun = threading.Event(), threading.Event()
 
     def hold() -> int:
@@ -137,11 +137,11 @@ def test_what_a_killed_process_has_begun_to_write_is_written(in_process: InProce
         held.set()
         return (yield from db.query(me, "SELECT n FROM t", []))
 
-    # The second had not begun.
+    # The second write had not started, so it was dropped.
     assert display(in_process(main)) == "Ok([%{n => 1}])"
 
 
-def test_after_close(in_process: InProcess) -> None:
+def test_statement_after_close_is_an_error(in_process: InProcess) -> None:
     def main(me: Any) -> Any:
         db = yield from opened(me)
         yield from close(me, db)
@@ -154,7 +154,7 @@ def test_after_close(in_process: InProcess) -> None:
     assert in_process(main) == [Err("connection is closed")] * 2
 
 
-def test_close_when_the_file_is_gone(in_process: InProcess, tmp_path: Path) -> None:
+def test_close_succeeds_after_the_file_is_deleted(in_process: InProcess, tmp_path: Path) -> None:
     def main(me: Any) -> Any:
         db = yield from opened(me, str(tmp_path / "db"))
         database = db.session._database
@@ -165,7 +165,7 @@ def test_close_when_the_file_is_gone(in_process: InProcess, tmp_path: Path) -> N
     assert in_process(main) is True
 
 
-def test_what_is_wrong_with_a_file(in_process: InProcess, tmp_path: Path) -> None:
+def test_open_error_includes_the_path(in_process: InProcess, tmp_path: Path) -> None:
     def main(me: Any) -> Any:
         return (yield from connect(me, str(tmp_path / "no" / "file")))
 
@@ -176,7 +176,7 @@ def sqlite_threads() -> list[threading.Thread]:
     return [thread for thread in threading.enumerate() if thread.name == "sqlite"]
 
 
-def test_a_connection_that_nobody_has_is_closed(in_process: InProcess, tmp_path: Path) -> None:
+def test_unreferenced_connection_is_closed(in_process: InProcess, tmp_path: Path) -> None:
     path = str(tmp_path / "db")
 
     def forgets(me: Any) -> Any:
@@ -191,14 +191,14 @@ def test_a_connection_that_nobody_has_is_closed(in_process: InProcess, tmp_path:
             yield from me.sleep(1)
         gc.collect()
         db = yield from opened(me, path)
-        # It waits until the transaction of the other has been rolled back.
+        # This query blocks until the abandoned transaction has been rolled back.
         return (yield from db.query(me, "SELECT count(*) AS n FROM t", []))
 
     assert display(in_process(main)) == "Ok([%{n => 0}])"
     assert sqlite_threads() == []
 
 
-def test_the_end_of_a_program_closes_what_is_open(in_process: InProcess, tmp_path: Path) -> None:
+def test_program_exit_closes_open_connections(in_process: InProcess, tmp_path: Path) -> None:
     path = str(tmp_path / "db")
     kept = []
 
@@ -212,7 +212,7 @@ def test_the_end_of_a_program_closes_what_is_open(in_process: InProcess, tmp_pat
 
     in_process(main)
     assert sqlite_threads() == []
-    # The last to close a database takes its log away.
+    # Closing the last connection deletes the write-ahead log.
     assert [file.name for file in tmp_path.iterdir()] == ["db"]
     with sqlite3.connect(path) as connection:
         assert connection.execute("SELECT count(*) FROM t").fetchone() == (0,)
@@ -232,7 +232,7 @@ end
 
 
 @pytest.mark.parametrize("status", [130, 143])
-def test_a_program_is_interrupted_while_a_statement_runs(tmp_path: Path, status: int) -> None:
+def test_signal_stops_a_program_during_a_statement(tmp_path: Path, status: int) -> None:
     (tmp_path / "p.mpl").write_text(INTERRUPTED)
     with forking.Popen(
         [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl")],

@@ -1,4 +1,4 @@
-"""What is read out of the texts of SQLite statements."""
+"""Tests for the scanner that splits, rewrites and classifies SQLite statements."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ FIRST = [
 
 
 @pytest.mark.parametrize(("sql", "first"), FIRST)
-def test_only_the_first_statement_is_left(sql: str, first: str) -> None:
+def test_first_statement_is_extracted(sql: str, first: str) -> None:
     assert statement(sql).text == first
 
 
@@ -47,7 +47,7 @@ ALONE = [
 
 
 @pytest.mark.parametrize(("sql", "alone"), ALONE)
-def test_whether_another_statement_follows(sql: str, alone: bool) -> None:
+def test_following_statement_is_detected(sql: str, alone: bool) -> None:
     assert statement(sql).alone is alone
 
 
@@ -77,7 +77,7 @@ NAMES = [
 
 
 @pytest.mark.parametrize(("sql", "text"), NAMES)
-def test_names_are_no_texts(sql: str, text: str) -> None:
+def test_strict_mode_rewrites_quoted_identifiers_with_backticks(sql: str, text: str) -> None:
     assert statement(sql, strict=True).text == text
     assert statement(sql).text == sql
 
@@ -97,7 +97,7 @@ def test_names_are_no_texts(sql: str, text: str) -> None:
         ("create table t (a, serial text)", "create table t (a, serial text)"),
     ],
 )
-def test_keys_that_number_rows(sql: str, text: str) -> None:
+def test_strict_mode_rewrites_serial_keys_as_autoincrement(sql: str, text: str) -> None:
     assert statement(sql, strict=True).text == text
     assert statement(sql).text == sql
 
@@ -115,19 +115,20 @@ BRIEF = [
 
 
 @pytest.mark.parametrize(("sql", "selects", "calls"), BRIEF)
-def test_which_queries_may_be_tried_in_place(sql: str, selects: bool, calls: bool) -> None:
+def test_selects_and_function_calls_are_detected(sql: str, selects: bool, calls: bool) -> None:
     found = statement(sql)
     assert (found.selects, found.calls) == (selects, calls)
 
 
 @given(st.text(alphabet="'\"`[]-/* ;?$:1a\n", max_size=40), st.booleans())
-def test_whatever_the_text_is_it_is_one_statement_for_sqlite(sql: str, strict: bool) -> None:
+def test_any_input_yields_one_statement_with_the_right_parameter_count(sql: str, strict: bool) -> None:
     found = statement(sql, strict)
-    # It may be no SQL. A ProgrammingError would say that there are several, or parameters amiss.
+    # Invalid SQL raises OperationalError, which is expected. A ProgrammingError would indicate
+    # multiple statements or a wrong parameter count.
     with sqlite3.connect(":memory:") as connection, suppress(sqlite3.OperationalError):
         connection.execute(found.text, [""] * found.parameters)
 
 
-def test_a_long_text_is_read_as_a_short_one_is() -> None:
+def test_long_statement_is_scanned_correctly() -> None:
     found = statement(f"select ?, '{'x' * 10_000}'; select 2")
     assert (found.parameters, len(found.text)) == (1, 10_012)

@@ -1,4 +1,4 @@
-"""Clients that are silent or slow, without waiting for them."""
+"""Tests for timeouts of idle and slow clients. Deadlines are triggered manually."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from tests.support.websocket_frames import client_frame
 
 
 class QuietHub:
-    """A hub that looks when the test says so."""
+    """A fake reactor that never polls. The test delivers all events."""
 
     def __init__(self) -> None:
         self.watched: dict[int, Handler] = {}
@@ -38,7 +38,7 @@ class QuietHub:
 
 @pytest.fixture
 def ends() -> Iterator[tuple[Any, socket.socket]]:
-    """A connection and its client."""
+    """Yield a server-side HTTP connection and the client's socket."""
     ours, theirs = socket.socketpair()
     ours.setblocking(False)
     hub: Any = QuietHub()
@@ -50,7 +50,7 @@ def after(connection: Any) -> float:
     return float(connection.due - monotonic())
 
 
-def test_silence(ends: tuple[Any, socket.socket]) -> None:
+def test_idle_connection_times_out(ends: tuple[Any, socket.socket]) -> None:
     connection, client = ends
     assert IDLE - 5 < after(connection) <= IDLE
     connection.overdue(connection.due)
@@ -61,7 +61,7 @@ def test_silence(ends: tuple[Any, socket.socket]) -> None:
     "beginning",
     [b"GET / HT", b"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\nabc"],
 )
-def test_a_request_that_trickles(ends: tuple[Any, socket.socket], beginning: bytes) -> None:
+def test_slow_request_times_out_with_408(ends: tuple[Any, socket.socket], beginning: bytes) -> None:
     connection, client = ends
     client.sendall(beginning)
     connection.ready(1)
@@ -72,7 +72,7 @@ def test_a_request_that_trickles(ends: tuple[Any, socket.socket], beginning: byt
     assert connection.due == due
     connection.overdue(due)
     assert client.recv(1000).startswith(b"HTTP/1.1 408 Request Timeout\r\n")
-    # It gets time to read that, and then the connection ends.
+    # The client gets time to read the response before the connection closes.
     assert not connection.closed
     connection.overdue(connection.due)
     assert connection.closed
@@ -94,7 +94,7 @@ def test_unhandled_websocket_messages_pause_reading(monkeypatch: pytest.MonkeyPa
             assert connection.reading is is_reading
 
 
-def test_a_websocket_client_has_to_read(capfd: pytest.CaptureFixture[str]) -> None:
+def test_websocket_client_is_disconnected_when_it_stops_reading(capfd: pytest.CaptureFixture[str]) -> None:
     ours, client = socket.socketpair()
     ours.setblocking(False)
     hub: Any = QuietHub()
@@ -105,7 +105,7 @@ def test_a_websocket_client_has_to_read(capfd: pytest.CaptureFixture[str]) -> No
         assert connection.send_message("x" * (4 << 20))
         assert PEER_TIMEOUT - 5 < after(connection) <= PEER_TIMEOUT
         for _ in range(5):
-            # Slowly, but it does.
+            # A slow client stays connected as long as it reads something.
             assert client.recv(1 << 17)
             connection.overdue(connection.due)
             assert not connection.closed

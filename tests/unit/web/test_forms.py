@@ -36,7 +36,7 @@ def parse(content_type: str, body: bytes, field: str = "body") -> tuple[list[tup
 
 
 @given(st.text("a1=&%+26\\x\n", max_size=30), st.integers(1, 5))
-def test_url_encoded_form_matches_urllib_wherever_it_is_cut(text: str, window: int) -> None:
+def test_url_encoded_form_matches_urllib_for_any_window_size(text: str, window: int) -> None:
     pairs = parse_qsl(text, keep_blank_values=True, encoding="latin-1")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(forms, "_WINDOW", window)

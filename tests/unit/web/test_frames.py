@@ -1,4 +1,4 @@
-"""Frames of WebSocket, however they are cut and whatever they are."""
+"""Tests for the WebSocket frame decoder, including split and malformed input."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def read(pieces: list[bytes]) -> tuple[list[object], bytes]:
     parts=st.integers(1, 7),
     cuts=st.lists(st.integers(1, 90), min_size=1, max_size=9),
 )
-def test_where_a_stream_is_cut_makes_no_difference(
+def test_decoding_is_independent_of_chunk_boundaries(
     texts: list[str], parts: int, cuts: list[int]
 ) -> None:
     data = b""
@@ -62,7 +62,7 @@ def test_where_a_stream_is_cut_makes_no_difference(
     assert read(stream) == (texts, b"".join(frame(10, ping) for ping in pings))
 
 
-def test_what_is_no_text_is_refused_with_its_fragment() -> None:
+def test_invalid_utf8_is_rejected_before_the_final_fragment() -> None:
     begin = client_frame(1, "grü".encode()[:-1], last=False)
     assert read([begin, client_frame(0, b"\xbcn")]) == (["grün"], b"")
     with pytest.raises(ProtocolError) as refused:
@@ -71,7 +71,7 @@ def test_what_is_no_text_is_refused_with_its_fragment() -> None:
 
 
 @given(st.lists(st.binary(max_size=20), max_size=20))
-def test_whatever_comes_is_read_or_refused(pieces: list[bytes]) -> None:
+def test_arbitrary_bytes_are_decoded_or_rejected(pieces: list[bytes]) -> None:
     try:
         read(pieces)
     except ProtocolError as broken:
@@ -103,13 +103,13 @@ def test_whatever_comes_is_read_or_refused(pieces: list[bytes]) -> None:
         (client_frame(8, b"\x03\xe8\xff"), 1007),
     ],
 )
-def test_what_is_refused(data: bytes, code: int) -> None:
+def test_invalid_frame_is_rejected_with_its_close_code(data: bytes, code: int) -> None:
     with pytest.raises(ProtocolError) as caught:
         read([data])
     assert caught.value.code == code
 
 
-def test_a_message_in_fragments_has_the_limit_of_one_frame() -> None:
+def test_size_limit_applies_to_the_whole_fragmented_message() -> None:
     decoder = Decoder()
     decoder.read(client_frame(2, b"a" * 100, last=False), [])
     with pytest.raises(ProtocolError, match="1009"):
@@ -133,7 +133,7 @@ def test_a_ping_does_not_count_towards_the_message_size(monkeypatch: pytest.Monk
     assert read([data]) == (["tea"], frame(10, b"?"))
 
 
-def test_small_pieces_neither_copy_the_message_nor_add_overhead() -> None:
+def test_small_chunks_neither_copy_the_message_nor_add_overhead() -> None:
     decoder = Decoder()
     # The mask is zero. The second fragment makes the buffer reserve room to grow.
     large = b"\x01\xff" + (1 << 20).to_bytes(8, "big") + bytes(4 + (1 << 20))
@@ -215,7 +215,7 @@ def test_the_decoder_agrees_with_websockets() -> None:
     assert {None, 1000, 1002, 1007, 4999} <= outcomes
 
 
-def test_a_close_frame() -> None:
+def test_close_frame_is_decoded_and_later_frames_are_ignored() -> None:
     found, _ = read([client_frame(8, b"\x0f\xa0over") + client_frame(1, b"too late")])
     (closing,) = found
     assert isinstance(closing, CloseFrame)

@@ -1,4 +1,4 @@
-"""The HTTP client against servers that do what servers do."""
+"""Tests for the HTTP client against scripted servers, including faulty and hostile ones."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def no_proxies(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def send(request: Request, connections: Pool | None = None) -> Variant:
-    """What `Http.send` gives."""
+    """Send a request and return the same result as `Http.send`."""
     return trio.run(exchange.send, connections or Pool(max_idle=0), request)
 
 
@@ -66,7 +66,7 @@ def failure(request: Request) -> str:
 
 
 def fetch(given: Answer) -> Variant:
-    """What comes of a GET request that is answered with this."""
+    """Return the result of a GET request to a server that responds with `given`."""
     with Server(lambda _request: given) as server:
         return send(Request("GET", server.url))
 
@@ -74,7 +74,7 @@ def fetch(given: Answer) -> Variant:
 # ---------------------------------------------------------------- requests
 
 
-def test_what_is_sent() -> None:
+def test_method_target_headers_and_body_are_sent() -> None:
     with Server(lambda _request: answer()) as server:
         request = Request("PATCH", f"{server.url}/a b/ä")
         request.add_query("q", "tea & cake")
@@ -113,11 +113,11 @@ def test_every_method_may_have_a_body(method: str) -> None:
         "http://h:x",
     ],
 )
-def test_addresses_that_are_none(url: str) -> None:
+def test_invalid_url_is_rejected(url: str) -> None:
     assert failure(Request("GET", url)).startswith("invalid URL: ")
 
 
-def test_a_port_that_is_too_large_reaches_no_other() -> None:
+def test_out_of_range_port_does_not_wrap_around() -> None:
     with Server(lambda _request: answer()) as server:
         base, _, port = server.url.rpartition(":")
         larger = int(port.rstrip("/")) + 65536
@@ -125,7 +125,7 @@ def test_a_port_that_is_too_large_reaches_no_other() -> None:
     assert server.requests == []
 
 
-def test_a_redirect_to_a_port_that_is_too_large() -> None:
+def test_redirect_to_an_out_of_range_port_is_rejected() -> None:
     with Server(lambda _request: redirect(302, "http://localhost:65536/")) as server:
         assert failure(Request("GET", server.url)) == "invalid URL: http://localhost:65536/"
 
@@ -191,7 +191,7 @@ _BREAK = "the header a has a line break or a control character in its value"
         ("a", "b\vc", _BREAK),
     ],
 )
-def test_headers_that_are_none_are_not_sent(name: str, value: str, text: str) -> None:
+def test_invalid_header_is_rejected(name: str, value: str, text: str) -> None:
     with Server(lambda _request: answer()) as server:
         request = Request("GET", server.url)
         request.headers.append((name, value))
@@ -199,10 +199,10 @@ def test_headers_that_are_none_are_not_sent(name: str, value: str, text: str) ->
     assert server.requests == []
 
 
-# ---------------------------------------------------------------- answers
+# ---------------------------------------------------------------- responses
 
 
-def test_an_answer() -> None:
+def test_response_has_status_body_and_merged_headers() -> None:
     given = answer(404, "gone", "X-Two: 1", "x-two: 2", "Content-Type: text/plain")
     outcome = fetch(given)
     assert isinstance(outcome, Ok)
@@ -212,13 +212,13 @@ def test_an_answer() -> None:
     assert found.headers.get("content-type") == "text/plain"
 
 
-def test_every_cookie_is_kept() -> None:
+def test_every_set_cookie_header_is_preserved() -> None:
     outcome = fetch(answer(200, "", "Set-Cookie: a=1; Expires=Mon, 1 Jan", "Set-Cookie: b=2"))
     assert isinstance(outcome, Ok)
     assert outcome._0.headers.get("set-cookie") == "a=1; Expires=Mon, 1 Jan\nb=2"
 
 
-def test_bodies_in_chunks_compressed_and_up_to_the_end_of_the_connection() -> None:
+def test_chunked_compressed_and_close_delimited_bodies_are_read() -> None:
     text = "tea " * 1000
     packed = gzip.compress(text.encode())
 
@@ -248,7 +248,7 @@ def test_bodies_in_chunks_compressed_and_up_to_the_end_of_the_connection() -> No
         ("; charset=utf-16", b"\xfe\xff\x00\xe4", "ä"),
     ],
 )
-def test_charsets(charset: str, body: bytes, text: str) -> None:
+def test_body_is_decoded_with_its_charset(charset: str, body: bytes, text: str) -> None:
     outcome = fetch(answer(200, body, f"Content-Type: text/plain{charset}"))
     assert isinstance(outcome, Ok)
     assert outcome._0.body == text
@@ -304,14 +304,14 @@ def test_a_body_that_cannot_be_decompressed_is_an_error(
     ],
     ids=["no HTTP", "length", "chunk", "gzip", "reset", "no answer", "cut off"],
 )
-def test_answers_that_are_none(given: Answer) -> None:
+def test_malformed_response_is_an_error(given: Answer) -> None:
     outcome = fetch(given)
     assert isinstance(outcome, Err)
     assert outcome._0
     assert not outcome._0.startswith(("TIMEOUT", "DNS", "TLS"))
 
 
-def test_any_answer_gives_a_response_or_an_error() -> None:
+def test_arbitrary_bytes_produce_a_response_or_an_error() -> None:
     given = answer()
     beginnings = (
         b"",
@@ -335,7 +335,7 @@ def test_any_answer_gives_a_response_or_an_error() -> None:
         check()
 
 
-def test_a_body_that_is_too_large(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_oversized_body_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(exchange, "MAX_BODY", 1 << 20)
     bomb = answer(200, gzip.compress(bytes(2 << 20)), "Content-Encoding: gzip")
     assert fetch(bomb) == Err("the body is larger than 1 MiB")
@@ -345,7 +345,7 @@ def test_a_body_that_is_too_large(monkeypatch: pytest.MonkeyPatch) -> None:
 # ---------------------------------------------------------------- limits and failures
 
 
-def test_time_limits() -> None:
+def test_stalled_response_times_out() -> None:
     def half(connection: Connection) -> None:
         connection.wfile.write(answer(200, "whole")[:-1])
         silence(connection)
@@ -392,20 +392,20 @@ def test_hostile_headers_take_linear_time(given: bytes, expected: str) -> None:
     assert (outcome._0.body if isinstance(outcome, Ok) else outcome._0) == expected
 
 
-def test_no_time_limit() -> None:
+def test_negative_timeout_disables_the_timeout() -> None:
     with Server(lambda _request: answer(200, "late")) as server:
         request = Request("GET", server.url)
         request.timeout = -1
         assert response(request).body == "late"
 
 
-def test_who_cannot_be_reached() -> None:
+def test_connection_refused_is_reported() -> None:
     with Server(lambda _request: answer()) as server:
         url = server.url
     assert failure(Request("GET", url)) == f"Connection refused (os error {errno.ECONNREFUSED})"
 
 
-def test_hosts_without_an_address(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_dns_failure_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     def unknown(*_what: object) -> None:
         raise socket.gaierror(socket.EAI_NONAME, "Name or service not known")
 
@@ -413,7 +413,7 @@ def test_hosts_without_an_address(monkeypatch: pytest.MonkeyPatch) -> None:
     assert failure(Request("GET", "http://nowhere/")) == "DNS_FAILURE: Name or service not known"
 
 
-def test_proxies(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_http_proxy_variable_is_used(monkeypatch: pytest.MonkeyPatch) -> None:
     with Server(lambda _request: answer(200, "by proxy")) as server:
         monkeypatch.setenv("HTTP_PROXY", server.url)
         assert response(Request("GET", "http://elsewhere.invalid/x")).body == "by proxy"
@@ -446,7 +446,7 @@ def test_redirects_are_followed() -> None:
         (308, "POST", b"x"),
     ],
 )
-def test_what_redirects_make_of_a_post(status: int, method: str, body: bytes) -> None:
+def test_only_307_and_308_redirects_preserve_a_post(status: int, method: str, body: bytes) -> None:
     with Server(lambda r: redirect(status, "/b") if r.target == "/a" else answer()) as server:
         request = Request("POST", f"{server.url}/a")
         request.body = "x"
@@ -480,7 +480,7 @@ def test_only_the_same_origin_gets_custom_headers(target: str, is_forwarded: boo
     assert second.headers["host"] == second.url.netloc.decode()
 
 
-def test_credentials_stay_with_their_host() -> None:
+def test_credentials_are_not_forwarded_to_another_origin() -> None:
     secrets = [("Authorization", "Bearer x"), ("Cookie", "id=1"), ("X-Api-Key", "k")]
     with (
         Server(lambda _request: answer(200, "b", "Set-Cookie: other=2")) as other,
@@ -496,7 +496,7 @@ def test_credentials_stay_with_their_host() -> None:
     assert other.requests[1].header("cookie") is None
 
 
-def test_redirects_that_lead_nowhere() -> None:
+def test_redirect_to_ftp_fails_and_304_is_not_followed() -> None:
     assert isinstance(fetch(redirect(302, "ftp://host/")), Err)
     outcome = fetch(answer(304))
     assert isinstance(outcome, Ok)
@@ -508,21 +508,21 @@ def test_redirects_that_lead_nowhere() -> None:
 
 @pytest.fixture
 def authority(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[TestAuthority]:
-    """An authority that the client trusts."""
+    """Return a certificate authority that the client trusts."""
     authority = TestAuthority(tmp_path)
     monkeypatch.setenv("SSL_CERT_FILE", str(authority.path))
     monkeypatch.setattr(pool, "_contexts", [])
     return authority
 
 
-def test_tls(authority: TestAuthority) -> None:
+def test_https_works_directly_and_after_a_redirect(authority: TestAuthority) -> None:
     with Server(lambda _request: answer(200, "safe"), authority.files("localhost")) as server:
         assert response(Request("GET", server.url)).body == "safe"
         with Server(lambda _request: redirect(302, server.url)) as plain:
             assert response(Request("GET", plain.url)).body == "safe"
 
 
-def test_a_redirect_from_https_to_http_is_refused(authority: TestAuthority) -> None:
+def test_redirect_from_https_to_http_is_rejected(authority: TestAuthority) -> None:
     with (
         Server(lambda _request: answer()) as plain,
         Server(lambda _request: redirect(307, plain.url), authority.files("localhost")) as server,
@@ -532,7 +532,7 @@ def test_a_redirect_from_https_to_http_is_refused(authority: TestAuthority) -> N
     assert plain.requests == []
 
 
-def test_certificates_that_prove_nothing(authority: TestAuthority, tmp_path: Path) -> None:
+def test_untrusted_or_mismatched_certificate_is_rejected(authority: TestAuthority, tmp_path: Path) -> None:
     stranger = TestAuthority(tmp_path / "stranger", "stranger")
     for files in (authority.files("elsewhere"), stranger.files("localhost")):
         with Server(lambda _request: answer(), files) as server:
@@ -543,7 +543,7 @@ def test_certificates_that_prove_nothing(authority: TestAuthority, tmp_path: Pat
         assert server.requests == []
 
 
-def test_a_server_without_tls(authority: TestAuthority) -> None:
+def test_https_to_a_plaintext_server_is_a_tls_error(authority: TestAuthority) -> None:
     with Server(lambda _request: answer()) as server:
         url = f"https://localhost:{server.port}/"
         assert failure(Request("GET", url)).startswith("TLS_ERROR: ")
@@ -557,7 +557,7 @@ def test_a_server_without_tls(authority: TestAuthority) -> None:
         (chunks(b"a") + b"more", [0, 1]),
     ],
 )
-def test_a_connection_with_unasked_bytes_is_not_kept(first: bytes, connections: list[int]) -> None:
+def test_connection_with_trailing_bytes_is_not_reused(first: bytes, connections: list[int]) -> None:
     async def ask_twice(url: str) -> Variant:
         kept = Pool(max_idle=1)
         await exchange.send(kept, Request("GET", f"{url}/a"))

@@ -1,4 +1,4 @@
-"""Programs that use the HTTP client."""
+"""End-to-end tests of Mesh programs that use the HTTP client."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def environment(directory: Path) -> dict[str, str]:
 
 @pytest.fixture
 def run(tmp_path: Path) -> Run:
-    """Runs a program in which `URL` stands for a server's: what it prints."""
+    """Return a function that runs a program, with `URL` replaced, and returns its stdout."""
 
     def run(program: str, server: Server, *, errors: str = "") -> str:
         path = tmp_path / "program.mpl"
@@ -48,7 +48,7 @@ def run(tmp_path: Path) -> Run:
     return run
 
 
-def test_responses_are_structs_and_stand_for_their_body(run: Run) -> None:
+def test_response_is_a_struct_that_coerces_to_its_body(run: Run) -> None:
     program = """
 fn shout(text :: String) = String.to_upper(text)
 
@@ -103,7 +103,7 @@ end
     assert [request.body for request in server.requests] == [b'{"n":1}'] * 2
 
 
-def test_clients_keep_their_connections(run: Run) -> None:
+def test_client_reuses_its_connections(run: Run) -> None:
     program = """
 fn main() do
   let client = Http.client()
@@ -129,7 +129,7 @@ end
     assert [request.connection for request in server.requests] == [0, 0, 0, 1]
 
 
-def test_others_go_on_while_one_waits_and_killing_it_ends_the_request(run: Run) -> None:
+def test_request_blocks_only_its_process_and_is_cancelled_on_kill(run: Run) -> None:
     program = """
 actor fetch() do
   println("${HTTP.get("URL/silent")}")
@@ -162,7 +162,7 @@ end
         assert run(program, server) == "Ok(True)\nkilled\nOk(True)\n"
 
 
-def test_streams_come_in_whole_characters_and_keep_the_program_alive(run: Run) -> None:
+def test_stream_delivers_whole_characters_and_keeps_the_program_alive(run: Run) -> None:
     program = """
 fn main() do
   let handle = Http.stream(Http.build(:get, "URL"), fn piece ->
@@ -181,7 +181,7 @@ end
     assert len(pieces) >= 25_000 / 8192
 
 
-def test_streams_end_when_they_are_told_to(run: Run) -> None:
+def test_stream_can_be_stopped_or_cancelled(run: Run) -> None:
     program = """
 actor listen(boss :: Pid, url :: String, answer :: String) do
   let handle = Http.stream(Http.build(:get, url), fn piece ->
@@ -224,7 +224,7 @@ end
         assert run(program, server) == "piece Ok(True)\nOk(True)\n"
 
 
-def test_streams_that_fail(run: Run) -> None:
+def test_stream_failure_does_not_crash_the_caller(run: Run) -> None:
     program = """
 fn start(path, f) = Http.stream(Http.build(:get, "URL/${path}"), f) != 0
 
@@ -240,7 +240,7 @@ end
     assert sorted(lines) == ["Ok(whole)", "false", "true"]
 
 
-def test_a_stream_that_is_cut_off_is_reported(run: Run) -> None:
+def test_truncated_stream_is_reported(run: Run) -> None:
     program = """
 fn main() do
   Http.stream(Http.build(:get, "URL/"), fn piece ->
@@ -281,7 +281,7 @@ end
     assert streamed.replace("\n", "") == "89504eff"
 
 
-def test_stream_tells_the_program_how_it_ended(run: Run) -> None:
+def test_stream_reports_its_outcome_to_the_completion_callback(run: Run) -> None:
     program = """
 fn show(result :: Result<Int, String>) = println("${result}")
 
@@ -325,7 +325,7 @@ end
         assert set(run(program, server).split()) == {"é", "É", "c3a9", "<é>", "2"}
 
 
-def test_downloads(run: Run, tmp_path: Path) -> None:
+def test_download_creates_a_file_only_on_success(run: Run, tmp_path: Path) -> None:
     program = """
 fn main() do
   println("${Http.download(Http.build(:get, "URL/redirected"), "whole.bin")}")
@@ -357,7 +357,7 @@ end
     assert sorted(path.name for path in tmp_path.glob("*.bin*")) == ["whole.bin"]
 
 
-def test_an_interrupt_ends_a_program_that_waits(tmp_path: Path) -> None:
+def test_sigint_stops_a_program_during_a_request(tmp_path: Path) -> None:
     path = tmp_path / "program.mpl"
     asked = Event()
 
@@ -377,7 +377,7 @@ def test_an_interrupt_ends_a_program_that_waits(tmp_path: Path) -> None:
     assert (program.returncode, output) == (130, b"")
 
 
-def test_client_and_dispatch_keep_every_header(run: Run) -> None:
+def test_client_and_dispatch_preserve_repeated_headers(run: Run) -> None:
     program = """
 fn cookies(_) do
   HTTP.response(204, "")

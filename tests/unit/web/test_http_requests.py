@@ -1,4 +1,4 @@
-"""Requests under construction, and texts of answers."""
+"""Tests for building client requests and for decoding response bodies."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ TEXTS = st.text(st.characters(exclude_categories=["Cs"]))
 
 
 @given(st.lists(st.tuples(TEXTS, TEXTS), min_size=1))
-def test_queries_arrive_as_they_were(pairs: list[tuple[str, str]]) -> None:
+def test_query_parameters_round_trip(pairs: list[tuple[str, str]]) -> None:
     request = Request("GET", "http://host/path")
     for name, value in pairs:
         request.add_query(name, value)
@@ -29,14 +29,14 @@ def test_queries_arrive_as_they_were(pairs: list[tuple[str, str]]) -> None:
     assert re.fullmatch(r"([A-Za-z0-9\-_.~=&]|%[0-9A-F]{2})*", query)
 
 
-def test_where_a_query_goes() -> None:
+def test_query_parameter_is_appended_and_the_fragment_dropped() -> None:
     request = Request("GET", "http://host/?a=1#end")
     request.add_query("b", "x y")
     assert request.url == "http://host/?a=1&b=x%20y"
     assert escape("Az09-_.~/+") == "Az09-_.~%2F%2B"
 
 
-def test_methods() -> None:
+def test_custom_method_is_preserved() -> None:
     assert [Request(name, "").method for name in ("PUT", "BREW")] == ["PUT", "BREW"]
 
 
@@ -48,7 +48,7 @@ def test_a_second_json_body_replaces_the_first() -> None:
     assert (request.headers, request.body) == ([("Content-Type", "application/json")], "2")
 
 
-def test_requests_that_were_sent_are_forgotten_when_many_others_were() -> None:
+def test_least_recently_sent_requests_are_evicted() -> None:
     requests = Requests(max_sent_bytes=10_000)
     template, never_sent = (requests.add(Request("GET", "")) for _ in range(2))
     others = [requests.add(Request("GET", "")) for _ in range(100)]
@@ -80,7 +80,7 @@ CHARSETS = st.sampled_from(
 
 
 def decode(charset: str, body: bytes, size: int) -> str | None:
-    """Decode `body` in pieces of `size` bytes. Return None if it is invalid."""
+    """Decode `body` in chunks of `size` bytes. Return None if it is invalid."""
     decoder = TextDecoder(f"text/plain; charset={charset}")
     try:
         parts = [decoder.decode(body[at : at + size], False) for at in range(0, len(body), size)]
@@ -90,7 +90,7 @@ def decode(charset: str, body: bytes, size: int) -> str | None:
 
 
 @given(CHARSETS | st.text(), st.binary(), st.integers(1, 5))
-def test_decoding_does_not_depend_on_the_pieces(charset: str, body: bytes, size: int) -> None:
+def test_decoding_is_independent_of_chunk_boundaries(charset: str, body: bytes, size: int) -> None:
     text = decode(charset, body, len(body) + 1)
     assert decode(charset, body, size) == text
     assert text is None or not re.search("[\ud800-\udfff]", text)

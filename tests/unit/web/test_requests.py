@@ -1,4 +1,4 @@
-"""Requests from bytes, however they are cut and whatever they are."""
+"""Tests for the HTTP request parser, including split and malformed input."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def heads() -> RequestParser:
 
 
 def read(pieces: Iterator[bytes]) -> list[tuple[str, str, dict[str, str], bytes]]:
-    """The requests in a stream of bytes: method, path, fields, body."""
+    """Parse a byte stream and return each request's method, path, headers and body."""
     found: list[tuple[str, str, dict[str, str], bytes]] = []
     reader, buffer = heads(), b""
     request: Request | None = None
@@ -52,7 +52,7 @@ def chunks(parts: list[bytes]) -> bytes:
     chunked=st.booleans(),
     cuts=st.lists(st.integers(1, 40), min_size=1, max_size=10),
 )
-def test_where_a_stream_is_cut_makes_no_difference(
+def test_parsing_is_independent_of_read_boundaries(
     bodies: list[list[bytes]], chunked: bool, cuts: list[int]
 ) -> None:
     data = b""
@@ -80,7 +80,7 @@ PARTS = [
 
 
 @given(st.lists(st.sampled_from(PARTS) | st.binary(max_size=5), max_size=30))
-def test_whatever_comes_is_read_or_refused(parts: list[bytes]) -> None:
+def test_arbitrary_bytes_are_parsed_or_rejected(parts: list[bytes]) -> None:
     try:
         read(iter(parts))
     except HttpError as refusal:

@@ -25,7 +25,7 @@ def test_date_follows_the_clock(monkeypatch: pytest.MonkeyPatch) -> None:
         assert values("date") == [f"Sun, 06 Nov 1994 {date} GMT"]
 
 
-def test_date_of_the_program_replaces_the_default() -> None:
+def test_explicit_date_header_replaces_the_default() -> None:
     assert values("date", ("date", "own")) == ["own"]
 
 

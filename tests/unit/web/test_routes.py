@@ -1,4 +1,4 @@
-"""Which handler answers."""
+"""Tests for HTTP route matching."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ MIXED = router((None, "/*"), ("GET", "/u/:id"), ("GET", "/u/me"))
         (router((None, "/a/%41")), "GET", "/a/A", ("Not Found", {})),
     ],
 )
-def test_routes(routes: Router, method: str, path: str, expected: tuple[str, object]) -> None:
+def test_request_matches_the_expected_route(routes: Router, method: str, path: str, expected: tuple[str, object]) -> None:
     assert asked(routes, method, path) == expected
 
 
@@ -66,7 +66,7 @@ def test_wrong_method_gets_405_with_the_methods_of_all_matching_routes(
     assert (response.status, response.fields) == (405, (("Allow", allowed),))
 
 
-def test_routes_that_never_match_are_known() -> None:
+def test_unreachable_routes_are_reported() -> None:
     routes = router(
         *(("GET", "/a/:x"), (None, "/a/:x"), ("GET", "/a/:name"), ("GET", "a"), (None, "/b/*/c")),
         *((None, "/b/*"), (None, "/a/x"), (None, "/a/x/"), ("PUT", "/a/x"), ("GET", "c/:x")),

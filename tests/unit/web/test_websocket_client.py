@@ -1,4 +1,4 @@
-"""Programs that connect to WebSocket servers."""
+"""End-to-end tests of Mesh programs that use the WebSocket client."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ end
 
 @pytest.fixture
 def run(tmp_path: Path) -> Callable[..., tuple[list[str], str]]:
-    """What the program prints when it connects to a URL, and its errors."""
+    """Return a function that runs a program against a URL and returns stdout lines and stderr."""
 
     def run(url: str, program: str = PROGRAM, **variables: str) -> tuple[list[str], str]:
         path = tmp_path / "program.mpl"
@@ -69,14 +69,14 @@ Run = Callable[..., tuple[list[str], str]]
 
 @contextmanager
 def listening(handler: Callable[[ServerConnection], None], **options: object) -> Iterator[int]:
-    """A server whose connections `handler` serves: its port."""
+    """Run a WebSocket server with `handler`, and yield its port."""
     with serve(handler, "localhost", 0, **options) as server:  # type: ignore[arg-type]
         Thread(target=server.serve_forever, daemon=True).start()
         yield server.socket.getsockname()[1]
         server.shutdown()
 
 
-def test_a_conversation(run: Run) -> None:
+def test_client_exchanges_messages_until_the_server_closes(run: Run) -> None:
     heard: list[str | bytes] = []
 
     def converse(connection: ServerConnection) -> None:
@@ -100,7 +100,7 @@ def test_a_conversation(run: Run) -> None:
     ("word", "code", "reason"),
     [("close", 1000, ""), ("fail", 1011, "internal error"), ("exit", 1001, "")],
 )
-def test_the_program_ends_the_connection(run: Run, word: str, code: int, reason: str) -> None:
+def test_close_panic_and_exit_send_their_close_codes(run: Run, word: str, code: int, reason: str) -> None:
     ends: list[tuple[int, str]] = []
 
     def converse(connection: ServerConnection) -> None:
@@ -119,7 +119,7 @@ def test_the_program_ends_the_connection(run: Run, word: str, code: int, reason:
     assert ("panicked" in errors) is (word == "fail")
 
 
-def test_who_speaks_waits_for_a_server_that_reads(run: Run) -> None:
+def test_send_applies_backpressure_without_losing_messages(run: Run) -> None:
     sizes: list[int] = []
 
     def converse(connection: ServerConnection) -> None:
@@ -132,7 +132,7 @@ def test_who_speaks_waits_for_a_server_that_reads(run: Run) -> None:
     assert sizes == [100_000] * 400
 
 
-def test_a_lost_connection(run: Run) -> None:
+def test_lost_connection_closes_with_1006(run: Run) -> None:
     def vanish(connection: ServerConnection) -> None:
         connection.recv()
         connection.socket.shutdown(2)
@@ -197,7 +197,7 @@ def test_a_connection_closes_although_the_server_sent_more(run: Run) -> None:
 
 
 @pytest.mark.slow
-def test_on_close_runs_when_frames_are_queued_behind_invalid_text(tmp_path: Path) -> None:
+def test_on_close_runs_when_frames_are_queued_after_invalid_text(tmp_path: Path) -> None:
     def converse(connection: ServerConnection) -> None:
         connection.recv()
         connection.socket.sendall(b"\x81\x01\xff" + b"\x81\x01a" * 100)
@@ -227,7 +227,7 @@ def test_errors_hide_the_password(url: str, monkeypatch: pytest.MonkeyPatch) -> 
         client._check_url("ws://localhost/")
 
 
-def test_servers_that_refuse(run: Run) -> None:
+def test_failed_handshake_is_an_error(run: Run) -> None:
     with Server(lambda _request: answer(403)) as server:
         url = server.url.replace("http", "ws")
         assert run(url) == (["http status: 403"], "")
