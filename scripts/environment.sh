@@ -28,12 +28,12 @@ ensure_environment() {
 offer_group() {
     ! stamp_is_current "$1" || return 0
     take_lock
-    say "meshc: adding what is needed for $1 to .venv ..."
+    say "meshc: installing dependencies for $1 to .venv ..."
     if install_packages "$1" > "$root/.venv.log" 2>&1; then
         stamp > "$root/.venv/.mesh-$1"
         rm -f "$root/.venv.log"
     else
-        say "meshc: it cannot be installed; the reason is in .venv.log"
+        say "meshc: the installation failed; see .venv.log for details"
     fi
     drop_lock
 }
@@ -48,7 +48,7 @@ stamp_is_current() {
 
 environment_is_current() {
     [ -x "$root/.venv/bin/python" ] || return 1
-    # A moved project needs a new environment: paths are written into it.
+    # An environment contains absolute paths, so a moved project needs a new one.
     IFS= read -r made_for 2>/dev/null < "$root/.venv/.mesh-root" || return 1
     [ "$made_for" = "$root" ] || return 1
     for group in package "$@"; do
@@ -58,7 +58,7 @@ environment_is_current() {
 
 make_environment() {
     take_lock
-    # Another first run may have done the work while this one waited.
+    # Another process may have created the environment while this one waited for the lock.
     if environment_is_current "$@"; then
         drop_lock
         return
@@ -66,17 +66,17 @@ make_environment() {
     log="$root/.venv.log"
     if reusable_environment; then
         if stamp_is_current package; then
-            say "meshc: adding what is needed for $* to .venv ..."
+            say "meshc: installing dependencies for $* to .venv ..."
         else
             say "meshc: pyproject.toml or constraints.txt has changed, updating .venv ..."
         fi
         install_packages "$@" > "$log" 2>&1 || create_and_install "$@"
     else
-        say "meshc: first run, making a private environment in .venv (about half a minute) ..."
+        say "meshc: first run, creating a private environment in .venv (about half a minute) ..."
         create_and_install "$@"
     fi
     compile_sources
-    # An update may have replaced packages that other groups share, so their stamps are void.
+    # An update may have replaced packages that other groups share, so their stamps are stale.
     stamp_is_current package || rm -f "$root/.venv"/.mesh-*
     printf '%s\n' "$root" > "$root/.venv/.mesh-root"
     for group in package "$@"; do
@@ -86,8 +86,8 @@ make_environment() {
     drop_lock
 }
 
-# What an ordinary installation does. Where PYTHONDONTWRITEBYTECODE is set, as in many containers,
-# every start would compile them anew.
+# Precompile the sources, as a regular installation does. Otherwise they would be compiled on every
+# start if PYTHONDONTWRITEBYTECODE is set, as it is in many containers.
 compile_sources() {
     in_root .venv/bin/python -m compileall -q "$root/meshc" "$root/meshrt" > /dev/null 2>&1 || true
 }
@@ -106,7 +106,7 @@ create_and_install() {
         say "meshc: no Python 3.11 or newer with the venv module was found."
         say "Install one (or uv), or set MESH_PYTHON to its path, and run this again."
     else
-        say "meshc: the environment could not be made. The last lines of the attempt:"
+        say "meshc: could not create the environment. The last lines of the log:"
         tail -n 15 "$log" >&2
     fi
     rm -rf "$root/.venv"
@@ -159,15 +159,15 @@ install_packages() (
     .venv/bin/python -m compileall -qq -j 0 -x '/_?tests/' .venv/lib || true
 )
 
-# The lock is a directory, because making one either succeeds or fails, at once. It holds
-# the process id of its owner, so that a lock left behind by a killed run is recognised.
+# The lock is a directory, because mkdir is atomic. It contains its owner's process id, so that a
+# stale lock from a killed process can be detected.
 take_lock() {
     lock="$root/.venv.lock"
     waited=
     missing=0
     while ! mkdir "$lock" 2> /dev/null; do
         if [ ! -d "$lock" ]; then
-            # Its owner has just dropped it; if that happens again and again, there is none.
+            # The owner may just have released it. Repeated failures mean that mkdir cannot write.
             missing=$((missing + 1))
             if [ "$missing" -lt 10 ]; then
                 continue
@@ -180,7 +180,7 @@ take_lock() {
             rm -rf "$lock"
             continue
         fi
-        [ -n "$waited" ] || say "meshc: waiting for another run to finish making .venv ..."
+        [ -n "$waited" ] || say "meshc: waiting for another run to finish creating .venv ..."
         waited=yes
         sleep 0.2
     done

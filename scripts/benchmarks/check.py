@@ -99,12 +99,12 @@ def program(lines: int) -> str:
 def main(arguments: list[str]) -> int:
     """Run the benchmark and print the results."""
     parser = argparse.ArgumentParser(
-        prog="bench check", description="Times `meshc check` and `meshc fmt` of generated programs."
+        prog="bench check", description="Time `meshc check` and `meshc fmt` on generated programs."
     )
     parser.add_argument("--rounds", type=int, default=9, metavar="N")
     options = parser.parse_args(arguments)
     if options.rounds < 1:
-        parser.error("at least one round is needed")
+        parser.error("--rounds must be at least 1")
     print(
         f"{platform.python_implementation()} {platform.python_version()}; {options.rounds} rounds"
     )
@@ -116,10 +116,10 @@ def main(arguments: list[str]) -> int:
     long = statistics.median(times[LINES[1]][0])
     growth = long / short
     print(f"{LINES[0]:,} lines: {short:.3f} s (goal <= {GOAL_SECONDS})")
-    print(f"checked before: {unchanged:.3f} s (goal <= {GOAL_UNCHANGED})")
+    print(f"check, cached: {unchanged:.3f} s (goal <= {GOAL_UNCHANGED})")
     print(f"{LINES[1]:,} lines: {long:.3f} s, {growth:.2f} times as long (goal <= {GOAL_GROWTH})")
     print(f"formatting {LINES[0]:,} lines: {formatted:.3f} s (goal <= {GOAL_FORMATTED})")
-    print(f"formatted before: {known:.3f} s (goal <= {GOAL_KNOWN})")
+    print(f"format, cached: {known:.3f} s (goal <= {GOAL_KNOWN})")
     return 0
 
 

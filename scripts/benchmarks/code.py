@@ -44,26 +44,28 @@ def main(arguments: list[str]) -> int:
     """Benchmark the named programs, or all of them by default."""
     parser = argparse.ArgumentParser(
         prog="bench code",
-        description="Compares compiled Mesh with Python written by hand, in processor time: "
-        "medians over the rounds.",
+        description="Compare the CPU time of compiled Mesh and handwritten Python. "
+        "Results are medians over the rounds.",
     )
     parser.add_argument("programs", nargs="*", metavar="PROGRAM", help=", ".join(SIZES))
     parser.add_argument("--quick", action="store_true", help="small sizes, three rounds")
-    parser.add_argument("--rounds", type=int, metavar="N", help="31, or 3 with --quick")
+    parser.add_argument(
+        "--rounds", type=int, metavar="N", help="number of rounds (default: 31, or 3 with --quick)"
+    )
     options = parser.parse_args(arguments)
     rounds = options.rounds if options.rounds is not None else 3 if options.quick else 31
     if rounds < 1:
-        parser.error("at least one round is needed")
+        parser.error("--rounds must be at least 1")
     unknown = [name for name in options.programs if name not in SIZES]
     if unknown:
-        parser.error(f"there is no program {unknown[0]}")
+        parser.error(f"unknown program: {unknown[0]}")
     print(
         f"{platform.python_implementation()} {platform.python_version()}, "
         f"{platform.system()} {platform.machine()}; {rounds} rounds",
         flush=True,
     )
     heads = f"{'Mesh ms':>10}{'Python ms':>11}{'ratio':>8}"
-    print(f"{'':12}{'many calls':>29}{'':>10}{'the first call':>29}")
+    print(f"{'':12}{'repeated calls':>29}{'':>10}{'first call':>29}")
     print(f"{'':12}{heads}{'wrapping':>10}{heads}  goal <= {GOAL}")
     for name in options.programs or SIZES:
         size = SIZES[name][1 if options.quick else 0]

@@ -1,4 +1,4 @@
-# What programs do most with collections: build them one by one, and go through them.
+# Common collection operations: building one element at a time, and iterating.
 
 pub fn append(n :: Int) -> List<Int> = append_from([], 0, n)
 
@@ -49,7 +49,7 @@ fn sum_from(xs :: List<Int>, total :: Int) -> Int do
   end
 end
 
-# The newest element is replaced again and again.
+# Repeatedly replaces the head of the list.
 pub fn newest(xs :: List<Int>) -> List<Int> = newest_from(xs, 0, List.length(xs))
 
 fn newest_from(xs, i, n) do
@@ -59,7 +59,7 @@ fn newest_from(xs, i, n) do
   end
 end
 
-# Two come off the stack, and one goes there.
+# Repeatedly pops two numbers and pushes their sum.
 pub fn stack(xs :: List<Int>) -> Int do
   case xs do
     a :: b :: rest -> stack(a + b :: rest)
@@ -67,7 +67,7 @@ pub fn stack(xs :: List<Int>) -> Int do
   end
 end
 
-# Many lists with one tail.
+# Builds many lists that share one tail.
 pub fn branches(xs :: List<Int>) -> Int do
   let branches = for x in xs do
     x :: xs

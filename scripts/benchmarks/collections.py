@@ -127,15 +127,15 @@ class Task:
 
 
 TASKS = (
-    Task("a list by List.append", append, 3),
-    Task("a map of Ints by Map.put", put, 6),
-    Task("a map of Strings by Map.put", put_text, 6),
-    Task("the sum by head :: tail", total, 3, of_list=True),
-    Task("the newest element replaced", newest, None, of_list=True),
-    Task("two off a stack, one on", stack, None, of_list=True),
-    Task("many lists with one tail", branches, None, of_list=True),
+    Task("List.append", append, 3),
+    Task("Map.put, Int keys", put, 6),
+    Task("Map.put, String keys", put_text, 6),
+    Task("sum with head :: tail", total, 3, of_list=True),
+    Task("replace the head", newest, None, of_list=True),
+    Task("pop two, push one", stack, None, of_list=True),
+    Task("lists with a shared tail", branches, None, of_list=True),
     Task("map |> filter |> reduce", pipeline, None, of_list=True),
-    Task("a String, piece by piece", text, None),
+    Task("string concatenation", text, None),
 )
 
 
@@ -214,15 +214,17 @@ def main(arguments: list[str]) -> int:
     """Benchmark all tasks and print the results."""
     parser = argparse.ArgumentParser(
         prog="bench collections",
-        description="Compares collections with Python's, in processor time for an element: "
-        "medians over the rounds.",
+        description="Compare the CPU time per element of Mesh and Python collections. "
+        "Results are medians over the rounds.",
     )
     parser.add_argument("--quick", action="store_true", help=f"{QUICK} elements, three rounds")
-    parser.add_argument("--rounds", type=int, metavar="N", help="15, or 3 with --quick")
+    parser.add_argument(
+        "--rounds", type=int, metavar="N", help="number of rounds (default: 15, or 3 with --quick)"
+    )
     options = parser.parse_args(arguments)
     rounds = options.rounds if options.rounds is not None else 3 if options.quick else 15
     if rounds < 1:
-        parser.error("at least one round is needed")
+        parser.error("--rounds must be at least 1")
     size = QUICK if options.quick else SIZE
     print(
         f"{platform.python_implementation()} {platform.python_version()}, "

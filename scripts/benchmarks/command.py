@@ -26,5 +26,5 @@ def usage(command: list[str]) -> tuple[float, int]:
     _, status, used = os.wait4(process.pid, 0)
     process.returncode = os.waitstatus_to_exitcode(status)
     if process.returncode != 0:
-        sys.exit(f"{' '.join(command)} ended with status {process.returncode}")
+        sys.exit(f"{' '.join(command)} exited with status {process.returncode}")
     return used.ru_utime + used.ru_stime, used.ru_maxrss * (1 if sys.platform == "darwin" else 1024)

@@ -29,7 +29,7 @@ ROOT = Path(__file__).parents[2]
 MESH = "mesh"
 
 # The timeout for one measurement, in seconds. Only a hung process reaches it.
-_LIMIT = 300
+_TIMEOUT = 300
 
 # The result of each round, by table row and side.
 Results = dict[str, dict[str, list[float]]]
@@ -47,9 +47,9 @@ def measure(side: str, workload: str, size: int) -> list[float]:
     """
     command = [sys.executable, "-m", "scripts.benchmarks.local", "--one", side, workload, str(size)]
     try:
-        done = subprocess.run(command, capture_output=True, text=True, cwd=ROOT, timeout=_LIMIT)
+        done = subprocess.run(command, capture_output=True, text=True, cwd=ROOT, timeout=_TIMEOUT)
     except subprocess.TimeoutExpired as failure:
-        raise Failed(f"takes more than {_LIMIT} s") from failure
+        raise Failed(f"timed out after {_TIMEOUT} s") from failure
     if done.returncode != 0:
         raise Failed(([*done.stderr.splitlines(), "?"])[-2 if done.stderr else -1])
     count, took = json.loads(done.stdout.splitlines()[-1])
@@ -59,7 +59,7 @@ def measure(side: str, workload: str, size: int) -> list[float]:
     return [count / took if kind == RATE else took / count]
 
 
-def one(side: str, workload: str, size: int) -> None:
+def measure_in_process(side: str, workload: str, size: int) -> None:
     """Run one measurement in this process, and print the operation count and cost as JSON."""
     module = "mesh_actors" if side == MESH else f"peers.{PEERS[side].module}"
     print(json.dumps(import_module(f"scripts.benchmarks.{module}").measure(workload, size)))
@@ -79,16 +79,16 @@ def compare(
     """Run all rounds. Return the results, and notes that explain any missing ones."""
     results: Results = {}
     notes = dict.fromkeys(
-        f"{PEERS[side].title} has no part in {workload}: it {PEERS[side].cannot[workload]}."
+        f"{PEERS[side].title} skips {workload}: it {PEERS[side].unsupported[workload]}."
         for workload in workloads
         for side in sides
-        if side != MESH and workload in PEERS[side].cannot
+        if side != MESH and workload in PEERS[side].unsupported
     )
     for number in range(rounds):
         for workload in workloads:
             rows = [workload, LONGEST] if WORKLOADS[workload].kind == TIME else [workload]
             for side in sides if number % 2 == 0 else sides[::-1]:
-                if side != MESH and workload in PEERS[side].cannot:
+                if side != MESH and workload in PEERS[side].unsupported:
                     continue
                 try:
                     values = measure(side, workload, size_for(side, workload, quick))
@@ -102,12 +102,12 @@ def compare(
     return results, list(notes)
 
 
-def what(row: str) -> str:
+def label(row: str) -> str:
     """Return the label of a table row."""
     if row == LONGEST:
-        return "longest: the longest of these"
-    shown = f"{row}: {WORKLOADS[row].what}"
-    return f"{shown}, 99 %" if WORKLOADS[row].kind == TIME else shown
+        return "longest: maximum round trip, µs"
+    shown = f"{row}: {WORKLOADS[row].metric}"
+    return f"{shown}, p99" if WORKLOADS[row].kind == TIME else shown
 
 
 def goals(row: str) -> str:
@@ -116,8 +116,8 @@ def goals(row: str) -> str:
         return f"≤ {LONGEST_GOAL:,.0f}"
     plan: Workload = WORKLOADS[row]
     shown = [f"≥ {least:g} {PEERS[peer].title}" for peer, least in plan.goals.items()]
-    if plan.most is not None:
-        shown.append(f"≤ {plan.most:,.0f}")
+    if plan.maximum is not None:
+        shown.append(f"≤ {plan.maximum:,.0f}")
     return ", ".join(shown)
 
 
@@ -152,7 +152,7 @@ def tables(results: Results, sides: list[str]) -> list[list[list[str]]]:
     for row, found in results.items():
         cells = [found.get(side) for side in sides]
         amounts.append(
-            [what(row), *(amount(statistics.median(cell)) if cell else "–" for cell in cells)]
+            [label(row), *(amount(statistics.median(cell)) if cell else "–" for cell in cells)]
         )
         line = [row]
         for peer in peers:
@@ -184,24 +184,24 @@ def main(arguments: list[str]) -> int:
     """Run the benchmark. With `--one`, run a single measurement in this process."""
     parser = Parser(
         "local",
-        "Compares actors of one node with other libraries of Python and with the BEAM: medians "
-        "over the rounds, per second of processor time.",
+        "Compare actors on one node with Python libraries and the BEAM. Results are medians "
+        "over the rounds, per second of CPU time.",
         "small sizes",
     )
     parser.add_argument(
-        "--only", default="", metavar="NAME,NAME", help="workloads and peers, instead of all"
+        "--only", default="", metavar="NAME,NAME", help="run only these workloads and peers"
     )
     parser.add_argument("--one", nargs=3, help=argparse.SUPPRESS)
     options = parser.options(arguments)
     if options.one:
         side, workload, size = options.one
-        one(side, workload, int(size))
+        measure_in_process(side, workload, int(size))
         return 0
     rounds = options.rounds
     only = [name for name in options.only.split(",") if name]
     unknown = [name for name in only if name not in WORKLOADS and name not in PEERS]
     if unknown:
-        parser.error(f"there is no {unknown[0]}; {', '.join([*WORKLOADS, *PEERS])}")
+        parser.error(f"unknown name: {unknown[0]}; choose from {', '.join([*WORKLOADS, *PEERS])}")
     workloads = [name for name in WORKLOADS if name in only] or list(WORKLOADS)
     wanted = [name for name in PEERS if name in only] or list(PEERS)
     found = {name: PEERS[name].found() for name in wanted}

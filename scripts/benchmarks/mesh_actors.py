@@ -22,5 +22,5 @@ def measure(workload: str, size: int) -> tuple[float, float]:
     probe.SIZE[0] = size
     status = start(ENTRY_MODULE, uses_processes=program.uses_processes)
     if status != 0 or len(probe.RECORDED) != 1:
-        raise RuntimeError(f"{path.name} ended with status {status}")
+        raise RuntimeError(f"{path.name} exited with status {status}")
     return probe.RECORDED.pop()

@@ -25,9 +25,12 @@ class Parser(argparse.ArgumentParser):
         number = "one round" if few == 1 else f"{few} rounds"
         self.add_argument("--quick", action="store_true", help=f"{quick}, {number}")
         self.add_argument(
-            "--rounds", type=int, metavar="N", help=f"{rounds}, or {few} with --quick"
+            "--rounds",
+            type=int,
+            metavar="N",
+            help=f"number of rounds (default: {rounds}, or {few} with --quick)",
         )
-        self.add_argument("--markdown", action="store_true", help="tables for a document")
+        self.add_argument("--markdown", action="store_true", help="print tables as Markdown")
 
     def options(self, arguments: list[str]) -> argparse.Namespace:
         """Parse the arguments and fill in the default for `rounds`."""
@@ -35,7 +38,7 @@ class Parser(argparse.ArgumentParser):
         if options.rounds is None:
             options.rounds = self._few if options.quick else self._rounds
         if options.rounds < 1:
-            self.error("at least one round is needed")
+            self.error("--rounds must be at least 1")
         return options
 
 

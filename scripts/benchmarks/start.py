@@ -19,7 +19,7 @@ from scripts.benchmarks.command import seconds
 # The same command line as in `scripts/meshc`.
 MESHC = [sys.executable, "-P", "meshc/__main__.py", "run"]
 PAIRS = {
-    "plain": ([*MESHC, "samples/hello.mpl"], [sys.executable, "-c", "pass"], 40),
+    "no actors": ([*MESHC, "samples/hello.mpl"], [sys.executable, "-c", "pass"], 40),
     "with actors": (
         [*MESHC, "samples/ping_pong.mpl"],
         [sys.executable, "-c", "import trio"],
@@ -37,12 +37,12 @@ def milliseconds(command: list[str]) -> float:
 def main(arguments: list[str]) -> int:
     """Run the benchmark and print the results."""
     parser = argparse.ArgumentParser(
-        prog="bench start", description="Times the start of programs that are in the cache."
+        prog="bench start", description="Measure program startup with a warm cache."
     )
     parser.add_argument("--rounds", type=int, default=21, metavar="N")
     options = parser.parse_args(arguments)
     if options.rounds < 1:
-        parser.error("at least one round is needed")
+        parser.error("--rounds must be at least 1")
     for mesh, _, _ in PAIRS.values():
         milliseconds(mesh)
     times: dict[str, list[tuple[float, float]]] = {name: [] for name in PAIRS}
@@ -52,7 +52,7 @@ def main(arguments: list[str]) -> int:
     print(
         f"{platform.python_implementation()} {platform.python_version()}; {options.rounds} rounds"
     )
-    print(f"{'':14}{'Mesh ms':>10}{'Python ms':>11}{'more':>7}")
+    print(f"{'':14}{'Mesh ms':>10}{'Python ms':>11}{'extra':>7}")
     for name, found in times.items():
         mesh_ms = statistics.median(mesh for mesh, _ in found)
         python_ms = statistics.median(python for _, python in found)

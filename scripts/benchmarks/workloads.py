@@ -10,7 +10,7 @@ RATE, BYTES, TIME = "rate", "bytes", "µs"
 
 # The number of loop iterations (about 0.1 ms) after which a CPU-bound task yields, in peers that
 # have no preemption.
-TURNS = 2_000
+YIELD_INTERVAL = 2_000
 
 
 @dataclass(frozen=True)
@@ -18,34 +18,34 @@ class Workload:
     """An actor workload.
 
     Attributes:
-        what: A description of the metric.
+        metric: A description of the measured quantity.
         size: The workload size for Mesh. Peers run a fraction of it to keep rounds short.
         kind: The unit: operations per CPU second, bytes per actor, or microseconds (99th percentile
             and maximum).
         goals: The minimum ratio of Mesh's result to a peer's, by peer name.
-        most: The upper limit for Mesh, in bytes or microseconds.
+        maximum: The upper limit for Mesh, in bytes or microseconds.
     """
 
-    what: str
+    metric: str
     size: int
     kind: str = RATE
     goals: Mapping[str, float] = field(default_factory=dict)
-    most: float | None = None
+    maximum: float | None = None
 
 
 WORKLOADS: Mapping[str, Workload] = {
     "ping-pong": Workload(
         "round trips/s between two actors", 400_000, goals={"trio": 15, "beam": 1.0}
     ),
-    "ring": Workload("hops/s round 1,000 actors", 400, goals={"trio": 15, "beam": 1.0}),
+    "ring": Workload("hops/s in a ring of 1,000 actors", 400, goals={"trio": 15, "beam": 1.0}),
     "fan-in": Workload(
         "messages/s from 100 senders to one", 4_000, goals={"trio": 15, "beam": 1.0}
     ),
-    "calls": Workload("calls/s of a service", 400_000, goals={"beam": 1.0}),
-    "queued-calls": Workload("the same, its handler has a loop", 200_000, goals={"beam": 1.0}),
-    "spawn": Workload("actors/s started, with their exit", 200, goals={"trio": 4, "beam": 1.0}),
-    "idle": Workload("bytes of a waiting actor", 100_000, BYTES, most=2_500),
-    "latency": Workload("µs a round trip beside one that computes", 40_000, TIME, most=10),
+    "calls": Workload("service calls/s, run in the caller", 400_000, goals={"beam": 1.0}),
+    "queued-calls": Workload("service calls/s, through the mailbox", 200_000, goals={"beam": 1.0}),
+    "spawn": Workload("actors spawned and exited/s", 200, goals={"trio": 4, "beam": 1.0}),
+    "idle": Workload("bytes per idle actor", 100_000, BYTES, maximum=2_500),
+    "latency": Workload("µs per round trip next to a CPU-bound actor", 40_000, TIME, maximum=10),
 }
 
 # The table row for the maximum round-trip time. Its target is three preemption ticks.
@@ -59,7 +59,7 @@ def distribution(times: list[int]) -> tuple[float, float]:
     return times[len(times) * 99 // 100] / 1000, times[-1] / 1000
 
 
-def one_processor() -> None:
+def pin_to_one_cpu() -> None:
     """Pin this process to one CPU.
 
     The GIL serializes its threads anyway, and pinning avoids cache traffic between CPUs.

@@ -21,7 +21,7 @@ def _parts() -> Iterator[tuple[str, str]]:
     for workload in WORKLOADS:
         yield local.MESH, workload
         for name, peer in PEERS.items():
-            if workload not in peer.cannot:
+            if workload not in peer.unsupported:
                 yield name, workload
 
 
@@ -147,5 +147,5 @@ def test_programs_with_different_results_are_detected() -> None:
 def test_code_benchmark_prints_its_table(capsys: pytest.CaptureFixture[str]) -> None:
     assert code.main(["--quick", "--rounds", "1", "strings"]) == 0
     shown = capsys.readouterr().out.splitlines()
-    assert "the first call" in shown[1]
+    assert "first call" in shown[1]
     assert len(shown[-1].split()) == 7

@@ -8,7 +8,9 @@ from scripts.benchmarks.editor import __main__ as benchmark
 
 
 @pytest.mark.slow
-def test_report_counts_every_keystroke(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_report_counts_every_keystroke(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     for name, size in {"LINES": 200, "MODULES": 2, "EDITS": 10}.items():
         monkeypatch.setattr(benchmark, name, size)
     assert benchmark.main(["--rounds", "1"]) == 0
@@ -17,6 +19,6 @@ def test_report_counts_every_keystroke(monkeypatch: pytest.MonkeyPatch, capsys: 
         line[:34].strip(): line[34:].split() for line in lines if line.endswith(("  50", " 150"))
     }
     assert int(keys["all"][0]) == sum(int(keys[name][0]) for name in benchmark.TYPED)
-    assert 0 < int(keys["texts with errors"][0]) < int(keys["all"][0])
+    assert 0 < int(keys["edits with errors"][0]) < int(keys["all"][0])
     assert "a new function, 2 modules" in keys
     assert lines[-1].startswith("memory after 10 further edits")

@@ -32,7 +32,9 @@ def test_table_shows_times_ratios_and_summary() -> None:
     ]
 
 
-def test_command_runs_a_named_program_and_rejects_an_unknown_one(capsys: pytest.CaptureFixture[str]) -> None:
+def test_command_runs_a_named_program_and_rejects_an_unknown_one(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     assert everyday.main(["--quick", "--rounds", "1", "queens"]) == 0
     shown = capsys.readouterr().out.splitlines()
     assert len(next(line for line in shown if line.startswith("queens")).split()) == 13
@@ -40,4 +42,4 @@ def test_command_runs_a_named_program_and_rejects_an_unknown_one(capsys: pytest.
     with pytest.raises(SystemExit) as ended:
         everyday.main(["nonsense"])
     assert ended.value.code == 2
-    assert "there is no program nonsense" in capsys.readouterr().err
+    assert "unknown program: nonsense" in capsys.readouterr().err

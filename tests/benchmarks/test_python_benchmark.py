@@ -22,7 +22,7 @@ def test_table_shows_both_times_and_their_ratio() -> None:
     assert lines[1] == [
         "`math.sqrt` declared `:here`",
         "1.00",
-        "a function that calls it",
+        "a wrapper function",
         "0.50",
         "2.0",
     ]

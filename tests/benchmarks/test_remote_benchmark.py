@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from scripts.benchmarks.remote import __main__ as remote
-from scripts.benchmarks.remote.sides import SIDES, Failed, Place, prepare, running
+from scripts.benchmarks.remote.sides import SIDES, Failed, Resources, prepare, running
 from tests.support.free_ports import free_ports
 
 SIZES = {"round-trip": 3, "tuples": 5, "strings": 5, "large": 2, "register": 3}
@@ -19,25 +19,25 @@ def test_rates_are_positive(name: str, tmp_path: Path) -> None:
     side = SIDES[name]
     if side.found() is None:
         pytest.skip(f"{side.title} is not installed")
-    place = Place(tmp_path, free_ports(5))
-    prepare(place)
-    with running(side.command(place, "server")):
+    resources = Resources(tmp_path, free_ports(5))
+    prepare(resources)
+    with running(side.command(resources, "server")):
         for workload in remote.WORKLOADS:
             # A BEAM node takes a second to start, so run only one of its workloads.
-            if workload not in side.cannot and (name != "beam" or workload == "register"):
-                assert remote.measure(side, place, workload, SIZES[workload]) > 0
+            if workload not in side.unsupported and (name != "beam" or workload == "register"):
+                assert remote.measure(side, resources, workload, SIZES[workload]) > 0
 
 
 @pytest.mark.slow
 def test_join_time_is_positive(tmp_path: Path) -> None:
-    assert remote.join_time(Place(tmp_path, free_ports(3)), 2) > 0
+    assert remote.join_time(Resources(tmp_path, free_ports(3)), 2) > 0
 
 
 def test_subprocess_failures_are_reported(tmp_path: Path) -> None:
-    with pytest.raises(Failed, match="does not start"), running(["true"]):
+    with pytest.raises(Failed, match="failed to start"), running(["true"]):
         pass
     with pytest.raises(Failed, match="boom"):
-        remote.answer(["sh", "-c", "echo boom >&2"])
+        remote.run_for_json(["sh", "-c", "echo boom >&2"])
 
 
 def test_tables_show_rates_ratios_and_goals() -> None:
@@ -58,4 +58,4 @@ def test_command_rejects_invalid_options(capsys: pytest.CaptureFixture[str]) -> 
         with pytest.raises(SystemExit) as ended:
             remote.main(wrong)
         assert ended.value.code == 2
-    assert "there is no nothing" in capsys.readouterr().err
+    assert "unknown name: nothing" in capsys.readouterr().err

@@ -11,9 +11,9 @@ from scripts.benchmarks.web.__main__ import TASKS, compare, table
 @pytest.mark.parametrize("name", ["item", "new", "ws"])
 def test_rate_and_latencies_are_positive(name: str) -> None:
     task = next(task for task in TASKS if task.name == name)
-    ((rate, half, most),) = next(compare(task, ["mesh"], 1, 0.05)).values()
+    ((rate, p50, p99),) = next(compare(task, ["mesh"], 1, 0.05)).values()
     assert rate > 0
-    assert 0 < half <= most
+    assert 0 < p50 <= p99
 
 
 def test_table_shows_medians_and_peer_ratios() -> None:

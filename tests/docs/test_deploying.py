@@ -77,7 +77,7 @@ class Machine:
             check=False,
         )
         if "No matching distribution" in done.stderr:
-            pytest.skip("what builds Python packages cannot be downloaded")
+            pytest.skip("the build dependencies cannot be downloaded")
         assert done.returncode == 0, done.stdout + done.stderr
 
     @contextmanager
@@ -108,11 +108,11 @@ def health(port: int, others: int) -> dict[str, object]:
     while True:
         try:
             with urlopen(f"http://127.0.0.1:{port}/health") as answer:
-                said: dict[str, object] = json.load(answer)
+                printed: dict[str, object] = json.load(answer)
         except URLError:
-            said = {}
-        if said.get("others") == others or time.monotonic() > until:
-            return said
+            printed = {}
+        if printed.get("others") == others or time.monotonic() > until:
+            return printed
         time.sleep(0.05)
 
 
@@ -122,11 +122,11 @@ def read_until(process: subprocess.Popen[str], pattern: str) -> str:
     for line in process.stderr:
         if re.search(pattern, line):
             return line
-    raise AssertionError(f"the program has ended without {pattern}")
+    raise AssertionError(f"the program exited without printing {pattern}")
 
 
 @pytest.mark.external
-@pytest.mark.skipif(shutil.which("openssl") is None, reason="openssl makes the cookie")
+@pytest.mark.skipif(shutil.which("openssl") is None, reason="openssl is needed for the cookie")
 def test_systemd_recipe_forms_a_two_node_cluster(tmp_path: Path) -> None:
     install, cookie, certificates = blocks("sh")
     (unit,) = blocks("ini")

@@ -25,7 +25,7 @@ from tests.docs.test_readme import BLOCKS, SESSIONS, TIMEOUT, Block
 
 PORTS = ["8080", "4101", "4102", "4103"]
 NEEDED = {"mesh-in-python.md": ("fastapi", "httpx", "mypy")}
-UNIMPORTANT = re.compile(r" +$|^mesh node: cannot connect to .*\n", re.MULTILINE)
+IGNORED_OUTPUT = re.compile(r" +$|^mesh node: cannot connect to .*\n", re.MULTILINE)
 
 
 class Shell:
@@ -37,7 +37,7 @@ class Shell:
             "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
             "HOME": str(directory),
         }
-        self.behind: list[subprocess.Popen[str]] = []
+        self.started: list[subprocess.Popen[str]] = []
 
     def start(self, line: str) -> subprocess.Popen[str]:
         return subprocess.Popen(
@@ -54,20 +54,20 @@ class Shell:
     def run(self, line: str) -> str:
         """Run a command and return its output, or "" for a background command."""
         program = self.start(line.removesuffix("&"))
-        self.behind.append(program)
+        self.started.append(program)
         if line.endswith("&"):
             return ""
         return program.communicate(timeout=TIMEOUT)[0]
 
     def close(self) -> None:
         """Kill all commands that are still running."""
-        for program in self.behind:
+        for program in self.started:
             try:
                 os.killpg(program.pid, signal.SIGKILL)
             except ProcessLookupError:
                 continue
             print("---", program.args, program.communicate()[0], sep="\n")
-        self.behind.clear()
+        self.started.clear()
 
 
 def as_pattern(text: str) -> str:
@@ -79,11 +79,11 @@ def play(shell: Shell, session: Block, here: Callable[[str], str]) -> None:
     commands = re.findall(r"^\$ (.*)\n((?:(?!\$ ).*\n)*)", session.text, re.MULTILINE)
     try:
         for command, shown in commands:
-            said = UNIMPORTANT.sub("", shell.run(here(command)))
-            if said and not said.endswith("\n"):
-                said += "\n"
-            assert re.fullmatch(as_pattern(here(shown)), said), (
-                f"{session.place}: {command}\n{said}"
+            printed = IGNORED_OUTPUT.sub("", shell.run(here(command)))
+            if printed and not printed.endswith("\n"):
+                printed += "\n"
+            assert re.fullmatch(as_pattern(here(shown)), printed), (
+                f"{session.place}: {command}\n{printed}"
             )
     finally:
         shell.close()

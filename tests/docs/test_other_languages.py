@@ -20,7 +20,7 @@ from tests.support import forking
 from tests.support.conda_forge import Missing
 
 GUIDE = [document for document in DOCUMENTS if document.parent.name == "guide"]
-PHRASE_BOOKS = [
+COMPARISON_TABLES = [
     (document, language)
     for document in GUIDE
     for language in LANGUAGES
@@ -52,15 +52,17 @@ def test_programs_print_the_documented_output(language: str, tmp_path: Path) -> 
                 after = next(later for later in blocks[at:] if later.language == "text")
                 shown[block.place] = after.text
     assert shown
-    said = outputs(language, list(texts.values()), tmp_path)
-    assert dict(zip(texts, said, strict=True)) == shown
+    printed = outputs(language, list(texts.values()), tmp_path)
+    assert dict(zip(texts, printed, strict=True)) == shown
 
 
 @pytest.mark.external
 @pytest.mark.parametrize(
-    ("document", "language"), PHRASE_BOOKS, ids=lambda each: getattr(each, "name", each)
+    ("document", "language"), COMPARISON_TABLES, ids=lambda each: getattr(each, "name", each)
 )
-def test_comparison_table_expressions_have_the_documented_results(document: Path, language: str, tmp_path: Path) -> None:
+def test_comparison_table_expressions_have_the_documented_results(
+    document: Path, language: str, tmp_path: Path
+) -> None:
     _, _, rest = document.read_text().partition(f"| {language.title()} | Mesh | Result |\n")
     table = rest.partition("\n\n")[0]
     rows = re.findall(r"^\| `(.*)` \| `(.*)` \| `(.*)` \|$", table, re.MULTILINE)
@@ -79,8 +81,8 @@ def test_comparison_table_expressions_have_the_documented_results(document: Path
     assert done.stdout.splitlines() == list(values), done.stderr
 
     lines = "\n".join(PRINTING[language] % each.replace("\\|", "|") for each in theirs)
-    (said,) = outputs(language, [lines], tmp_path)
-    assert [bare(line) for line in said.splitlines()] == [bare(value) for value in values]
+    (printed,) = outputs(language, [lines], tmp_path)
+    assert [bare(line) for line in printed.splitlines()] == [bare(value) for value in values]
 
 
 def bare(value: str) -> str:

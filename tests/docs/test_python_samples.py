@@ -19,7 +19,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.test_samples import SAMPLES, command, promised
+from tests.docs.test_samples import SAMPLES, command, documented_output
 from tests.support.free_ports import free_ports
 
 
@@ -54,7 +54,7 @@ def wait_for_listener(port: int, server: subprocess.Popen[str]) -> None:
 def test_walks_prints_the_documented_output() -> None:
     pytest.importorskip("numpy")
     done = run("python/walks.mpl")
-    assert (done.stdout, done.stderr) == (promised("python/walks.mpl")[0], "")
+    assert (done.stdout, done.stderr) == (documented_output("python/walks.mpl")[0], "")
 
 
 @pytest.mark.external
@@ -86,13 +86,13 @@ def test_digits_runs_on_three_nodes() -> None:
     first, second = (command("python/digits", port) for port in ports)
     with running(first), running(second):
         done = run("python/digits", own, *ports)
-    expected = promised("python/digits/main.mpl")[0]
+    expected = documented_output("python/digits/main.mpl")[0]
     for told, port in zip(("4301", "4302"), ports, strict=True):
         expected = expected.replace(told, port)
     assert (done.stdout, done.returncode) == (expected, 0)
 
 
-def ordered(port: int, item: str, count: int) -> tuple[int, object]:
+def post_order(port: int, item: str, count: int) -> tuple[int, object]:
     """Post an order and return the response's status and JSON body."""
     body = json.dumps({"item": item, "count": count}).encode()
     request = urllib.request.Request(
@@ -116,8 +116,8 @@ def test_shop_accepts_orders_until_stock_runs_out() -> None:
         line = [sys.executable, str(SAMPLES / "python/shop/shop.py"), *map(str, (port, own))]
         with running([*line, str(warehouse)]) as shop:
             wait_for_listener(port, shop)
-            assert ordered(port, "tea", 3) == (200, 7)
-            assert ordered(port, "tea", 10) == (409, {"detail": "there are only 7 of tea"})
+            assert post_order(port, "tea", 3) == (200, 7)
+            assert post_order(port, "tea", 10) == (409, {"detail": "there are only 7 of tea"})
             shop.send_signal(signal.SIGINT)
             assert shop.communicate(timeout=60) == ("", "")
             assert shop.returncode == 130

@@ -73,9 +73,11 @@ def programs(shown_by: str) -> list[tuple[Block, Block]]:
     for blocks in BLOCKS.values():
         for at, block in enumerate(blocks):
             if block.language == "mesh" and not block.name:
-                assert at + 1 < len(blocks), f"{block.place}: what does it print?"
+                assert at + 1 < len(blocks), f"{block.place}: missing output block"
                 output = blocks[at + 1]
-                assert output.language in ("text", "console"), f"{block.place}: what does it print?"
+                assert output.language in ("text", "console"), (
+                    f"{block.place}: missing output block"
+                )
                 if output.language == shown_by:
                     found.append((block, output))
     return found
@@ -86,7 +88,9 @@ def command(path: Path) -> list[str]:
 
 
 @pytest.mark.parametrize(("program", "output"), programs("text"), ids=lambda b: b.place)
-def test_program_prints_the_documented_output(program: Block, output: Block, tmp_path: Path) -> None:
+def test_program_prints_the_documented_output(
+    program: Block, output: Block, tmp_path: Path
+) -> None:
     path = tmp_path / "main.mpl"
     for block in BLOCKS[ROOT / program.place.partition(":")[0]]:
         if block.language == "python" and block.name:
@@ -116,7 +120,9 @@ def wrong_programs() -> list[tuple[Block, Block]]:
 
 
 @pytest.mark.parametrize(("program", "report"), wrong_programs(), ids=lambda b: b.place)
-def test_invalid_program_reports_the_documented_error(program: Block, report: Block, tmp_path: Path) -> None:
+def test_invalid_program_reports_the_documented_error(
+    program: Block, report: Block, tmp_path: Path
+) -> None:
     assert report.language == "text"
     (tmp_path / "main.mpl").write_text(program.text)
     done = forking.run(
@@ -133,16 +139,18 @@ def test_invalid_program_reports_the_documented_error(program: Block, report: Bl
 
 
 @pytest.mark.parametrize(("program", "session"), programs("console"), ids=lambda b: b.place)
-def test_server_sends_the_documented_responses(program: Block, session: Block, tmp_path: Path) -> None:
+def test_server_sends_the_documented_responses(
+    program: Block, session: Block, tmp_path: Path
+) -> None:
     path = tmp_path / "main.mpl"
     path.write_text(program.text.replace("8080", "0"))
     with killing_programs():
         port = Program(path).error(r"server listening on .*:(\d+)$").group(1)
-        said = ""
+        printed = ""
         for line in re.findall(r"^\$ .*\n", session.text, re.MULTILINE):
             answer = curl(shlex.split(line.replace("8080", port))[1:])
-            said += line + answer.rstrip("\n") + "\n"
-    assert said == session.text
+            printed += line + answer.rstrip("\n") + "\n"
+    assert printed == session.text
 
 
 def curl(words: list[str]) -> str:

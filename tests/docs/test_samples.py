@@ -19,7 +19,7 @@ def command(sample: str, *arguments: str) -> list[str]:
     return [sys.executable, "-m", "meshc", "run", str(SAMPLES / sample), "--", *arguments]
 
 
-def promised(sample: str) -> list[str]:
+def documented_output(sample: str) -> list[str]:
     """Return the expected outputs: the header comment's indented blocks, excluding commands."""
     blocks: list[list[str]] = [[]]
     for line in (SAMPLES / sample).read_text().splitlines():
@@ -41,7 +41,7 @@ def promised(sample: str) -> list[str]:
     ],
 )
 def test_local_sample_prints_the_documented_output(sample: str, runs: list[list[str]]) -> None:
-    outputs = promised(sample)
+    outputs = documented_output(sample)
     assert len(outputs) == len(runs)
     for arguments, output in zip(runs, outputs, strict=True):
         done = subprocess.run(
@@ -52,8 +52,8 @@ def test_local_sample_prints_the_documented_output(sample: str, runs: list[list[
 
 def test_cluster_samples_print_the_documented_output() -> None:
     worker_port, client_port = map(str, free_ports(2))
-    (worker_output,) = promised("cluster/worker.mpl")
-    (client_output,) = promised("cluster/client.mpl")
+    (worker_output,) = documented_output("cluster/worker.mpl")
+    (client_output,) = documented_output("cluster/client.mpl")
     worker = subprocess.Popen(
         command("cluster/worker.mpl", worker_port),
         stdout=subprocess.PIPE,

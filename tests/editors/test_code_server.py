@@ -36,7 +36,7 @@ def press(page: Page, key: str) -> None:
     """Send a key press to the focused element."""
     for kind in ("rawKeyDown", "keyUp"):
         codes = {"key": key, "code": key, "windowsVirtualKeyCode": KEYS[key]}
-        page.ask("Input.dispatchKeyEvent", type=kind, **codes)
+        page.command("Input.dispatchKeyEvent", type=kind, **codes)
 
 
 def install_extension(folder: Path) -> None:

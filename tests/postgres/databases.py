@@ -15,7 +15,7 @@ from typing import Any
 ROOT = Path(__file__).parents[2]
 
 # The time in seconds to wait for a server to accept connections.
-_PATIENCE = 60
+_CONNECT_TIMEOUT = 60
 
 _numbers = count(1)
 
@@ -60,14 +60,14 @@ def connect(url: str) -> Any:
     """Return a libpq connection, retrying while the server starts."""
     from psycopg import pq
 
-    until = time.monotonic() + _PATIENCE
+    until = time.monotonic() + _CONNECT_TIMEOUT
     while True:
         connection = pq.PGconn.connect(url.encode())
         if connection.status == pq.ConnStatus.OK:
             return connection
         message = connection.error_message.decode()
         if time.monotonic() > until:
-            raise Unavailable(f"no connection to {url}: {message}")
+            raise Unavailable(f"cannot connect to {url}: {message}")
         time.sleep(0.02)
 
 

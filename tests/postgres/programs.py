@@ -17,7 +17,7 @@ def find(user: str | None, spare: Path) -> Path:
     If `user` cannot read the project's copy, as in a checkout owned by root, install another copy
     under `spare`. Raises `Missing`.
     """
-    for folder in _of_the_machine():
+    for folder in _system_folders():
         if _works(folder, user):
             return folder
     installed = programs(["postgresql"], INSTALL_DIR / "postgres")
@@ -26,7 +26,7 @@ def find(user: str | None, spare: Path) -> Path:
     return installed
 
 
-def _of_the_machine() -> Iterator[Path]:
+def _system_folders() -> Iterator[Path]:
     found = shutil.which("postgres")
     if found is not None:
         yield Path(found).resolve().parent

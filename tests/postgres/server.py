@@ -24,10 +24,10 @@ from tests.support.certificates import TestAuthority
 from tests.support.conda_forge import Missing
 from tests.support.free_ports import free_ports
 
-_NOWHERE = subprocess.DEVNULL
+_DEVNULL = subprocess.DEVNULL
 
 # The interval in seconds between checks that the owning process is alive.
-_LOOK = 0.2
+_POLL_INTERVAL = 0.2
 
 # Tests do not need durability.
 _SETTINGS = {
@@ -80,7 +80,7 @@ def running(folder: Path) -> Iterator[str]:
     settings += [f"--ssl_cert_file={certificate}", f"--ssl_key_file={key}"]
     command = [programs / "postgres", "-D", data, "-p", str(port), *settings]
     with subprocess.Popen(
-        command, user=user, cwd=folder, stdout=_NOWHERE, stderr=_NOWHERE
+        command, user=user, cwd=folder, stdout=_DEVNULL, stderr=_DEVNULL
     ) as server:
         try:
             yield f"postgres://mesh@127.0.0.1:{port}/postgres?sslmode=disable"
@@ -106,7 +106,7 @@ def main(process: int) -> None:
         with running(folder) as url:
             print(url, flush=True)
             while _alive(process):
-                time.sleep(_LOOK)
+                time.sleep(_POLL_INTERVAL)
     except Missing as missing:
         print(f"missing: {missing}", flush=True)
     finally:

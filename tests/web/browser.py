@@ -17,19 +17,19 @@ from typing import Any
 import pytest
 from websockets.sync.client import ClientConnection, connect
 
-PATIENCE = 40.0
+TIMEOUT = 40.0
 """The timeout in seconds for every wait. A passing test never reaches it."""
 
 NAMES = ("chromium", "chromium-browser", "google-chrome", "chrome")
 
-QUIET = (
+FLAGS = (
     *("--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-sync"),
     *("--disable-background-networking", "--disable-component-update", "--disable-dev-shm-usage"),
 )
 
 # A promise that resolves when a condition is true. The condition is evaluated again after every DOM
 # mutation and resize.
-WAITING = """new Promise(resolve => {
+WAIT_SCRIPT = """new Promise(resolve => {
   const look = () => { if (%s) { observer.disconnect(); resolve(true) } }
   const observer = new MutationObserver(look)
   observer.observe(document, {subtree: true, childList: true, characterData: true, \
@@ -44,16 +44,16 @@ class Page:
 
     def __init__(self, browser: Browser, url: str) -> None:
         self._browser = browser
-        target = browser.ask("Target.createTarget", url="about:blank", newWindow=True)
-        attached = browser.ask("Target.attachToTarget", flatten=True, **target)
+        target = browser.command("Target.createTarget", url="about:blank", newWindow=True)
+        attached = browser.command("Target.attachToTarget", flatten=True, **target)
         self._session: str = attached["sessionId"]
-        self.ask("Page.enable")
-        self.ask("Page.navigate", url=url)
+        self.command("Page.enable")
+        self.command("Page.navigate", url=url)
         self.loaded()
 
-    def ask(self, method: str, **parameters: Any) -> Any:
+    def command(self, method: str, **parameters: Any) -> Any:
         """Send a DevTools command to this tab and return its result."""
-        return self._browser.ask(method, self._session, **parameters)
+        return self._browser.command(method, self._session, **parameters)
 
     def loaded(self) -> None:
         """Wait for the next page load event."""
@@ -67,36 +67,36 @@ class Page:
 
     def reload(self) -> None:
         """Reload the page and wait until it has loaded."""
-        self.ask("Page.reload")
+        self.command("Page.reload")
         self.loaded()
 
     def value(self, script: str) -> Any:
         """Evaluate JavaScript and return its value, awaiting it if it is a promise."""
-        answer = self.ask(
+        response = self.command(
             "Runtime.evaluate", expression=script, awaitPromise=True, returnByValue=True
         )
-        assert "exceptionDetails" not in answer, answer["exceptionDetails"]
-        return answer["result"].get("value")
+        assert "exceptionDetails" not in response, response["exceptionDetails"]
+        return response["result"].get("value")
 
     def wait(self, condition: str) -> None:
         """Wait until a JavaScript condition is true in the page."""
         try:
-            self.value(WAITING % condition)
+            self.value(WAIT_SCRIPT % condition)
         except TimeoutError:
-            raise AssertionError(f"it never came to: {condition}") from None
+            raise AssertionError(f"timed out waiting for: {condition}") from None
 
     def type(self, selector: str, text: str) -> None:
         """Type `text` into a field and press Enter."""
         self.value(f"document.querySelector({json.dumps(selector)}).focus()")
-        self.ask("Input.insertText", text=text)
+        self.command("Input.insertText", text=text)
         key = {"key": "Enter", "code": "Enter", "windowsVirtualKeyCode": 13, "text": "\r"}
         for kind in ("keyDown", "keyUp"):
-            self.ask("Input.dispatchKeyEvent", type=kind, **key)
+            self.command("Input.dispatchKeyEvent", type=kind, **key)
 
     def resize(self, width: int, height: int) -> None:
         """Emulate a mobile screen of the given size."""
         size = {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": True}
-        self.ask("Emulation.setDeviceMetricsOverride", **size)
+        self.command("Emulation.setDeviceMetricsOverride", **size)
 
 
 class Browser:
@@ -111,7 +111,7 @@ class Browser:
         """Open `url` in a new tab and wait until it has loaded."""
         return Page(self, url)
 
-    def ask(self, method: str, session: str = "", **parameters: Any) -> Any:
+    def command(self, method: str, session: str = "", **parameters: Any) -> Any:
         """Send a DevTools command and return its result."""
         number = next(self._numbers)
         command = {"id": number, "method": method, "params": parameters}
@@ -133,21 +133,21 @@ class Browser:
             self._events.append(self._next())
 
     def _next(self) -> dict[str, Any]:
-        message: dict[str, Any] = json.loads(self._connection.recv(PATIENCE))
+        message: dict[str, Any] = json.loads(self._connection.recv(TIMEOUT))
         return message
 
 
-def address_of(process: subprocess.Popen[str]) -> str:
+def devtools_url(process: subprocess.Popen[str]) -> str:
     """Return the DevTools URL that a starting browser prints to stderr."""
     assert process.stderr is not None
-    said = ""
+    output = ""
     for line in process.stderr:
-        said += line
+        output += line
         if found := re.match("DevTools listening on (.+)", line):
             # Drain the remaining output, so that a full pipe cannot block the browser.
             threading.Thread(target=process.stderr.read, daemon=True).start()
             return found[1]
-    raise AssertionError(f"the browser does not start:\n{said}")
+    raise AssertionError(f"the browser failed to start:\n{output}")
 
 
 @contextmanager
@@ -155,22 +155,22 @@ def running_browser() -> Iterator[Browser]:
     """Run a browser with an empty profile. Skip the test if no browser is installed."""
     program = next(filter(None, map(shutil.which, NAMES)), None)
     if program is None:
-        pytest.skip(f"no browser on the path: none of {', '.join(NAMES)}")
+        pytest.skip(f"no browser on PATH; tried {', '.join(NAMES)}")
     # Chromium's sandbox does not work as root.
     sandbox = ["--no-sandbox"] if hasattr(os, "geteuid") and os.geteuid() == 0 else []
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as profile:
         process = subprocess.Popen(
-            [program, *QUIET, *sandbox, "--remote-debugging-port=0", f"--user-data-dir={profile}"],
+            [program, *FLAGS, *sandbox, "--remote-debugging-port=0", f"--user-data-dir={profile}"],
             stdout=subprocess.DEVNULL,
             stderr=subprocess.PIPE,
             text=True,
         )
         try:
-            with connect(address_of(process), max_size=None, compression=None) as connection:
+            with connect(devtools_url(process), max_size=None, compression=None) as connection:
                 browser = Browser(connection)
                 yield browser
-                browser.ask("Browser.close")
-            process.wait(PATIENCE)
+                browser.command("Browser.close")
+            process.wait(TIMEOUT)
         finally:
             process.kill()
             process.wait()

@@ -9,12 +9,12 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-from tests.web.http_client import SECONDS, Client
+from tests.web.http_client import TIMEOUT, Client
 
 Route = tuple[str, str]
 """An HTTP method and a path pattern."""
 
-Said = tuple[int, Any]
+JsonResponse = tuple[int, Any]
 """A status code and the decoded JSON body, or None for an empty body."""
 
 
@@ -27,46 +27,46 @@ class Api:
     def __init__(self, port: int, fields: dict[str, str] | None = None) -> None:
         self.port = port
         self.fields = fields or {}
-        self.asked: list[tuple[str, str]] = []
+        self.requested: list[tuple[str, str]] = []
 
-    def with_field(self, name: str, value: str) -> Api:
+    def with_header(self, name: str, value: str) -> Api:
         """Return a client that sends an additional header and shares this one's request log."""
         other = Api(self.port, self.fields | {name: value})
-        other.asked = self.asked
+        other.requested = self.requested
         return other
 
-    def unasked(self, routes: set[Route]) -> set[Route]:
+    def uncovered(self, routes: set[Route]) -> set[Route]:
         """Return the routes that no request has matched."""
         return {
             (method, pattern)
             for method, pattern in routes
             if not any(
-                asked == method and re.fullmatch(re.sub(":[a-z_]+", "[^/]+", pattern), path)
-                for asked, path in self.asked
+                sent == method and re.fullmatch(re.sub(":[a-z_]+", "[^/]+", pattern), path)
+                for sent, path in self.requested
             )
         }
 
-    def get(self, target: str) -> Said:
-        return self.ask("GET", target)
+    def get(self, target: str) -> JsonResponse:
+        return self.request("GET", target)
 
-    def post(self, target: str, content: Any) -> Said:
-        return self.ask("POST", target, content)
+    def post(self, target: str, content: Any) -> JsonResponse:
+        return self.request("POST", target, content)
 
-    def put(self, target: str, content: Any = None) -> Said:
-        return self.ask("PUT", target, content)
+    def put(self, target: str, content: Any = None) -> JsonResponse:
+        return self.request("PUT", target, content)
 
-    def delete(self, target: str) -> Said:
-        return self.ask("DELETE", target)
+    def delete(self, target: str) -> JsonResponse:
+        return self.request("DELETE", target)
 
-    def ask(self, method: str, target: str, content: Any = None) -> Said:
-        self.asked.append((method, target.partition("?")[0]))
+    def request(self, method: str, target: str, content: Any = None) -> JsonResponse:
+        self.requested.append((method, target.partition("?")[0]))
         body = "" if content is None else json.dumps(content)
-        ask = self._by_curl if shutil.which("curl") else self._by_socket
-        status, text = ask(method, target, body)
+        send = self._by_curl if shutil.which("curl") else self._by_socket
+        status, text = send(method, target, body)
         return status, json.loads(text) if text else None
 
     def _by_curl(self, method: str, target: str, body: str) -> tuple[int, str]:
-        command = ["curl", "--silent", "--show-error", "--max-time", str(SECONDS)]
+        command = ["curl", "--silent", "--show-error", "--max-time", str(TIMEOUT)]
         command += ["--request", method, "--write-out", "\n%{http_code}"]
         for name, value in self.fields.items():
             command += ["--header", f"{name}: {value}"]
@@ -81,8 +81,8 @@ class Api:
     def _by_socket(self, method: str, target: str, body: str) -> tuple[int, str]:
         fields = "".join(f"{name}: {value}\r\n" for name, value in self.fields.items())
         with Client(self.port) as client:
-            answer = client.ask(target, method=method, body=body.encode(), fields=fields)
-        return answer.status, answer.body
+            response = client.request(target, method=method, body=body.encode(), fields=fields)
+        return response.status, response.body
 
 
 def routes(project: Path) -> set[Route]:

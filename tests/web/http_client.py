@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from tests.cluster.mesh_programs import Program
 
-SECONDS = 30.0
+TIMEOUT = 30.0
 """The socket timeout in seconds."""
 
 
@@ -20,7 +20,7 @@ def port_of(program: Program) -> int:
 
 
 @dataclass
-class Answer:
+class Response:
     """An HTTP response. `fields` holds the headers by lowercase name."""
 
     status: int
@@ -32,7 +32,7 @@ class Client:
     """A connection to a local server. It uses TLS if `context` is given."""
 
     def __init__(self, port: int, context: ssl.SSLContext | None = None) -> None:
-        self.socket = socket.create_connection(("127.0.0.1", port), SECONDS)
+        self.socket = socket.create_connection(("127.0.0.1", port), TIMEOUT)
         if context is not None:
             self.socket = context.wrap_socket(self.socket, server_hostname="localhost")
         self._rest = b""
@@ -52,14 +52,14 @@ class Client:
         """Shut down the sending side of the connection."""
         self.socket.shutdown(socket.SHUT_WR)
 
-    def rest(self) -> bytes:
+    def read_to_end(self) -> bytes:
         """Read until the server closes the connection, and return the remaining bytes."""
         while data := self.socket.recv(65536):
             self._rest += data
         rest, self._rest = self._rest, b""
         return rest
 
-    def head(self) -> tuple[int, dict[str, str]]:
+    def read_head(self) -> tuple[int, dict[str, str]]:
         """Return the status and the headers of the next response.
 
         Every response except `100 Continue` must have a `Date` header. Its value varies, so it is
@@ -67,7 +67,7 @@ class Client:
         """
         while b"\r\n\r\n" not in self._rest:
             data = self.socket.recv(65536)
-            assert data, f"the connection ended after {self._rest!r}"
+            assert data, f"the connection closed after {self._rest!r}"
             self._rest += data
         head, _, self._rest = self._rest.partition(b"\r\n\r\n")
         first, *lines = head.decode().split("\r\n")
@@ -81,28 +81,28 @@ class Client:
         assert status == 100 or re.fullmatch(r"\w{3}, \d\d \w{3} \d{4} [\d:]{8} GMT", date), lines
         return status, by_name
 
-    def take(self, size: int) -> bytes:
+    def read_exactly(self, size: int) -> bytes:
         """Read exactly `size` bytes."""
         while len(self._rest) < size:
             data = self.socket.recv(1 << 20)
-            assert data, f"the connection ended after {self._rest!r}"
+            assert data, f"the connection closed after {self._rest!r}"
             self._rest += data
         taken, self._rest = self._rest[:size], self._rest[size:]
         return taken
 
-    def answer(self, *, bodiless: bool = False) -> Answer:
+    def read_response(self, *, bodiless: bool = False) -> Response:
         """Read the next response."""
-        status, fields = self.head()
+        status, fields = self.read_head()
         length = 0 if bodiless else int(fields.get("content-length", 0))
-        body = self.take(length)
-        return Answer(status, fields, body.decode())
+        body = self.read_exactly(length)
+        return Response(status, fields, body.decode())
 
-    def ask(
+    def request(
         self, target: str, *, method: str = "GET", body: bytes = b"", fields: str = ""
-    ) -> Answer:
+    ) -> Response:
         """Send a request and return its response."""
         self.send(request(target, method=method, body=body, fields=fields))
-        return self.answer(bodiless=method == "HEAD")
+        return self.read_response(bodiless=method == "HEAD")
 
 
 def request(target: str, *, method: str = "GET", body: bytes = b"", fields: str = "") -> bytes:
@@ -111,7 +111,7 @@ def request(target: str, *, method: str = "GET", body: bytes = b"", fields: str 
     return f"{method} {target} HTTP/1.1\r\nHost: x\r\n{length}{fields}\r\n".encode() + body
 
 
-def answers(data: bytes) -> list[tuple[int, str]]:
+def parse_responses(data: bytes) -> list[tuple[int, str]]:
     """Parse consecutive responses and return the status and body of each."""
     found = []
     while data:

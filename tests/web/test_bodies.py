@@ -39,18 +39,18 @@ def described(name: str, filename: str, content_type: str, body: bytes) -> str:
 def test_bytes_round_trip(port: int) -> None:
     with Client(port) as client:
         client.send(request("/bytes", method="POST", body=BINARY))
-        assert client.head()[1]["content-type"] == "application/octet-stream"
-        assert client.take(len(BINARY)) == BINARY
+        assert client.read_head()[1]["content-type"] == "application/octet-stream"
+        assert client.read_exactly(len(BINARY)) == BINARY
         client.send(request("/stream", method="POST", body=b"\xff\0"))
-        assert client.head()[1]["content-type"] == "application/octet-stream"
-        assert client.take(12) == b"2\r\n\xff\0\r\n0\r\n\r\n"
+        assert client.read_head()[1]["content-type"] == "application/octet-stream"
+        assert client.read_exactly(12) == b"2\r\n\xff\0\r\n0\r\n\r\n"
 
 
 def test_compression_keeps_the_default_content_type(port: int) -> None:
     with Client(port) as client:
         gzip = "Accept-Encoding: gzip\r\n"
         client.send(request("/text", method="POST", body=b"1" * 2000, fields=gzip))
-        fields = client.head()[1]
+        fields = client.read_head()[1]
     assert fields["content-encoding"] == "gzip"
     assert fields["content-type"] == "application/json; charset=utf-8"
 
@@ -66,26 +66,28 @@ def test_compression_keeps_the_default_content_type(port: int) -> None:
         (request("/cookie", fields="Cookie: a=%ED%A0%80\r\n"), "a cookie"),
     ],
 )
-def test_text_accessors_respond_with_400_for_invalid_utf8(port: int, data: bytes, what: str) -> None:
+def test_text_accessors_respond_with_400_for_invalid_utf8(
+    port: int, data: bytes, what: str
+) -> None:
     with Client(port) as client:
         client.send(data)
-        answer = client.answer()
-        assert (answer.status, answer.body) == (400, f"Bad Request: {what} is not valid UTF-8")
-        assert answer.fields["x-status"] == "400"
-        assert client.ask("/header").body == "None"
+        response = client.read_response()
+        assert (response.status, response.body) == (400, f"Bad Request: {what} is not valid UTF-8")
+        assert response.fields["x-status"] == "400"
+        assert client.request("/header").body == "None"
 
 
 @pytest.mark.parametrize("target", [b"/\xff", b"/header?a=\xff"])
 def test_target_with_invalid_utf8_is_rejected(port: int, target: bytes) -> None:
     with Client(port) as client:
         client.send(b"GET %b HTTP/1.1\r\nHost: x\r\n\r\n" % target)
-        assert client.answer().status == 400
+        assert client.read_response().status == 400
 
 
 def test_invalid_utf8_that_the_handler_does_not_read_is_harmless(port: int) -> None:
     with Client(port) as client:
         client.send(b"GET /cookie HTTP/1.1\r\nHost: x\r\nB: \xff\r\nCookie: b=\xff; a=1\r\n\r\n")
-        assert client.answer().body == "Some(1)"
+        assert client.read_response().body == "Some(1)"
 
 
 @pytest.mark.parametrize(
@@ -105,24 +107,27 @@ def test_middleware_sees_what_the_client_receives(
     port: int, target: str, fields: str, status: int
 ) -> None:
     with Client(port) as client:
-        answer = client.ask(target, fields=fields)
-    assert answer.status == int(answer.fields["x-status"]) == status
-    assert answer.fields["x-field"] == str(status)
-    content_type = answer.fields.get("content-type")
-    assert answer.fields["x-type"] == (f"Some({content_type})" if content_type else "None")
+        response = client.request(target, fields=fields)
+    assert response.status == int(response.fields["x-status"]) == status
+    assert response.fields["x-field"] == str(status)
+    content_type = response.fields.get("content-type")
+    assert response.fields["x-type"] == (f"Some({content_type})" if content_type else "None")
 
 
 def test_headers_from_middleware_reach_a_websocket_client(port: int) -> None:
     with Client(port) as client:
         client.send(handshake("/live"))
-        status, fields = client.head()
+        status, fields = client.read_head()
     assert (status, fields["x-status"]) == (101, "101")
 
 
 def test_middleware_reads_the_body_unless_it_is_a_file(port: int) -> None:
     with Client(port) as client:
-        assert client.ask("/text", method="POST", body="ü".encode()).fields["x-length"] == "2"
-        assert client.ask("/files/form.html").fields["x-length"] == "the body is a file or a stream"
+        assert client.request("/text", method="POST", body="ü".encode()).fields["x-length"] == "2"
+        assert (
+            client.request("/files/form.html").fields["x-length"]
+            == "the body is a file or a stream"
+        )
 
 
 @pytest.mark.parametrize("target", ["/parts", "/upload"])
@@ -133,13 +138,15 @@ def test_multipart_form_is_parsed(port: int, target: str) -> None:
         b"Content-Type: image/png\r\n\r\n%b\r\n--x--\r\n" % BINARY
     )
     with Client(port) as client:
-        assert client.ask(target, method="POST", body=body, fields=MULTIPART).body.split("\n") == [
+        assert client.request(target, method="POST", body=body, fields=MULTIPART).body.split(
+            "\n"
+        ) == [
             described("a", "None", "text/plain", b"1"),
             described("f", "Some(a.png)", "image/png", BINARY),
         ]
-        form = client.ask("/form", method="POST", body=body, fields=MULTIPART)
+        form = client.request("/form", method="POST", body=body, fields=MULTIPART)
         assert json.loads(form.body) == {"a": "1"}
-        assert client.ask(target, method="POST", body=body[:-9], fields=MULTIPART).status == 400
+        assert client.request(target, method="POST", body=body[:-9], fields=MULTIPART).status == 400
 
 
 @pytest.mark.external
@@ -148,8 +155,8 @@ def test_form_submitted_by_a_browser_is_parsed(port: int, tmp_path: Path) -> Non
     photo.write_bytes(BINARY)
     with running_browser() as browser:
         page = browser.open(f"http://localhost:{port}/files/form.html")
-        field = page.ask("Runtime.evaluate", expression="photo")["result"]["objectId"]
-        page.ask("DOM.setFileInputFiles", files=[str(photo)], objectId=field)
+        field = page.command("Runtime.evaluate", expression="photo")["result"]["objectId"]
+        page.command("DOM.setFileInputFiles", files=[str(photo)], objectId=field)
         page.type("#text", "Tee & 茶")
         page.wait_for_path("/parts")
         assert page.value("document.body.textContent").split("\n") == [

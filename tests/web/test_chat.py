@@ -43,7 +43,9 @@ def browser() -> Iterator[Browser]:
 
 
 @pytest.mark.external
-def test_browsers_on_two_nodes_chat_and_survive_a_node_failure(browser: Browser, nodes: list[tuple[Program, int]]) -> None:
+def test_browsers_on_two_nodes_chat_and_survive_a_node_failure(
+    browser: Browser, nodes: list[tuple[Program, int]]
+) -> None:
     (first, here), (_, there) = nodes
     ada = browser.open(f"http://localhost:{here}/?room=garden")
     grace = browser.open(f"http://localhost:{there}/?room=garden")
@@ -81,22 +83,24 @@ class Guest(Peer):
     def __init__(self, port: int) -> None:
         super().__init__(port, "/live")
 
-    def ask(self, tag: str, *fields: str) -> None:
-        self.say(json.dumps({"tag": tag, "fields": fields}))
+    def send_command(self, tag: str, *fields: str) -> None:
+        self.send_text(json.dumps({"tag": tag, "fields": fields}))
 
-    def news(self, key: str) -> list[object]:
+    def next_update(self, key: str) -> list[object]:
         """Return the value of `key` from the next update in which it is not empty."""
         while True:
-            if found := json.loads(self.heard()).get(key):
+            if found := json.loads(self.receive_text()).get(key):
                 return list(found)
 
 
-def test_invalid_and_hostile_messages_do_not_disturb_the_room(nodes: list[tuple[Program, int]]) -> None:
+def test_invalid_and_hostile_messages_do_not_disturb_the_room(
+    nodes: list[tuple[Program, int]],
+) -> None:
     here, there = (port for _, port in nodes)
     with Guest(here) as ada:
-        ada.ask("Enter", "garden", "Ada")
-        assert ada.news("people") == ["Ada"]
-        for said in (
+        ada.send_command("Enter", "garden", "Ada")
+        assert ada.next_update("people") == ["Ada"]
+        for message in (
             *("", "{}", "[" * 100_000, '{"tag": "Say", "fields": [7]}'),
             *(
                 json.dumps({"tag": "Enter", "fields": fields})
@@ -105,26 +109,26 @@ def test_invalid_and_hostile_messages_do_not_disturb_the_room(nodes: list[tuple[
             json.dumps({"tag": "Say", "fields": ["x" * 2001]}),
         ):
             with Guest(there) as other:
-                other.say(said)
-                assert other.closed() == b"\x03\xe8"
+                other.send_text(message)
+                assert other.wait_for_close() == b"\x03\xe8"
         with Guest(there) as other:
-            other.ask("Say", "from outside")
-            other.ask("Enter", "garden", "Eve")
-            assert ada.news("people") == ["Ada", "Eve"]
-            other.ask("Say", "a\0b")
-            other.ask("Say", "'); DROP TABLE lines; --")
-            (line,) = ada.news("lines")
+            other.send_command("Say", "from outside")
+            other.send_command("Enter", "garden", "Eve")
+            assert ada.next_update("people") == ["Ada", "Eve"]
+            other.send_command("Say", "a\0b")
+            other.send_command("Say", "'); DROP TABLE lines; --")
+            (line,) = ada.next_update("lines")
             assert isinstance(line, dict)
             assert (line["name"], line["text"]) == ("Eve", "'); DROP TABLE lines; --")
-        assert ada.news("people") == ["Ada"]
+        assert ada.next_update("people") == ["Ada"]
 
 
 def test_restarted_node_rejoins_the_cluster(nodes: list[tuple[Program, int]]) -> None:
     (first, _), (_, there) = nodes
     first.kill()
     with Guest(there) as grace:
-        grace.ask("Enter", "garden", "Grace")
-        assert grace.news("people") == ["Grace"]
+        grace.send_command("Enter", "garden", "Grace")
+        assert grace.next_update("people") == ["Grace"]
         here = port_of(Program(first.path))
         # The node may start its own hall before it rejoins. The duplicate exits when the nodes
         # connect, so retry.
@@ -135,7 +139,7 @@ def test_restarted_node_rejoins_the_cluster(nodes: list[tuple[Program, int]]) ->
                 Guest(here) as ada,
                 Guest(there) as alan,
             ):
-                ada.ask("Enter", "garden", "Ada")
-                alan.ask("Enter", "garden", "Alan")
+                ada.send_command("Enter", "garden", "Ada")
+                alan.send_command("Enter", "garden", "Alan")
                 while not met:
-                    met = {"Ada", "Alan"} <= set(map(str, ada.news("people")))
+                    met = {"Ada", "Alan"} <= set(map(str, ada.next_update("people")))

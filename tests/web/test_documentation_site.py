@@ -114,7 +114,7 @@ def test_search_works_from_a_file_url(site: Path) -> None:
     with running_browser() as browser:
         page = browser.open((site / "how-to" / "web.html").as_uri())
         page.value("document.querySelector('header input').focus()")
-        page.ask("Input.insertText", text="xyzzy")
+        page.command("Input.insertText", text="xyzzy")
         page.wait("found.textContent.startsWith('No results')")
         page.value("field.value = ''")
         page.type("header input", "frequencies")

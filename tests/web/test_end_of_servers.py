@@ -41,17 +41,17 @@ def test_in_flight_requests_complete_on_shutdown(start: Callable[[str], Program]
     program = start(SERVER)
     port = port_of(program)
     with Client(port) as idle, Client(port) as busy:
-        assert idle.ask("/").body == "quick"
+        assert idle.request("/").body == "quick"
         busy.send(request("/slow"))
         program.expect("asked")
         program.process.send_signal(signal.SIGTERM)
-        assert idle.rest() == b""
+        assert idle.read_to_end() == b""
         with pytest.raises(OSError):
             Client(port)
         program.write("go on")
-        answer = busy.answer()
-        assert (answer.body, answer.fields["connection"]) == ("finished", "close")
-        assert busy.rest() == b""
+        response = busy.read_response()
+        assert (response.body, response.fields["connection"]) == ("finished", "close")
+        assert busy.read_to_end() == b""
     assert program.end() == (143, [], f"[mesh-rt] HTTP server listening on [::]:{port}\n")
 
 
@@ -63,9 +63,9 @@ def test_websocket_clients_receive_1001_on_shutdown(start: Callable[[str], Progr
         "end\n"
     )
     with Peer(port_of(program)) as peer:
-        assert peer.heard() == "hi"
+        assert peer.receive_text() == "hi"
         program.process.send_signal(signal.SIGTERM)
-        assert peer.closed() == b"\x03\xe9"
+        assert peer.wait_for_close() == b"\x03\xe9"
     assert program.end()[0] == 143
 
 
@@ -99,22 +99,24 @@ def test_running_websocket_handler_completes_on_shutdown(
     program = start(TALKING.replace("MAIN", main))
     port = port_of(program)
     with Peer(port) as idle, Peer(port) as busy:
-        busy.say("first")
+        busy.send_text("first")
         program.expect("first")
-        busy.say("second")
+        busy.send_text("second")
         program.process.send_signal(signal.SIGTERM)
-        assert idle.closed() == b"\x03\xe9"
+        assert idle.wait_for_close() == b"\x03\xe9"
         program.expect("left 1001")
         with pytest.raises(OSError):
             Peer(port)
         program.write("go on")
-        assert busy.heard() == "finished"
-        assert busy.closed() == b"\x03\xe9"
+        assert busy.receive_text() == "finished"
+        assert busy.wait_for_close() == b"\x03\xe9"
     status, lines, _ = program.end()
     assert (status, lines) == (143, ["left 1001"])
 
 
-def test_running_websocket_client_handler_completes_on_shutdown(start: Callable[[str], Program]) -> None:
+def test_running_websocket_client_handler_completes_on_shutdown(
+    start: Callable[[str], Program],
+) -> None:
     serve = 'Ws.serve(fn conn -> Ws.send(conn, "hello") end, heard, left, 0)'
     server = start(TALKING.replace("MAIN", serve))
     connect = f'Ws.connect("ws://localhost:{port_of(server)}", heard, left)'

@@ -28,7 +28,7 @@ from tests.cluster.mesh_programs import Program, killing_programs
 from tests.postgres.psql import psql
 from tests.support import forking
 from tests.web.curl import Api, routes
-from tests.web.http_client import SECONDS, Client
+from tests.web.http_client import TIMEOUT, Client
 from tests.web.websocket_client import Peer
 
 PROJECT = Path(__file__).parent / "programs" / "lookout"
@@ -55,12 +55,12 @@ class Lookout:
         assert self.api.post("/api/v1/users", account)[0] == 201
         status, session = self.api.post("/api/v1/sessions", account)
         assert (status, session["user"]["name"]) == (201, name)
-        return self.api.with_field("Authorization", f"Bearer {session['token']}")
+        return self.api.with_header("Authorization", f"Bearer {session['token']}")
 
     def rows(self, sql: str) -> list[list[str]]:
         return psql(self.database, sql)
 
-    def written(self, count: int) -> None:
+    def wait_for_events(self, count: int) -> None:
         """Wait until `count` events have been written to the database."""
         while (writer := self.api.get("/health")[1]["writer"])["written"] < count:
             assert writer["failures"] == 0, writer
@@ -69,12 +69,12 @@ class Lookout:
 @contextmanager
 def webhook() -> Iterator[tuple[str, Queue[Any]]]:
     """Run a webhook receiver, and yield its URL and a queue of the received requests."""
-    told: Queue[Any] = Queue()
+    received: Queue[Any] = Queue()
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_POST(self) -> None:
             text = self.rfile.read(int(self.headers["Content-Length"]))
-            told.put((self.path, self.headers["X-Lookout-Event"], json.loads(text)))
+            received.put((self.path, self.headers["X-Lookout-Event"], json.loads(text)))
             self.send_response(204)
             self.end_headers()
 
@@ -83,7 +83,7 @@ def webhook() -> Iterator[tuple[str, Queue[Any]]]:
 
     with http.server.HTTPServer(("127.0.0.1", 0), Handler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}/hook", told
+        yield f"http://127.0.0.1:{server.server_port}/hook", received
         server.shutdown()
 
 
@@ -98,8 +98,8 @@ def meshc(*arguments: object, **environment: str) -> str:
 @contextmanager
 def running(path: Path, url: str) -> Iterator[Lookout]:
     """Migrate the database and run the service."""
-    said = meshc("migrate", PROJECT, DATABASE_URL=url)
-    assert said.endswith("Applied 7 migration(s)\n")
+    output = meshc("migrate", PROJECT, DATABASE_URL=url)
+    assert output.endswith("Applied 7 migration(s)\n")
     settings = {"PORT": "0", "STREAM_PORT": "0", "FLUSH_MS": "20", "ALERT_MS": "100"}
     with killing_programs():
         yield Lookout(Program(path, DATABASE_URL=url, **settings), url)
@@ -125,31 +125,31 @@ def test_team_workflow_covers_every_route(lookout: Lookout) -> None:
     ada, bob, eve = (
         lookout.member(f"{name}@x.org", name.title()) for name in ("ada", "bob", "eve")
     )
-    team = found_a_team(ada, bob)
-    project, key = open_a_project(ada, bob, eve, team)
+    team = create_team(ada, bob)
+    project, key = create_project(ada, bob, eve, team)
     token = ada.fields["Authorization"].removeprefix("Bearer ")
     with (
         Peer(lookout.streams, f"/stream/{project}?token={token}") as stream,
-        webhook() as (url, told),
+        webhook() as (url, received),
     ):
-        assert json.loads(stream.heard()) == {"kind": "hello", "project_id": project}
-        talk_and_narrow(lookout, bob, project, stream)
-        app = lookout.api.with_field("X-Lookout-Key", key)
+        assert json.loads(stream.receive_text()) == {"kind": "hello", "project_id": project}
+        chat_and_filter(lookout, bob, project, stream)
+        app = lookout.api.with_header("X-Lookout-Key", key)
         issue = report_errors(lookout, app, stream)
-        settle_the_issue(ada, bob, project, issue, stream)
+        resolve_issue(ada, bob, project, issue, stream)
         assert app.post("/api/v1/ingest/events", report('Payment 3 of "Al" failed'))[0] == 202
-        assert json.loads(stream.heard())["count"] == 4
+        assert json.loads(stream.receive_text())["count"] == 4
         assert ada.get(f"/api/v1/issues/{issue}")[1]["issue"]["status"] == "regressed"
-        lookout.written(5)
-        look_at_the_dashboard(bob, project)
-        be_alerted(lookout, ada, project, url, told, stream)
+        lookout.wait_for_events(5)
+        check_dashboard(bob, project)
+        check_alerts(lookout, ada, project, url, received, stream)
     leave(lookout, ada, bob, team, project)
     known = routes(PROJECT)
-    assert (len(known), ada.unasked(known)) == (37, set())
-    end(lookout)
+    assert (len(known), ada.uncovered(known)) == (37, set())
+    stop(lookout)
 
 
-def end(lookout: Lookout) -> None:
+def stop(lookout: Lookout) -> None:
     """Send SIGTERM, and check that the service exits and has logged no errors."""
     status, _, errors = lookout.program.end(signal.SIGTERM)
     assert (status, errors.splitlines()[2:]) == (128 + signal.SIGTERM, [])
@@ -166,7 +166,7 @@ def test_no_events_are_lost_under_concurrent_load(built_lookout: Lookout) -> Non
     def report_all(client: int) -> Counter[int]:
         with Client(built_lookout.port) as connection:
             return Counter(
-                connection.ask(
+                connection.request(
                     "/api/v1/ingest/events",
                     method="POST",
                     body=json.dumps(report(f"{client} and {number}", group=str(client))).encode(),
@@ -177,14 +177,14 @@ def test_no_events_are_lost_under_concurrent_load(built_lookout: Lookout) -> Non
 
     with ThreadPoolExecutor(clients) as pool:
         assert sum(pool.map(report_all, range(clients)), Counter()) == {202: clients * each}
-    built_lookout.written(clients * each)
+    built_lookout.wait_for_events(clients * each)
     assert built_lookout.rows("SELECT count(*), sum(event_count) FROM issues") == [["25", "500"]]
     sql = "SELECT count(DISTINCT id), count(DISTINCT issue_id) FROM events"
     assert built_lookout.rows(sql) == [["500", "25"]]
-    end(built_lookout)
+    stop(built_lookout)
 
 
-def found_a_team(ada: Api, bob: Api) -> str:
+def create_team(ada: Api, bob: Api) -> str:
     """Create a team owned by Ada, add Bob, and return the team's id."""
     assert ada.get("/api/v1/me")[1]["email"] == "ada@x.org"
     status, team = ada.post("/api/v1/teams", {"slug": "shop", "name": "The shop"})
@@ -211,7 +211,7 @@ def found_a_team(ada: Api, bob: Api) -> str:
     return str(team["id"])
 
 
-def open_a_project(ada: Api, bob: Api, eve: Api, team: str) -> tuple[str, str]:
+def create_project(ada: Api, bob: Api, eve: Api, team: str) -> tuple[str, str]:
     """Create and configure a project, and return its id and API key."""
     projects = f"/api/v1/teams/{team}/projects"
     assert ada.post(projects, {"name": "web", "platform": "toaster"})[0] == 422
@@ -250,23 +250,23 @@ def open_a_project(ada: Api, bob: Api, eve: Api, team: str) -> tuple[str, str]:
     return made["id"], made["api_key"]
 
 
-def talk_and_narrow(lookout: Lookout, bob: Api, project: str, stream: Peer) -> None:
+def chat_and_filter(lookout: Lookout, bob: Api, project: str, stream: Peer) -> None:
     """Check that streams reject invalid tokens, relay chat messages and filter by level."""
     with Peer(lookout.streams, f"/stream/{project}?token=1234") as stranger:
-        assert stranger.closed() == (1008).to_bytes(2, "big") + b"rejected"
+        assert stranger.wait_for_close() == (1008).to_bytes(2, "big") + b"rejected"
     token = bob.fields["Authorization"].removeprefix("Bearer ")
     with Peer(lookout.streams, f"/stream/{project}?token={token}") as other:
-        assert json.loads(other.heard())["kind"] == "hello"
-        other.say(json.dumps({"watch": project, "say": "Anybody here?"}))
-        assert json.loads(stream.heard()) == {"kind": "said", "text": "Anybody here?"}
-        other.say(json.dumps({"watch": project, "level": "fatal"}))
-        assert json.loads(other.heard()) == {"kind": "watching", "level": "fatal"}
-        stream.say(json.dumps({"watch": project, "say": "Yes, me."}))
-        stream.say("?")
-        assert json.loads(stream.heard()) == {"kind": "error", "text": "what?"}
-        other.say("?")
+        assert json.loads(other.receive_text())["kind"] == "hello"
+        other.send_text(json.dumps({"watch": project, "say": "Anybody here?"}))
+        assert json.loads(stream.receive_text()) == {"kind": "said", "text": "Anybody here?"}
+        other.send_text(json.dumps({"watch": project, "level": "fatal"}))
+        assert json.loads(other.receive_text()) == {"kind": "watching", "level": "fatal"}
+        stream.send_text(json.dumps({"watch": project, "say": "Yes, me."}))
+        stream.send_text("?")
+        assert json.loads(stream.receive_text()) == {"kind": "error", "text": "what?"}
+        other.send_text("?")
         # "Yes, me." did not arrive first, so Bob has left the project's room.
-        assert json.loads(other.heard())["kind"] == "error"
+        assert json.loads(other.receive_text())["kind"] == "error"
 
 
 def report(message: str, level: str = "error", **tags: str) -> dict[str, Any]:
@@ -285,7 +285,7 @@ def report_errors(lookout: Lookout, app: Api, stream: Peer) -> str:
     assert app.post(events, report("x", "terrible"))[1]["fields"] == {"level": "is invalid"}
     status, first = app.post(events, report('Payment 17 of "Ann" failed', browser="Firefox"))
     assert (status, first["new_issue"]) == (202, True)
-    assert json.loads(stream.heard()) == {
+    assert json.loads(stream.receive_text()) == {
         "kind": "event",
         "issue_id": first["issue_id"],
         "event_id": first["event_id"],
@@ -296,11 +296,11 @@ def report_errors(lookout: Lookout, app: Api, stream: Peer) -> str:
     again = [report(f'Payment {n} of "Bo" failed', browser="Safari") for n in (18, 19)]
     batch = {"events": [*again, report("Größe ist null", "warning", release="1.2")]}
     assert app.post("/api/v1/ingest/batch", batch) == (202, {"accepted": 3, "new_issues": 1})
-    assert [json.loads(stream.heard())["count"] for _ in range(3)] == [2, 3, 1]
+    assert [json.loads(stream.receive_text())["count"] for _ in range(3)] == [2, 3, 1]
     for value in (1.5, 2):
         sample = {"name": "latency", "value": value}
         assert app.post("/api/v1/ingest/metrics", sample)[0] == 202
-    lookout.written(4)
+    lookout.wait_for_events(4)
     sql = "SELECT level, message, release, tags->>'browser' FROM events ORDER BY message"
     assert lookout.rows(sql) == [
         ["warning", "Größe ist null", "1.2", ""],
@@ -311,7 +311,7 @@ def report_errors(lookout: Lookout, app: Api, stream: Peer) -> str:
     return str(first["issue_id"])
 
 
-def settle_the_issue(ada: Api, bob: Api, project: str, issue: str, stream: Peer) -> None:
+def resolve_issue(ada: Api, bob: Api, project: str, issue: str, stream: Peer) -> None:
     """Search for an issue, comment on it and resolve it."""
     issues = f"/api/v1/projects/{project}/issues"
     page = bob.get(f"{issues}?size=1")[1]
@@ -344,10 +344,10 @@ def settle_the_issue(ada: Api, bob: Api, project: str, issue: str, stream: Peer)
     me = bob.get("/api/v1/me")[1]["id"]
     changed = ada.put(path, {"status": "resolved", "assigned_to": me})[1]
     assert (changed["status"], changed["assigned_to"]) == ("resolved", me)
-    assert json.loads(stream.heard())["status"] == "resolved"
+    assert json.loads(stream.receive_text())["status"] == "resolved"
 
 
-def look_at_the_dashboard(bob: Api, project: str) -> None:
+def check_dashboard(bob: Api, project: str) -> None:
     """Check all four dashboard endpoints."""
     path = f"/api/v1/projects/{project}/dashboard"
     for unit in ("day", "hour"):
@@ -360,8 +360,8 @@ def look_at_the_dashboard(bob: Api, project: str) -> None:
     assert latency["lowest"] <= latency["highest"] <= 3.5
 
 
-def be_alerted(
-    lookout: Lookout, ada: Api, project: str, url: str, told: Queue[Any], stream: Peer
+def check_alerts(
+    lookout: Lookout, ada: Api, project: str, url: str, received: Queue[Any], stream: Peer
 ) -> None:
     """Trigger an alert rule, and check that the stream and the webhook report a single alert."""
     path = f"/api/v1/projects/{project}"
@@ -369,9 +369,9 @@ def be_alerted(
     rule = {"name": "Many errors", "level": "error", "threshold": 3}
     assert ada.post(f"{path}/alert-rules", rule | {"threshold": 0})[0] == 422
     assert ada.post(f"{path}/alert-rules", rule)[1]["enabled"] is True
-    alert = json.loads(stream.heard())["alert"]
+    alert = json.loads(stream.receive_text())["alert"]
     assert alert["message"] == "Many errors: 4 events in 5 minutes"
-    assert told.get(timeout=SECONDS) == (f"/hook?project={project}", "alert", alert)
+    assert received.get(timeout=TIMEOUT) == (f"/hook?project={project}", "alert", alert)
     assert ada.get(f"{path}/alerts?status=open")[1] == [alert]
     assert ada.put(f"/api/v1/alerts/{alert['id']}/acknowledge")[1]["status"] == "acknowledged"
     again = ada.put(f"/api/v1/alerts/{alert['id']}/acknowledge")

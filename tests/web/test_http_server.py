@@ -4,18 +4,18 @@ from __future__ import annotations
 
 import pytest
 
-from tests.web.http_client import Client, answers, request
+from tests.web.http_client import Client, parse_responses, request
 
 
 def test_connections_are_persistent(http: int) -> None:
     with Client(http) as client:
-        first = client.ask("/echo", method="POST", body=b"abc")
+        first = client.request("/echo", method="POST", body=b"abc")
         assert (first.status, first.body) == (200, "POST /echo 3 abc")
         assert first.fields == {
             "content-type": "application/json; charset=utf-8",
             "content-length": "16",
         }
-        assert client.ask("/after").body == "after"
+        assert client.request("/after").body == "after"
 
 
 @pytest.mark.parametrize(
@@ -38,9 +38,11 @@ def test_connections_are_persistent(http: int) -> None:
         ("/a" + "/.." * 500, "", "Not Found"),
     ],
 )
-def test_handler_sees_headers_query_and_path(http: int, target: str, fields: str, body: str) -> None:
+def test_handler_sees_headers_query_and_path(
+    http: int, target: str, fields: str, body: str
+) -> None:
     with Client(http) as client:
-        assert client.ask(target, fields=fields).body == body
+        assert client.request(target, fields=fields).body == body
 
 
 def test_chunked_body_is_decoded_and_trailers_are_ignored(http: int) -> None:
@@ -48,8 +50,8 @@ def test_chunked_body_is_decoded_and_trailers_are_ignored(http: int) -> None:
     with Client(http) as client:
         head = request("/echo", method="POST", fields="Transfer-Encoding: chunked\r\n")
         client.send(head + chunks)
-        assert client.answer().body == "POST /echo 11 hello world"
-        assert client.ask("/field").body == "none"
+        assert client.read_response().body == "POST /echo 11 hello world"
+        assert client.request("/field").body == "none"
 
 
 def test_request_may_arrive_one_byte_at_a_time(http: int) -> None:
@@ -58,43 +60,43 @@ def test_request_may_arrive_one_byte_at_a_time(http: int) -> None:
         client.socket.setsockopt(6, 1, 1)
         for at in range(len(data)):
             client.send(data[at : at + 1])
-        assert client.answer().body == "POST /echo 4 grün"
+        assert client.read_response().body == "POST /echo 4 grün"
 
 
 def test_pipelined_requests_are_served_in_order(http: int) -> None:
     with Client(http) as client:
         client.send(b"".join(request(f"/query?q={n}") for n in range(1000)) + request("/slow"))
-        assert [client.answer().body for _ in range(1000)] == [f"[{n}]" for n in range(1000)]
-        assert client.answer().body == "slow"
+        assert [client.read_response().body for _ in range(1000)] == [f"[{n}]" for n in range(1000)]
+        assert client.read_response().body == "slow"
 
 
 @pytest.mark.parametrize("status", [204, 304])
 def test_204_and_304_responses_have_no_body(http: int, status: int) -> None:
     with Client(http) as client:
-        answer = client.ask(f"/status/{status}")
-        assert (answer.status, answer.fields) == (status, {})
-        assert client.ask("/after").body == "after"
+        response = client.request(f"/status/{status}")
+        assert (response.status, response.fields) == (status, {})
+        assert client.request("/after").body == "after"
 
 
 def test_head_returns_the_headers_of_get(http: int) -> None:
     with Client(http) as client:
-        answer = client.ask("/after", method="HEAD")
-        assert (answer.status, answer.fields["content-length"], answer.body) == (200, "5", "")
-        assert client.ask("/after").body == "after"
+        response = client.request("/after", method="HEAD")
+        assert (response.status, response.fields["content-length"], response.body) == (200, "5", "")
+        assert client.request("/after").body == "after"
 
 
 def test_panic_or_invalid_response_becomes_500(http: int) -> None:
     with Client(http) as client:
         for target in ("/boom", "/split", "/status/7", "/status/101", "/status/1000"):
-            answer = client.ask(target)
-            assert (answer.status, answer.body) == (500, "Internal Server Error")
-            assert "x-evil" not in answer.fields
-        assert client.ask("/after").body == "after"
+            response = client.request(target)
+            assert (response.status, response.body) == (500, "Internal Server Error")
+            assert "x-evil" not in response.fields
+        assert client.request("/after").body == "after"
 
 
 def test_handler_sets_response_headers(http: int) -> None:
     with Client(http) as client:
-        fields = client.ask("/plain").fields
+        fields = client.request("/plain").fields
     assert fields == {"content-type": "text/plain", "content-length": "5", "x-own": "ü"}
 
 
@@ -106,53 +108,55 @@ def test_handler_sets_response_headers(http: int) -> None:
         ("GET /after HTTP/1.0", "Connection: Keep-Alive\r\n", False),
     ],
 )
-def test_keep_alive_depends_on_version_and_connection_header(http: int, line: str, fields: str, closed: bool) -> None:
+def test_keep_alive_depends_on_version_and_connection_header(
+    http: int, line: str, fields: str, closed: bool
+) -> None:
     with Client(http) as client:
         client.send(f"{line}\r\n{fields}\r\n".encode())
-        answer = client.answer()
-        assert answer.body == "after"
-        assert (answer.fields.get("connection") == "close") == closed
+        response = client.read_response()
+        assert response.body == "after"
+        assert (response.fields.get("connection") == "close") == closed
         if closed:
-            assert client.rest() == b""
+            assert client.read_to_end() == b""
         else:
-            assert client.ask("/after").body == "after"
+            assert client.request("/after").body == "after"
 
 
 def test_request_after_connection_close_is_ignored(http: int) -> None:
     with Client(http) as client:
         client.send(request("/after", fields="Connection: close\r\n") + request("/after"))
-        assert answers(client.rest()) == [(200, "after")]
+        assert parse_responses(client.read_to_end()) == [(200, "after")]
 
 
 def test_expect_header_gets_100_continue(http: int) -> None:
     with Client(http) as client:
         expect = "Expect: 100-continue\r\nContent-Length: 3\r\n"
         client.send(request("/echo", method="POST", fields=expect))
-        assert client.head() == (100, {})
+        assert client.read_head() == (100, {})
         client.send(b"abc")
-        assert client.answer().body == "POST /echo 3 abc"
+        assert client.read_response().body == "POST /echo 3 abc"
 
 
 def test_half_closed_client_receives_its_responses(http: int) -> None:
     with Client(http) as client:
         client.send(request("/slow") + request("/after"))
         client.end()
-        assert answers(client.rest()) == [(200, "slow"), (200, "after")]
+        assert parse_responses(client.read_to_end()) == [(200, "slow"), (200, "after")]
 
 
 def test_truncated_request_is_not_run(http: int) -> None:
     with Client(http) as client:
         client.send(request("/echo", method="POST", body=b"abcd")[:-1])
         client.end()
-        assert client.rest() == b""
+        assert client.read_to_end() == b""
 
 
 def test_slow_reader_of_a_large_response_does_not_block_others(http: int) -> None:
     with Client(http) as slow, Client(http) as other:
         slow.send(request("/big") + request("/after"))
-        assert other.ask("/after").body == "after"
-        assert slow.answer().body == "0123456789" * (1 << 20)
-        assert slow.answer().body == "after"
+        assert other.request("/after").body == "after"
+        assert slow.read_response().body == "0123456789" * (1 << 20)
+        assert slow.read_response().body == "after"
 
 
 def test_server_survives_connection_resets(http: int) -> None:
@@ -162,4 +166,4 @@ def test_server_survives_connection_resets(http: int) -> None:
                 client.socket.setsockopt(1, 13, b"\1\0\0\0\0\0\0\0")
                 client.send(request(target) * 3)
     with Client(http) as client:
-        assert client.ask("/after").body == "after"
+        assert client.request("/after").body == "after"

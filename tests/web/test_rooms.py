@@ -25,27 +25,29 @@ def test_a_broadcast_reaches_the_room_on_other_nodes() -> None:
         ports = [port_of(program) for program in programs]
         with Peer(ports[0]) as here, Peer(ports[1]) as there:
             # The welcome message shows that a client has joined the room.
-            assert [here.heard(), there.heard()] == ["welcome", "welcome"]
+            assert [here.receive_text(), there.receive_text()] == ["welcome", "welcome"]
             for number in range(20):
-                here.say(f"one {number}")
-            assert [there.heard() for _ in range(20)] == [f"one {number}" for number in range(20)]
-            there.say("two")
-            assert here.heard() == "two"
-            here.say("much")
+                here.send_text(f"one {number}")
+            assert [there.receive_text() for _ in range(20)] == [
+                f"one {number}" for number in range(20)
+            ]
+            there.send_text("two")
+            assert here.receive_text() == "two"
+            here.send_text("much")
             for _ in range(500):
-                text = there.heard()
+                text = there.receive_text()
                 # Simulate a slow reader.
                 sha256(text.encode() * 20)
                 assert text == "x" * 100_000
-            there.say("three")
-            assert here.heard() == "three"
+            there.send_text("three")
+            assert here.receive_text() == "three"
             here.send(client_frame(2, b"\xff\x00"))
             assert [there.frame(), there.frame()] == [(2, b"\xff\x00"), (2, b"\xff")]
             assert here.frame() == (2, b"\xff")
             # The sender and the other node's listener both pause within a broadcast of this size.
             large = bytes(5 << 20)
             with Peer(ports[0]) as near, Peer(ports[1]) as far:
-                assert [near.heard(), far.heard()] == ["welcome", "welcome"]
+                assert [near.receive_text(), far.receive_text()] == ["welcome", "welcome"]
                 with Peer(ports[0]) as sender:
                     sender.send(b"\x82\xff" + len(large).to_bytes(8, "big") + bytes(4) + large)
                     for peer in (there, far, here, near):

@@ -52,28 +52,28 @@ def site(program: Program) -> int:
 
 def test_websocket_route_shares_the_http_port(site: int) -> None:
     with Peer(site, "/live/x?y=1") as peer:
-        assert peer.heard() == "/live/x?y=1"
-        peer.say("hello")
-        assert peer.heard() == "hello"
+        assert peer.receive_text() == "/live/x?y=1"
+        peer.send_text("hello")
+        assert peer.receive_text() == "hello"
         with Client(site) as client:
-            assert client.ask("/").body == "page"
+            assert client.request("/").body == "page"
 
 
 def test_handshake_with_invalid_utf8_is_rejected(site: int) -> None:
     with Client(site) as client:
         client.send(handshake("/live/x", X_Name="latin").replace(b"latin", b"\xe4"))
-        assert client.answer().body == "Bad Request: a header is not valid UTF-8"
+        assert client.read_response().body == "Bad Request: a header is not valid UTF-8"
 
 
 def test_middleware_runs_for_a_websocket_handshake(site: int) -> None:
     with Client(site) as client:
         client.send(handshake("/live/x", X_Forbidden="yes"))
-        assert client.answer().status == 403
-        answer = client.ask("/live/x")
-        assert answer.status == 400
-        assert answer.body == "Bad Request: missing or invalid Upgrade header"
+        assert client.read_response().status == 403
+        response = client.request("/live/x")
+        assert response.status == 400
+        assert response.body == "Bad Request: missing or invalid Upgrade header"
         client.send(handshake("/live/x"))
-        assert client.head()[0] == 101
+        assert client.read_head()[0] == 101
 
 
 @pytest.mark.parametrize(
@@ -85,16 +85,22 @@ def test_middleware_runs_for_a_websocket_handshake(site: int) -> None:
         ("/files/gr%C3%BCn.css?v=1", "text/css; charset=utf-8", "p {}"),
     ],
 )
-def test_static_file_supports_get_head_and_conditional_requests(site: int, target: str, type_: str, body: str) -> None:
+def test_static_file_supports_get_head_and_conditional_requests(
+    site: int, target: str, type_: str, body: str
+) -> None:
     with Client(site) as client:
-        answer = client.ask(target)
-        assert (answer.status, answer.fields["content-type"], answer.body) == (200, type_, body)
-        head = client.ask(target, method="HEAD")
-        assert head.fields == answer.fields
-        known = client.ask(target, fields=f"If-None-Match: {answer.fields['etag']}\r\n")
+        response = client.request(target)
+        assert (response.status, response.fields["content-type"], response.body) == (
+            200,
+            type_,
+            body,
+        )
+        head = client.request(target, method="HEAD")
+        assert head.fields == response.fields
+        known = client.request(target, fields=f"If-None-Match: {response.fields['etag']}\r\n")
         assert (known.status, known.body) == (304, "")
-        since = f"If-Modified-Since: {answer.fields['last-modified']}\r\n"
-        assert client.ask(target, fields=since).status == 304
+        since = f"If-Modified-Since: {response.fields['last-modified']}\r\n"
+        assert client.request(target, fields=since).status == 304
 
 
 @pytest.mark.parametrize(
@@ -109,14 +115,14 @@ def test_static_file_supports_get_head_and_conditional_requests(site: int, targe
 )
 def test_hidden_missing_and_outside_files_are_not_served(site: int, target: str) -> None:
     with Client(site) as client:
-        answer = client.ask(target)
-        assert (answer.status, answer.body) == (404, "Not Found")
+        response = client.request(target)
+        assert (response.status, response.body) == (404, "Not Found")
 
 
 def test_link_inside_the_folder_is_followed(site: int) -> None:
     with Client(site) as client:
-        assert client.ask("/files/alias/").body == "p {}"
-        assert client.ask("/files/alias").fields["location"] == "/files/alias/"
+        assert client.request("/files/alias/").body == "p {}"
+        assert client.request("/files/alias").fields["location"] == "/files/alias/"
 
 
 @pytest.mark.parametrize("resolved", ["link.txt", "up/outside.txt"])
@@ -129,10 +135,10 @@ def test_link_created_after_the_path_was_resolved_is_not_followed(
 
 def test_folder_without_a_trailing_slash_redirects(site: int) -> None:
     with Client(site) as client:
-        answer = client.ask("/files/sub%20dir")
-        assert (answer.status, answer.fields["location"]) == (301, "/files/sub%20dir/")
-        assert client.ask("/files/sub%20dir?x=1").fields["location"] == "/files/sub%20dir/?x=1"
-        assert client.ask("/files/index.html", method="DELETE").status == 405
+        response = client.request("/files/sub%20dir")
+        assert (response.status, response.fields["location"]) == (301, "/files/sub%20dir/")
+        assert client.request("/files/sub%20dir?x=1").fields["location"] == "/files/sub%20dir/?x=1"
+        assert client.request("/files/index.html", method="DELETE").status == 405
 
 
 @pytest.mark.parametrize(
@@ -147,11 +153,11 @@ def test_folder_without_a_trailing_slash_redirects(site: int) -> None:
 def test_file_is_served_only_at_its_canonical_path(site: int, target: str) -> None:
     """Otherwise, another spelling of a path could bypass middleware that protects it."""
     with Client(site) as client:
-        answer = client.ask(target)
-        assert answer.status in (301, 404)
-        if answer.status == 301:
-            assert answer.fields["location"].lower() == "/files/gr%c3%bcn.css"
-            assert client.ask(answer.fields["location"]).status == 200
+        response = client.request(target)
+        assert response.status in (301, 404)
+        if response.status == 301:
+            assert response.fields["location"].lower() == "/files/gr%c3%bcn.css"
+            assert client.request(response.fields["location"]).status == 200
 
 
 @pytest.mark.parametrize(
@@ -166,9 +172,9 @@ def test_file_is_served_only_at_its_canonical_path(site: int, target: str) -> No
 )
 def test_other_encodings_redirect_to_the_canonical_path(site: int, written: str, own: str) -> None:
     with Client(site) as client:
-        answer = client.ask(f"/files/{written}")
-        assert (answer.status, answer.fields.get("location")) == (301, f"/files/{own}")
-        assert client.ask(f"/files/{own}").status == 200
+        response = client.request(f"/files/{written}")
+        assert (response.status, response.fields.get("location")) == (301, f"/files/{own}")
+        assert client.request(f"/files/{own}").status == 200
 
 
 @pytest.mark.parametrize(
@@ -186,29 +192,31 @@ def test_other_encodings_redirect_to_the_canonical_path(site: int, written: str,
         ("bytes=-", 200, slice(None)),
     ],
 )
-def test_range_request_returns_the_requested_bytes(site: int, wanted: str, status: int, part: slice) -> None:
+def test_range_request_returns_the_requested_bytes(
+    site: int, wanted: str, status: int, part: slice
+) -> None:
     with Client(site) as client:
         client.send(request("/one", fields=f"Range: {wanted}\r\n"))
-        got, fields = client.head()
+        got, fields = client.read_head()
         assert got == status
         expected = DATA[part]
-        assert client.take(int(fields["content-length"])) == expected
+        assert client.read_exactly(int(fields["content-length"])) == expected
         if status == 206:
             begin = part.indices(len(DATA))[0]
             covered = f"bytes {begin}-{begin + len(expected) - 1}/{len(DATA)}"
             assert fields["content-range"] == covered
-        assert client.ask("/").body == "page"
+        assert client.request("/").body == "page"
 
 
-def unchunked(client: Client) -> str:
+def read_chunked(client: Client) -> str:
     """Read and decode a chunked response body."""
     body = b""
     while True:
         size = b""
         while not size.endswith(b"\r\n"):
-            size += client.take(1)
-        body += client.take(int(size, 16))
-        assert client.take(2) == b"\r\n"
+            size += client.read_exactly(1)
+        body += client.read_exactly(int(size, 16))
+        assert client.read_exactly(2) == b"\r\n"
         if int(size, 16) == 0:
             return body.decode()
 
@@ -217,55 +225,55 @@ def test_streamed_response_is_chunked_except_in_http_1_0(site: int) -> None:
     events = "data: 1\n\ndata: 2\n\ndata: 3\n\n"
     with Client(site) as client:
         client.send(request("/events") + request("/flood"))
-        status, fields = client.head()
+        status, fields = client.read_head()
         assert (status, fields) == (
             200,
             {"content-type": "text/event-stream", "transfer-encoding": "chunked"},
         )
-        assert unchunked(client) == events
-        client.head()
-        assert unchunked(client).count("\n") == 2000
-        assert client.ask("/").body == "page"
+        assert read_chunked(client) == events
+        client.read_head()
+        assert read_chunked(client).count("\n") == 2000
+        assert client.request("/").body == "page"
     with Client(site) as client:
         client.send(b"GET /events HTTP/1.0\r\n\r\n")
-        assert client.head()[1]["connection"] == "close"
-        assert client.rest().decode() == events
+        assert client.read_head()[1]["connection"] == "close"
+        assert client.read_to_end().decode() == events
 
 
 def test_actor_streams_the_messages_that_it_receives(site: int) -> None:
     with Client(site) as client, Client(site) as other:
         client.send(request("/feed"))
-        client.head()
-        assert client.take(10) == b"5\r\nfirst\r\n"
-        other.ask("/feed", method="POST", body=b"second")
-        assert client.take(11) == b"6\r\nsecond\r\n"
-        assert other.ask("/alive").body == "true"
+        client.read_head()
+        assert client.read_exactly(10) == b"5\r\nfirst\r\n"
+        other.request("/feed", method="POST", body=b"second")
+        assert client.read_exactly(11) == b"6\r\nsecond\r\n"
+        assert other.request("/alive").body == "true"
         # The actor exits when its client disconnects, even though it receives no message.
         client.socket.close()
-        while other.ask("/alive").body != "false":
+        while other.request("/alive").body != "false":
             pass
 
 
 def test_failed_stream_closes_without_a_final_chunk(site: int) -> None:
     with Client(site) as client:
         client.send(request("/broken"))
-        client.head()
-        assert client.rest() == b"5\r\nfirst\r\n"
+        client.read_head()
+        assert client.read_to_end() == b"5\r\nfirst\r\n"
 
 
 def test_upload_is_saved_to_a_file(site: int, folder: Path) -> None:
     data = bytes(range(256)) * 100_000
     with Client(site) as client:
-        assert client.ask("/upload", method="PUT", body=data).body == "Ok(())"
+        assert client.request("/upload", method="PUT", body=data).body == "Ok(())"
         assert (folder / "kept").read_bytes() == data
         client.send(request("/upload", method="POST", fields="Transfer-Encoding: chunked\r\n"))
         for at in range(0, len(data), 1 << 20):
             piece = data[at : at + (1 << 20)]
             client.send(b"%x\r\n%b\r\n" % (len(piece), piece))
         client.send(b"0\r\n\r\n")
-        assert client.answer().body == "Ok(())"
+        assert client.read_response().body == "Ok(())"
         assert (folder / "kept").read_bytes() == data
-        assert client.ask("/").body == "page"
+        assert client.request("/").body == "page"
 
 
 def test_rejected_or_truncated_upload_leaves_the_file_unchanged(site: int, folder: Path) -> None:
@@ -273,19 +281,19 @@ def test_rejected_or_truncated_upload_leaves_the_file_unchanged(site: int, folde
     expect = "Expect: 100-continue\r\nContent-Length: 30000000\r\n"
     with Client(site) as client:
         client.send(request("/upload", method="PUT", fields="Content-Length: 30000001\r\n"))
-        assert client.answer().status == 413
+        assert client.read_response().status == 413
     with Client(site) as client:
         # The middleware rejects the request before its body is sent.
         client.send(request("/upload", method="PUT", fields=f"X-Forbidden: yes\r\n{expect}"))
-        answer = client.answer()
-        assert (answer.status, answer.fields["connection"]) == (403, "close")
-        assert client.rest() == b""
+        response = client.read_response()
+        assert (response.status, response.fields["connection"]) == (403, "close")
+        assert client.read_to_end() == b""
     with Client(site) as client:
         client.send(request("/upload", method="PUT", fields=expect))
-        assert client.head() == (100, {})
+        assert client.read_head() == (100, {})
         client.send(b"a" * 100_000)
         client.end()
-        assert client.answer().status == 400
+        assert client.read_response().status == 400
     assert (folder / "kept").read_text() == "old"
 
 
@@ -294,36 +302,36 @@ def test_cookies_round_trip(site: int) -> None:
         client.send(request("/visit"))
         head = b""
         while not head.endswith(b"\r\n\r\n"):
-            head += client.take(1)
+            head += client.read_exactly(1)
         cookies = [line for line in head.decode().split("\r\n") if line.startswith("Set-Cookie")]
         assert cookies == [
             "Set-Cookie: visits=1%3B%20%C3%BC; Path=/; HttpOnly; SameSite=Lax; Max-Age=60",
             "Set-Cookie: other=x; Path=/; HttpOnly; SameSite=Lax",
         ]
-        assert client.take(5) == b"first"
+        assert client.read_exactly(5) == b"first"
         cookie = "Cookie: a=b; visits=1%3B%20%C3%BC; visits=2\r\n"
-        assert client.ask("/visit", fields=cookie).body == "again: 1; ü"
+        assert client.request("/visit", fields=cookie).body == "again: 1; ü"
 
 
 @pytest.mark.parametrize("target", ["/long", "/files/"])
 def test_response_is_compressed_if_the_client_accepts_gzip(site: int, target: str) -> None:
     with Client(site) as client:
-        plain = client.ask(target)
+        plain = client.request(target)
         assert "content-encoding" not in plain.fields
         client.send(request(target, fields="Accept-Encoding: br, gzip;q=0.8\r\n"))
-        _, fields = client.head()
+        _, fields = client.read_head()
         assert (fields["content-encoding"], fields["vary"]) == ("gzip", "Accept-Encoding")
-        packed = client.take(int(fields["content-length"]))
+        packed = client.read_exactly(int(fields["content-length"]))
         assert gzip.decompress(packed).decode() == plain.body
-        refused = client.ask(target, fields="Accept-Encoding: gzip;q=0\r\n")
+        refused = client.request(target, fields="Accept-Encoding: gzip;q=0\r\n")
         assert refused.fields == plain.fields
 
 
 def test_access_log_records_path_and_status(program: Program, site: int) -> None:
     with Client(site) as client:
-        client.ask("/nowhere?secret=1")
-        client.ask("/files/index.html", fields="Range: bytes=0-1\r\n")
-        client.ask("/files/index.html", fields="Range: bytes=1000-\r\n")
+        client.request("/nowhere?secret=1")
+        client.request("/files/index.html", fields="Range: bytes=0-1\r\n")
+        client.request("/files/index.html", fields="Range: bytes=1000-\r\n")
     program.error(r"Z \[info\] GET /nowhere from=127\.0\.0\.1 ms=\d+\.\d status=404$")
     program.error(r"Z \[info\] GET /files/index.html .* status=206$")
     program.error(r"Z \[info\] GET /files/index.html .* status=416$")

@@ -34,28 +34,32 @@ def ports(authority: TestAuthority) -> Iterator[tuple[int, int]]:
         yield port_of(program), port_of(program)
 
 
-def test_https_transfers_small_and_large_bodies(ports: tuple[int, int], context: ssl.SSLContext) -> None:
+def test_https_transfers_small_and_large_bodies(
+    ports: tuple[int, int], context: ssl.SSLContext
+) -> None:
     with Client(ports[1], context) as client:
-        assert client.ask("/echo", method="POST", body=b"abc").body == "abc"
+        assert client.request("/echo", method="POST", body=b"abc").body == "abc"
         # This is more than OpenSSL reads or writes in one call.
         body = b"0123456789" * 100_000
-        assert client.ask("/echo", method="POST", body=body).body == body.decode()
+        assert client.request("/echo", method="POST", body=body).body == body.decode()
         client.send(request("/big") * 2)
         for _ in range(2):
-            assert client.answer().body == "0123456789" * (1 << 20)
+            assert client.read_response().body == "0123456789" * (1 << 20)
 
 
 def test_cookies_are_secure(ports: tuple[int, int], context: ssl.SSLContext) -> None:
     with Client(ports[1], context) as client:
-        cookie = client.ask("/login").fields["set-cookie"]
+        cookie = client.request("/login").fields["set-cookie"]
     assert cookie == "id=7; Path=/; HttpOnly; SameSite=Lax; Secure"
 
 
-def test_websocket_messages_round_trip_over_tls(ports: tuple[int, int], context: ssl.SSLContext) -> None:
+def test_websocket_messages_round_trip_over_tls(
+    ports: tuple[int, int], context: ssl.SSLContext
+) -> None:
     with Peer(ports[0], "/", context) as peer:
         for size in (5, 500_000):
-            peer.say("a" * size)
-            assert peer.heard() == "a" * size
+            peer.send_text("a" * size)
+            assert peer.receive_text() == "a" * size
 
 
 def test_origins_are_checked_by_servers_and_routes(
@@ -66,7 +70,7 @@ def test_origins_are_checked_by_servers_and_routes(
         for origin, status in expected.items():
             with Client(port, context) as client:
                 client.send(handshake("/live", Origin=origin))
-                assert client.head()[0] == status
+                assert client.read_head()[0] == status
 
 
 def test_stalled_or_invalid_handshake_does_not_block_other_clients(
@@ -75,13 +79,15 @@ def test_stalled_or_invalid_handshake_does_not_block_other_clients(
     with Client(ports[1]) as silent, Client(ports[1]) as plain:
         plain.send(request("/big"))
         with suppress(ConnectionResetError):
-            assert not plain.rest().startswith(b"HTTP")
+            assert not plain.read_to_end().startswith(b"HTTP")
         with Client(ports[1], context) as client:
-            assert client.ask("/echo", method="POST", body=b"abc").body == "abc"
+            assert client.request("/echo", method="POST", body=b"abc").body == "abc"
         silent.send(b"\x16\x03\x01")
 
 
-def test_unusable_certificate_or_key_exits_the_program(authority: TestAuthority, tmp_path: Path) -> None:
+def test_unusable_certificate_or_key_exits_the_program(
+    authority: TestAuthority, tmp_path: Path
+) -> None:
     certificate, key = authority.files("localhost")
     locked = authority.environment("locked", password=b"secret")["MESH_TLS_KEY"]
     reasons: list[tuple[str, str, Callable[[str], bool]]] = [

@@ -22,7 +22,7 @@ from tests.web.curl import Api, routes
 from tests.web.http_client import Client, port_of
 
 
-def made(directory: Path, database: str) -> Path:
+def new_project(directory: Path, database: str) -> Path:
     """Generate a project from the template and return its path."""
     command = [sys.executable, "-m", "meshc", "init", "--template", "todo-api", "--db", database]
     done = forking.run([*command, "todos"], cwd=directory, capture_output=True, text=True)
@@ -40,33 +40,33 @@ def all_routes(project: Path, **settings: str) -> None:
     """Start the service, exercise every route, and stop it."""
     with killing_programs():
         program = Program(project, PORT="0", WRITE_LIMIT="9", **settings)
-        api = Api(port_of(program)).with_field("X-Client", "ann")
+        api = Api(port_of(program)).with_header("X-Client", "ann")
         create(api)
         change(api)
-        refuse(api.with_field("X-Client", "eve"))
-        limit(api)
+        check_validation(api.with_header("X-Client", "eve"))
+        check_rate_limit(api)
         known = routes(project)
-        assert (len(known), api.unasked(known)) == (10, set())
+        assert (len(known), api.uncovered(known)) == (10, set())
         assert program.end(signal.SIGTERM)[0] == 128 + signal.SIGTERM
 
 
 def test_all_routes_with_sqlite(tmp_path: Path) -> None:
     database = tmp_path / "todos.sqlite3"
-    all_routes(made(tmp_path, "sqlite"), TODO_DB=str(database))
+    all_routes(new_project(tmp_path, "sqlite"), TODO_DB=str(database))
     with sqlite3.connect(database) as connection:
         rows = connection.execute("SELECT id, title, done, due FROM todos").fetchall()
     assert rows == [(2, "Tee für zwei", 1, "2026-02-01")]
 
 
 def test_all_routes_with_postgresql(tmp_path: Path, postgres: str) -> None:
-    project = made(tmp_path, "postgres")
+    project = new_project(tmp_path, "postgres")
     migrate(project, postgres)
     all_routes(project, DATABASE_URL=postgres)
 
 
 def test_acknowledged_writes_are_not_lost(tmp_path: Path) -> None:
     """A failed delete must not roll back concurrent inserts by other clients."""
-    project = made(tmp_path, "sqlite")
+    project = new_project(tmp_path, "sqlite")
     with killing_programs():
         program = Program(
             project, PORT="0", WRITE_LIMIT="9999", TODO_DB=str(tmp_path / "todos.sqlite3")
@@ -75,15 +75,16 @@ def test_acknowledged_writes_are_not_lost(tmp_path: Path) -> None:
 
         def write(_: int) -> list[int]:
             with Client(port) as client:
-                answers = [
-                    client.ask("/todos", method="POST", body=b'{"title": "tea"}') for _ in range(20)
+                responses = [
+                    client.request("/todos", method="POST", body=b'{"title": "tea"}')
+                    for _ in range(20)
                 ]
-            assert {answer.status for answer in answers} == {201}
-            return [json.loads(answer.body)["id"] for answer in answers]
+            assert {response.status for response in responses} == {201}
+            return [json.loads(response.body)["id"] for response in responses]
 
         def delete(_: int) -> set[int]:
             with Client(port) as client:
-                return {client.ask("/todos/999999", method="DELETE").status for _ in range(20)}
+                return {client.request("/todos/999999", method="DELETE").status for _ in range(20)}
 
         with ThreadPoolExecutor(12) as threads:
             deleted = threads.map(delete, range(6))
@@ -96,7 +97,7 @@ def test_acknowledged_writes_are_not_lost(tmp_path: Path) -> None:
 @pytest.mark.parametrize("database", ["sqlite", "postgres"])
 def test_startup_failure_exits_with_status_1(database: str, tmp_path: Path) -> None:
     """A process manager needs the exit status to detect the failure."""
-    project = made(tmp_path, database)
+    project = new_project(tmp_path, database)
     url = f"sqlite:{tmp_path / 'todos.sqlite3'}"
     missing = str(tmp_path / "missing" / "todos.sqlite3")
     with killing_programs(), socket.create_server(("", 0)) as taken:
@@ -110,7 +111,7 @@ def test_startup_failure_exits_with_status_1(database: str, tmp_path: Path) -> N
 
 
 def test_cluster_startup_creates_the_first_todo(tmp_path: Path, postgres: str) -> None:
-    project = made(tmp_path, "postgres")
+    project = new_project(tmp_path, "postgres")
     migrate(project, postgres)
     with killing_programs(), reserved_ports(1) as (port,):
         program = Program(
@@ -160,7 +161,7 @@ def change(api: Api) -> None:
     assert api.get("/todos/2/toggle") == (405, {"error": "no route for GET /todos/2/toggle"})
 
 
-def refuse(api: Api) -> None:
+def check_validation(api: Api) -> None:
     """Check that NUL characters, missing fields and unknown ids are rejected."""
     unfit = "must not contain NUL characters"
     assert api.post("/todos", {"title": "t\0"}) == (400, {"error": f"title {unfit}"})
@@ -170,9 +171,9 @@ def refuse(api: Api) -> None:
     assert api.post("/todos/7/tags", {"tag": "x"}) == (404, {"error": "no todo 7"})
 
 
-def limit(api: Api) -> None:
+def check_rate_limit(api: Api) -> None:
     """Check that Ann reaches the write limit and that Bob is unaffected."""
     assert api.put("/todos/2/toggle")[0] == 200
     assert api.put("/todos/2/toggle") == (429, {"error": "slow down"})
     assert api.get("/todos/2")[0] == 200
-    assert api.with_field("X-Client", "bob").put("/todos/2/toggle")[1]["done"] is True
+    assert api.with_header("X-Client", "bob").put("/todos/2/toggle")[1]["done"] is True

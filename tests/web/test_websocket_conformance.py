@@ -19,16 +19,16 @@ from tests.cluster.mesh_programs import Program, killing_programs
 from tests.web.http_client import port_of
 
 PROGRAM = Path(__file__).parent / "programs" / "echo.mpl"
-INSTALL_DIR = Path(__file__).parents[2] / ".programs" / "autobahn"
+SUITE_DIR = Path(__file__).parents[2] / ".programs" / "autobahn"
 
 # Messages, pings, reserved bits, opcodes, fragments, UTF-8 and closing. Section 9 measures speed.
 CASES = ["1.*", "2.*", "3.*", "4.*", "5.*", "6.*", "7.*", "10.*"]
 
-RIGHT = {"OK", "INFORMATIONAL"}
+PASSING = {"OK", "INFORMATIONAL"}
 
 # The server rejects invalid UTF-8 at the end of the frame, not at the first invalid byte. The suite
 # allows this and rates it NON-STRICT.
-WHEN_WHOLE = {"6.4.3", "6.4.4"}
+NON_STRICT = {"6.4.3", "6.4.4"}
 
 
 @pytest.fixture(scope="module")
@@ -39,25 +39,25 @@ def suite() -> list[str]:
     python = _python_2()
     if python is None:
         pytest.skip("the Autobahn Testsuite needs Python 2.7, or a `wstest`")
-    complete = INSTALL_DIR / ".complete"
-    INSTALL_DIR.mkdir(parents=True, exist_ok=True)
-    with INSTALL_DIR.with_suffix(".lock").open("w") as lock:
+    complete = SUITE_DIR / ".complete"
+    SUITE_DIR.mkdir(parents=True, exist_ok=True)
+    with SUITE_DIR.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not complete.exists():
-            command = [python, "-m", "pip", "install", "--upgrade", "--target", str(INSTALL_DIR)]
+            command = [python, "-m", "pip", "install", "--upgrade", "--target", str(SUITE_DIR)]
             done = subprocess.run([*command, "autobahntestsuite==25.10.1"], capture_output=True)
             if done.returncode != 0:
                 pytest.skip("the Autobahn Testsuite cannot be installed")
             # Python 2 needs an `__init__.py` for this namespace package, and `pip --target` does
             # not create it.
-            (INSTALL_DIR / "zope" / "__init__.py").touch()
+            (SUITE_DIR / "zope" / "__init__.py").touch()
             complete.touch()
-    return [python, str(INSTALL_DIR / "bin" / "wstest")]
+    return [python, str(SUITE_DIR / "bin" / "wstest")]
 
 
 def _python_2() -> str | None:
-    kept = Path(os.environ.get("PYENV_ROOT", Path.home() / ".pyenv")) / "versions"
-    for python in ("python2.7", *map(str, sorted(kept.glob("2.7*/bin/python")))):
+    versions = Path(os.environ.get("PYENV_ROOT", Path.home() / ".pyenv")) / "versions"
+    for python in ("python2.7", *map(str, sorted(versions.glob("2.7*/bin/python")))):
         try:
             if (
                 subprocess.run([python, "-m", "pip", "--version"], capture_output=True).returncode
@@ -83,7 +83,7 @@ def test_server_passes_the_autobahn_testsuite(suite: list[str], tmp_path: Path) 
         (tmp_path / "plan.json").write_text(json.dumps(plan))
         subprocess.run(
             [*suite, "-m", "fuzzingclient", "-s", str(tmp_path / "plan.json")],
-            env={**os.environ, "PYTHONPATH": str(INSTALL_DIR)},
+            env={**os.environ, "PYTHONPATH": str(SUITE_DIR)},
             check=True,
             capture_output=True,
         )
@@ -91,7 +91,7 @@ def test_server_passes_the_autobahn_testsuite(suite: list[str], tmp_path: Path) 
     wrong = {
         case: (outcome["behavior"], outcome["behaviorClose"])
         for case, outcome in outcomes.items()
-        if not {outcome["behavior"], outcome["behaviorClose"]} <= RIGHT
+        if not {outcome["behavior"], outcome["behaviorClose"]} <= PASSING
     }
     assert len(outcomes) > 230
-    assert wrong == dict.fromkeys(WHEN_WHOLE, ("NON-STRICT", "OK"))
+    assert wrong == dict.fromkeys(NON_STRICT, ("NON-STRICT", "OK"))

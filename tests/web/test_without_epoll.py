@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.web.http_client import Client, answers, request
+from tests.web.http_client import Client, parse_responses, request
 
 PROGRAM = Path(__file__).parent / "programs" / "http.mpl"
 
@@ -35,18 +35,18 @@ def port() -> Iterator[int]:
 def test_pipelined_requests_and_large_responses_are_served(port: int) -> None:
     with Client(port) as client, Client(port) as other:
         client.send(b"".join(request(f"/query?q={n}") for n in range(200)))
-        assert [client.answer().body for _ in range(200)] == [f"[{n}]" for n in range(200)]
+        assert [client.read_response().body for _ in range(200)] == [f"[{n}]" for n in range(200)]
         client.send(request("/big") + request("/slow", fields="Connection: close\r\n"))
-        assert other.ask("/after").body == "after"
-        assert client.answer().body == "0123456789" * (1 << 20)
-        assert answers(client.rest()) == [(200, "slow")]
+        assert other.request("/after").body == "after"
+        assert client.read_response().body == "0123456789" * (1 << 20)
+        assert parse_responses(client.read_to_end()) == [(200, "slow")]
 
 
 def test_short_lived_and_half_closed_connections_are_served(port: int) -> None:
     for _ in range(50):
         with Client(port) as client:
-            assert client.ask("/after").body == "after"
+            assert client.request("/after").body == "after"
     with Client(port) as client:
         client.send(request("/after"))
         client.end()
-        assert answers(client.rest()) == [(200, "after")]
+        assert parse_responses(client.read_to_end()) == [(200, "after")]

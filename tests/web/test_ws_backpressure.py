@@ -36,12 +36,12 @@ def server(request: pytest.FixtureRequest) -> Iterator[Program]:
 def test_sender_waits_for_a_slow_client_without_losing_messages(server: Program) -> None:
     with Peer(port_of(server)) as peer:
         for how in ("send", "broadcast"):
-            peer.say(how)
-            assert [peer.heard() for _ in range(401)] == [LONG] * 400 + ["done"]
+            peer.send_text(how)
+            assert [peer.receive_text() for _ in range(401)] == [LONG] * 400 + ["done"]
             server.expect(f"{how}: %{{0 => 400}}")
-        peer.say("once")
-        assert peer.heard() == LONG * 400
-        assert peer.heard() == "done"
+        peer.send_text("once")
+        assert peer.receive_text() == LONG * 400
+        assert peer.receive_text() == "done"
     server.expect("left 1006 []")
 
 
@@ -49,7 +49,7 @@ def test_sender_waits_for_a_slow_client_without_losing_messages(server: Program)
 @pytest.mark.parametrize("how", ["send", "once"])
 def test_client_that_does_not_read_is_disconnected(server: Program, how: str) -> None:
     with Peer(port_of(server)) as peer:
-        peer.say(how)
+        peer.send_text(how)
         server.error("WebSocket connection 1 dropped: the peer is not reading")
         server.expect("left 1008 [does not read]")
 
@@ -57,7 +57,7 @@ def test_client_that_does_not_read_is_disconnected(server: Program, how: str) ->
 def test_stalled_client_does_not_block_a_room(server: Program) -> None:
     port = port_of(server)
     with Peer(port), Peer(port) as other:
-        other.say("broadcast")
-        assert [other.heard() for _ in range(401)] == [LONG] * 400 + ["done"]
+        other.send_text("broadcast")
+        assert [other.receive_text() for _ in range(401)] == [LONG] * 400 + ["done"]
         server.error("WebSocket connection 1 dropped")
         server.expect("left 1008 [does not read]")

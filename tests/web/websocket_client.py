@@ -23,28 +23,28 @@ class Peer(Client):
     def __init__(self, port: int, target: str = "/", context: ssl.SSLContext | None = None) -> None:
         super().__init__(port, context)
         self.send(handshake(target))
-        status, fields = self.head()
+        status, fields = self.read_head()
         assert status == 101
         # The example from RFC 6455, section 1.3.
         assert fields["sec-websocket-accept"] == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo="
 
-    def say(self, text: str) -> None:
+    def send_text(self, text: str) -> None:
         self.send(client_frame(1, text.encode()))
 
     def frame(self) -> tuple[int, bytes]:
         """Return the opcode and payload of the next frame."""
-        first, size = self.take(2)
+        first, size = self.read_exactly(2)
         assert first & 128
         if size > 125:
-            size = int.from_bytes(self.take(2 if size == 126 else 8), "big")
-        return first & 15, self.take(size)
+            size = int.from_bytes(self.read_exactly(2 if size == 126 else 8), "big")
+        return first & 15, self.read_exactly(size)
 
-    def heard(self) -> str:
+    def receive_text(self) -> str:
         kind, payload = self.frame()
         assert kind == 1
         return payload.decode()
 
-    def closed(self) -> bytes:
+    def wait_for_close(self) -> bytes:
         """Wait for the server's close frame, complete the closing handshake and return its
         payload.
         """
@@ -52,7 +52,7 @@ class Peer(Client):
             kind, payload = self.frame()
             if kind == 8:
                 self.send(client_frame(8, payload))
-                assert self.rest() == b""
+                assert self.read_to_end() == b""
                 return payload
 
 

@@ -1,4 +1,4 @@
-# Closures: made, kept, composed and called.
+# Closures: creating, storing, composing and calling them.
 fn compose(f :: Fun(Int) -> Int, g :: Fun(Int) -> Int) -> Fun(Int) -> Int = fn x -> g(f(x)) end
 
 fn steps(count :: Int) -> List<Fun(Int) -> Int> do

@@ -1,4 +1,4 @@
-# The start below a bound with the longest Collatz sequence.
+# Finds the starting number below a bound that has the longest Collatz sequence.
 fn steps(n :: Int, count :: Int) -> Int do
   if n == 1 do
     count

@@ -1,4 +1,4 @@
-# Pattern matching on a sum type: an evaluator of expressions.
+# Pattern matching on a sum type: an expression evaluator.
 type Expr do
   Num(Int)
   Var

@@ -1,4 +1,4 @@
-# Lists: built, filtered, folded, and taken apart by recursion.
+# Lists: building, filtering, folding and recursive destructuring.
 fn largest(xs :: List<Int>, best :: Int) -> Int do
   case xs do
     [] -> best

@@ -1,4 +1,4 @@
-# Two loops, one inside the other, that count.
+# Two nested counting loops.
 fn row(i :: Int, j :: Int, n :: Int, found :: Int) -> Int do
   if j >= n do
     found

@@ -1,4 +1,4 @@
-# A string that grows in a loop: numbers, separated, with every third one in brackets.
+# String concatenation in a loop: separated numbers, with every third one in brackets.
 fn write(text :: String, n :: Int, size :: Int) -> String do
   if n == size do
     text

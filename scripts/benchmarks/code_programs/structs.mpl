@@ -1,4 +1,4 @@
-# Structs: a ball that bounces, changed field by field.
+# Structs: a bouncing ball, updated one field at a time.
 struct Ball do
   x :: Float
   y :: Float

@@ -1,4 +1,4 @@
-# Text: a table of lines, each put together from numbers and words.
+# String formatting: a table whose lines combine numbers and words.
 fn name(n :: Int) -> String do
   case n % 5 do
     0 -> "apples"

@@ -1,4 +1,4 @@
-# A map: how often each word of a text comes.
+# Maps: counting word frequencies.
 fn count(words :: List<String>, counts :: Map<String, Int>) -> Map<String, Int> do
   case words do
     [] -> counts

@@ -42,17 +42,17 @@ class Task:
 
 
 TASKS = (
-    Task("pieces of 100 ms", "map", 900_000, 20),
-    Task("pieces of 10 ms", "map", 90_000, 200),
-    Task("pieces of 1 ms", "map", 9_000, 2_000, goal=""),
-    Task("pieces of 10 µs", "map", 90, 50_000, goal="≥ 0.9"),
-    Task("pieces that do nothing", "map", 0, 100_000, goal="≥ 0.9"),
-    Task("jobs of 10 ms, each by `Job.async`", "jobs", 90_000, 200),
-    Task("jobs that do nothing, each by `Job.async`", "jobs", 0, 50_000, goal="≥ 0.9"),
-    Task("`Job.map_chunks`, 10 µs for an element", "chunks", 90, 100_000),
-    Task("the first use: 10 ms", "map", 9_000, 10, warm=False, goal="≥ 0.9"),
-    Task("the first use: 100 ms", "map", 9_000, 100, warm=False, goal="≥ 0.9"),
-    Task("the first use: 1 s", "map", 90_000, 100, warm=False, goal=""),
+    Task("`Job.map`, 100 ms per item", "map", 900_000, 20),
+    Task("`Job.map`, 10 ms per item", "map", 90_000, 200),
+    Task("`Job.map`, 1 ms per item", "map", 9_000, 2_000, goal=""),
+    Task("`Job.map`, 10 µs per item", "map", 90, 50_000, goal="≥ 0.9"),
+    Task("`Job.map`, empty items", "map", 0, 100_000, goal="≥ 0.9"),
+    Task("`Job.async`, 10 ms per job", "jobs", 90_000, 200),
+    Task("`Job.async`, empty jobs", "jobs", 0, 50_000, goal="≥ 0.9"),
+    Task("`Job.map_chunks`, 10 µs per item", "chunks", 90, 100_000),
+    Task("first use, 10 ms in total", "map", 9_000, 10, warm=False, goal="≥ 0.9"),
+    Task("first use, 100 ms in total", "map", 9_000, 100, warm=False, goal="≥ 0.9"),
+    Task("first use, 1 s in total", "map", 90_000, 100, warm=False, goal=""),
 )
 
 
@@ -93,8 +93,8 @@ def main(arguments: list[str]) -> int:
     """Run the benchmark and print the results."""
     parser = Parser(
         "cores",
-        "Measures how many times as fast work is on all cores as on one: medians over the rounds.",
-        "a tenth of the pieces",
+        "Measure the speedup of all cores over one core. Results are medians over the rounds.",
+        "a tenth of the items",
     )
     options = parser.options(arguments)
     peers = [peer for peer in PEERS if peer != "joblib" or find_spec("joblib") is not None]

@@ -1,5 +1,5 @@
-# Arguments: map, jobs, chunks or, on one core, none; steps of a piece; pieces; `warm` to begin with others.
-# Prints the microseconds that all pieces take together.
+# Arguments: map, jobs, chunks or none (sequential); steps per item; item count; optionally `warm`.
+# `warm` runs a warm-up batch first. Prints the time for the whole batch in microseconds.
 
 fn spin(steps :: Int) -> Int = turn(steps, 7)
 

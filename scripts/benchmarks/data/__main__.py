@@ -22,7 +22,7 @@ from scripts.benchmarks.data.by_hand import SQL
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.remote.mesh import main as run_program
-from scripts.benchmarks.remote.sides import Failed, answer
+from scripts.benchmarks.remote.sides import Failed, run_for_json
 from tests.postgres import databases
 
 PROGRAM = Path(__file__).with_name("data.mpl")
@@ -53,7 +53,7 @@ class Task:
 TASKS = (
     Task("PostgreSQL, 1 actor", "postgres", 1, f"{SQL}$1", ("asyncpg", "psycopg")),
     Task("PostgreSQL, 100 actors", "postgres", 100, f"{SQL}$1", ("asyncpg", "psycopg"), 1.5),
-    Task("SQLite, in place", "sqlite", 1, f"{SQL}$1", ("sqlite3",)),
+    Task("SQLite, inline", "sqlite", 1, f"{SQL}$1", ("sqlite3",)),
     # A SQL function may be slow, so this query runs in the connection's thread.
     Task("SQLite, in a thread", "sqlite", 1, f"{SQL}abs($1)", ("sqlite3",)),
     Task("SQLite, 100 actors", "sqlite", 100, f"{SQL}$1", ("sqlite3",)),
@@ -87,13 +87,13 @@ def measure(side: str, task: Task, url: str, size: int) -> float:
     else:
         command = [sys.executable, "-m", "scripts.benchmarks.data.by_hand", side, str(size)]
         command += [str(task.actors), url]
-    count, seconds = answer(command).strip("[]").split(",")
+    count, seconds = run_for_json(command).strip("[]").split(",")
     return float(count) / float(seconds)
 
 
 def table(results: dict[Task, list[dict[str, float]]]) -> list[list[str]]:
     """Return a header and one row of medians per task."""
-    lines = [["queries a second", "Mesh", "by hand", "Mesh / by hand", "goal"]]
+    lines = [["queries/s", "Mesh", "Python", "Mesh / Python", "goal"]]
     for task, rounds in results.items():
         peers = [name for name in task.peers if name in rounds[0]]
         by_hand = [f"{name} {statistics.median(r[name] for r in rounds):,.0f}" for name in peers]
@@ -116,7 +116,7 @@ def main(arguments: list[str]) -> int:
         return run_program(arguments[1:], PROGRAM)
     parser = Parser(
         "data",
-        "Compares queries of Mesh programs with those of Python's libraries: medians "
+        "Compare the query throughput of Mesh and Python drivers. Results are medians "
         "over the rounds.",
         "a tenth of the queries",
     )

@@ -1,5 +1,5 @@
-# Queries for one row by its key. The arguments are the number of actors that share the work, the URL
-# of the database, and the query; `Probe.size()` says how many queries there are in all.
+# Selects single rows by primary key. The arguments are the number of actors that share the work,
+# the database URL and the query. `Probe.size()` is the total number of queries.
 fn queries(pool :: PoolHandle, sql :: String, left :: Int) -> Int ! String do
   if left == 0 do
     Ok(0)

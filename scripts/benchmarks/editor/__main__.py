@@ -27,7 +27,7 @@ from scripts.benchmarks.editor.server import Document, Server
 LINES = 1_000
 MODULES = 6
 EDITS = 1_000
-GOAL_MODULE, GOAL_PROJECT, GOAL_ANSWER = 50, 150, 80
+GOAL_MODULE, GOAL_PROJECT, GOAL_RESPONSE = 50, 150, 80
 """Latency targets, in milliseconds."""
 GOAL_READY, GOAL_FIRST = 0.3, 1.0
 """Targets for the `initialize` response and the first diagnostics, in seconds."""
@@ -47,16 +47,16 @@ TYPED = {
         "# The price of an order, with a discount for many items.\n",
         "pub fn cheap{n}(item :: Item{n}) -> Bool do\n  item.price < 10\nend\n",
     ),
-    "a field of a struct": ("  price :: Int\n", "  weight :: Float\n"),
+    "a struct field": ("  price :: Int\n", "  weight :: Float\n"),
 }
 """For each edit: the text in part `n` after which it is inserted, and the text to type."""
-HEAD = ("fn parse{n}(text :: String", ", base :: Int")
+SIGNATURE = ("fn parse{n}(text :: String", ", base :: Int")
 REQUESTS = ("hover", "completion", "definition", "signatureHelp")
 
 Times = list[tuple[float, bool]]
 
 
-def place(text: str, part: int, after: str) -> int:
+def offset_after(text: str, part: int, after: str) -> int:
     """Return the offset just past the string `after` in the given part of a generated program."""
     begin = text.index(f"struct Item{part} ")
     return text.index(after, begin) + len(after)
@@ -65,7 +65,7 @@ def place(text: str, part: int, after: str) -> int:
 def type_in(server: Server, document: Document, part: int, where: tuple[str, str]) -> Times:
     """Type an edit one key at a time, delete it again, and return each keystroke's result."""
     after, typed = (text.replace("{n}", str(part)) for text in where)
-    start = place(document.text, part, after)
+    start = offset_after(document.text, part, after)
     found = [
         server.change(document, start + done, start + done, key) for done, key in enumerate(typed)
     ]
@@ -96,12 +96,12 @@ def row(name: str, found: list[float], goal: float) -> None:
     print(f"{name:34}{len(found):>6}{shown}{goal:>7}")
 
 
-def answers(server: Server, document: Document, rounds: int) -> dict[str, list[float]]:
+def request_latencies(server: Server, document: Document, rounds: int) -> dict[str, list[float]]:
     """Return the latencies, in milliseconds, of each request sent directly after a keystroke."""
     found: dict[str, list[float]] = {name: [] for name in REQUESTS}
     for turn in range(rounds * 5):
         part = (turn * 7 + 2) % document.text.count("struct Item")
-        start = place(document.text, part, f"Ok(value * {part}")
+        start = offset_after(document.text, part, f"Ok(value * {part}")
         for name, times in found.items():
             where = {
                 "textDocument": {"uri": document.uri},
@@ -109,7 +109,7 @@ def answers(server: Server, document: Document, rounds: int) -> dict[str, list[f
             }
             started = perf_counter()
             server.put(document, start, start, "1")
-            server.ask(f"textDocument/{name}", where)
+            server.request(f"textDocument/{name}", where)
             times.append((perf_counter() - started) * 1000)
             server.change(document, start, start + 1, "")
     return found
@@ -118,18 +118,18 @@ def answers(server: Server, document: Document, rounds: int) -> dict[str, list[f
 def main(arguments: list[str]) -> int:
     """Run the benchmark and print the results."""
     parser = argparse.ArgumentParser(
-        prog="bench editor", description="Times `meshc lsp` while somebody types."
+        prog="bench editor", description="Measure the latency of `meshc lsp` while typing."
     )
     parser.add_argument("--rounds", type=int, default=3, metavar="N")
     options = parser.parse_args(arguments)
     if options.rounds < 1:
-        parser.error("at least one round is needed")
+        parser.error("--rounds must be at least 1")
     print(
         f"{platform.python_implementation()} {platform.python_version()}; {options.rounds} rounds"
     )
     print(
-        f"\n{'ms from key to diagnostics':34}{'keys':>6}{'median':>9}"
-        f"{'95 %':>9}{'most':>9}{'goal':>7}"
+        f"\n{'keystroke to diagnostics, ms':34}{'keys':>6}{'median':>9}"
+        f"{'p95':>9}{'max':>9}{'goal':>7}"
     )
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder) / "typed.mpl"
@@ -146,8 +146,8 @@ def main(arguments: list[str]) -> int:
             row(name, [taken for taken, _ in found], GOAL_MODULE)
         every = [each for found in times.values() for each in found]
         row("all", [taken for taken, _ in every], GOAL_MODULE)
-        row("texts with errors", [taken for taken, wrong in every if wrong], GOAL_MODULE)
-        asked = answers(server, document, options.rounds)
+        row("edits with errors", [taken for taken, wrong in every if wrong], GOAL_MODULE)
+        latencies = request_latencies(server, document, options.rounds)
         before = server.memory()
         for turn in range(EDITS // 10):
             type_in(server, document, turn % parts, ("sum + item.price", " + 12345"))
@@ -159,15 +159,15 @@ def main(arguments: list[str]) -> int:
         several = Server()
         for document in documents:
             several.open(document)
-        for name, where in {**TYPED, "the head of a function that is imported": HEAD}.items():
+        for name, where in {**TYPED, "an imported signature": SIGNATURE}.items():
             taken = type_in(several, documents[0], 2, where)
             row(f"{name}, {MODULES} modules"[:34], [each for each, _ in taken], GOAL_PROJECT)
         several.close()
 
-    print(f"\n{'ms from a key to the answer':34}")
-    for name, found_answers in asked.items():
-        row(name, found_answers, GOAL_ANSWER)
-    print(f"\nanswer to `initialize`: {server.ready:.2f} s (goal <= {GOAL_READY})")
+    print(f"\n{'keystroke to response, ms':34}")
+    for name, found_answers in latencies.items():
+        row(name, found_answers, GOAL_RESPONSE)
+    print(f"\nresponse to `initialize`: {server.ready:.2f} s (goal <= {GOAL_READY})")
     print(f"first diagnostics: {first:.2f} s later (goal <= {GOAL_FIRST})")
     print(f"memory after {EDITS:,} further edits: {round(growth)} MB more (goal <= {GOAL_GROWTH})")
     return 0

@@ -41,7 +41,7 @@ class Server:
             [sys.executable, "-m", "meshc", "lsp"], stdin=subprocess.PIPE, stdout=subprocess.PIPE
         )
         self.requests = 0
-        self.ask("initialize", {"capabilities": {}})
+        self.request("initialize", {"capabilities": {}})
         self.ready = time.perf_counter() - started
         self.send("initialized", {})
 
@@ -71,14 +71,14 @@ class Server:
 
     def put(self, document: Document, start: int, end: int, new: str) -> None:
         """Replace a range of text and notify the server, without waiting."""
-        place = {"start": document.position(start), "end": document.position(end)}
+        span = {"start": document.position(start), "end": document.position(end)}
         document.text = document.text[:start] + new + document.text[end:]
         document.version += 1
         changed = {"uri": document.uri, "version": document.version}
-        changes = [{"range": place, "text": new}]
+        changes = [{"range": span, "text": new}]
         self.send("textDocument/didChange", {"textDocument": changed, "contentChanges": changes})
 
-    def ask(self, method: str, params: Any) -> Any:
+    def request(self, method: str, params: Any) -> Any:
         """Send a request and return its result."""
         self.requests += 1
         self.send(method, params, id=self.requests)
@@ -109,7 +109,7 @@ class Server:
         assert output is not None
         header = output.readline()
         if not header:
-            raise EOFError("the server has ended")
+            raise EOFError("the server has exited")
         output.readline()
         message: dict[str, Any] = json.loads(output.read(int(header.split(b":")[1])))
         return message
@@ -120,6 +120,6 @@ class Server:
 
     def close(self) -> None:
         """Shut down the server and wait for it to exit."""
-        self.ask("shutdown", None)
+        self.request("shutdown", None)
         self.send("exit", None)
         self.process.wait()

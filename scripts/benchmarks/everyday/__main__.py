@@ -109,7 +109,7 @@ def main(arguments: list[str]) -> int:
     """Benchmark the named programs, or all of them by default."""
     parser = Parser(
         "everyday",
-        "Compares everyday programs with Python's, in processor time: medians over the rounds.",
+        "Compare the CPU time of everyday programs in Mesh and Python. Results are medians.",
         "small sizes",
         rounds=31,
         few=3,
@@ -118,9 +118,9 @@ def main(arguments: list[str]) -> int:
     options = parser.options(arguments)
     unknown = [name for name in options.programs if name not in PROGRAMS]
     if unknown:
-        parser.error(f"there is no program {unknown[0]}")
+        parser.error(f"unknown program: {unknown[0]}")
     print(setting(options.rounds))
-    for title, folder in (("Known to the compiler's authors", KNOWN), ("Unseen", UNSEEN)):
+    for title, folder in (("Programs used for tuning", KNOWN), ("Held-out programs", UNSEEN)):
         results = {
             name: measure(name, program.quick if options.quick else program.size, options.rounds)
             for name, program in PROGRAMS.items()

@@ -56,7 +56,7 @@ def row(way: str, log: Path, rounds: int) -> list[str]:
 
 def main(arguments: list[str]) -> int:
     """Run the benchmark and print the results."""
-    parser = Parser("files", "Compares time and memory for a large file with Python's.", "1 MB")
+    parser = Parser("files", "Compare Mesh and Python on a large file: time and memory.", "1 MB")
     options = parser.options(arguments)
     with tempfile.TemporaryDirectory() as folder:
         log = Path(folder) / "access.log"

@@ -1,4 +1,4 @@
-# The bytes sent for each status of a log, and its different words: WAY PATH.
+# Sums a log's bytes by status, or counts its distinct words: log.mpl split|lines|words PATH
 fn count(sums :: Map<String, Int>, fields :: List<String>) -> Map<String, Int> do
   let status = fields.get(3)
   sums.put(status, sums.get_or(status, 0) + fields.get(4).to_int().unwrap_or(0))

@@ -19,7 +19,7 @@ from secrets import token_hex
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.remote.mesh import main as run_program
-from scripts.benchmarks.remote.sides import Failed, answer, running
+from scripts.benchmarks.remote.sides import Failed, run_for_json, running
 from tests.support.free_ports import free_ports
 
 PROGRAM = Path(__file__).with_name("growth.mpl")
@@ -36,30 +36,30 @@ class Task:
 
 
 TASKS = {
-    "messages": Task("messages that a selective `receive` passes over, ten times", 10_000),
-    "children": Task("children of a supervisor that end, the newest first", 2_000),
-    "watchers": Task("watchers that hear of an end", 10_000),
-    "watchers elsewhere": Task("watchers on another node that do", 5_000, remote=True),
-    "names": Task("names registered at the same time, two nodes", 1_000, remote=True),
-    "actors elsewhere": Task("linked actors started on another node, too", 1_000, remote=True),
+    "messages": Task("messages skipped ten times by a selective `receive`", 10_000),
+    "children": Task("supervised children exiting, newest first", 2_000),
+    "watchers": Task("monitors notified of an exit", 10_000),
+    "watchers elsewhere": Task("remote monitors notified of an exit", 5_000, remote=True),
+    "names": Task("concurrent name registrations, two nodes", 1_000, remote=True),
+    "actors elsewhere": Task("concurrent linked spawns on another node", 1_000, remote=True),
 }
 
 
 def measure(name: str, size: int) -> float:
     """Run a workload with `size` items and return the microseconds per item."""
     if not TASKS[name].remote:
-        count, took = json.loads(answer([*COMMAND, str(size), name]))
+        count, took = json.loads(run_for_json([*COMMAND, str(size), name]))
         return float(took * 1e6 / count)
     ports, cookie = free_ports(2), token_hex(16)
     here, there = (f"{part}@127.0.0.1:{port}" for part, port in zip("ab", ports, strict=True))
     with running([*COMMAND, "0", "server", there, cookie]):
-        count, took = json.loads(answer([*COMMAND, str(size), name, here, cookie, there]))
+        count, took = json.loads(run_for_json([*COMMAND, str(size), name, here, cookie, there]))
     return float(took * 1e6 / count)
 
 
 def table(results: dict[str, list[tuple[float, float]]], sizes: dict[str, int]) -> list[list[str]]:
     """Return a header and one row of medians per workload."""
-    lines = [["", "N", "µs for one of N", "µs for one of 10 N", "growth"]]
+    lines = [["", "N", "µs per item at N", "µs per item at 10 N", "growth"]]
     for name, times in results.items():
         small, large = (statistics.median(column) for column in zip(*times, strict=True))
         growth = statistics.median(after / before for before, after in times)
@@ -75,8 +75,8 @@ def main(arguments: list[str]) -> int:
         return run_program(arguments[1:], PROGRAM)
     parser = Parser(
         "growth",
-        "Measures how the cost of a process grows with the messages, children and "
-        "watchers that it has: medians over the rounds.",
+        "Measure how a process scales with its number of messages, children and "
+        "monitors. Results are medians over the rounds.",
         "a tenth of the sizes",
     )
     options = parser.options(arguments)

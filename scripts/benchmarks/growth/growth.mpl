@@ -1,5 +1,5 @@
-# What a process costs that many others have to do with. The first argument says what is measured, and
-# `Probe.size()` of how many.
+# Workloads with many messages, children or monitors. The first argument selects the workload,
+# and `Probe.size()` is the number of items.
 actor idle() do
   receive do
     :stop -> ()
@@ -10,7 +10,7 @@ fn start_idle() -> Pid = spawn(idle)
 
 # ---------------------------------------------------------------- messages
 
-# Each message is looked at ten times, and stays.
+# Selective receive skips each queued message ten times.
 actor reader(left :: Int, count :: Int, began :: Float) do
   receive do
     (:wanted, _) -> ()
@@ -49,7 +49,7 @@ fn await_end(pool :: Pid) do
   end
 end
 
-# They end in the opposite order.
+# The children exit in reverse order of their start.
 actor children(count :: Int) do
   let pool = spawn(Pool)
   let pids = for _n in 0..count do
@@ -63,7 +63,7 @@ actor children(count :: Int) do
   Probe.record(count, Probe.seconds() - began)
 end
 
-# ---------------------------------------------------------------- watchers
+# ---------------------------------------------------------------- monitors
 
 actor down(left :: Int, count :: Int, now, began :: Float) do
   receive do
@@ -93,9 +93,9 @@ actor watchers_elsewhere(name :: String, cookie :: String, other :: String, coun
   end
 end
 
-# ---------------------------------------------------------------- requests of the cluster
+# ---------------------------------------------------------------- cluster requests
 
-# Each of many asks for something at the same time, and says 0 when it has it.
+# Many actors send a request concurrently. Each reports 0 when its request has succeeded.
 actor register(boss :: Pid, n :: Int, _other :: String) do
   send(boss, Global.register("name ${n}", Process.self()))
   receive do

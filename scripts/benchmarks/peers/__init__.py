@@ -26,7 +26,7 @@ class Peer:
         distribution: The Python package that it requires, if any.
         share: Its workload size as a fraction of Mesh's.
         shares: Overrides of `share`, by workload.
-        cannot: The reason for each workload that it does not support.
+        unsupported: The reason for each workload that it does not support.
     """
 
     name: str
@@ -35,7 +35,7 @@ class Peer:
     distribution: str | None = None
     share: float = 0.1
     shares: Mapping[str, float] = field(default_factory=dict)
-    cannot: Mapping[str, str] = field(default_factory=dict)
+    unsupported: Mapping[str, str] = field(default_factory=dict)
 
     def size(self, workload: str, size: int) -> int:
         """Return this peer's size for a workload that Mesh runs at `size`."""
@@ -57,12 +57,12 @@ def _elixir() -> str | None:
     elixir = shutil.which("elixir")
     if elixir is None:
         return None
-    told = subprocess.run([elixir, "--version"], capture_output=True, text=True, check=False)
-    words = told.stdout.split()
-    if told.returncode != 0 or "Elixir" not in words or "Erlang/OTP" not in words:
+    output = subprocess.run([elixir, "--version"], capture_output=True, text=True, check=False)
+    words = output.stdout.split()
+    if output.returncode != 0 or "Elixir" not in words or "Erlang/OTP" not in words:
         return None
     numbers = [words[words.index(name) + 1] for name in ("Erlang/OTP", "Elixir")]
-    return f"of OTP {numbers[0]} with Elixir {numbers[1]}"
+    return f"(OTP {numbers[0]}, Elixir {numbers[1]})"
 
 
 PEERS: Mapping[str, Peer] = {
@@ -86,7 +86,7 @@ PEERS: Mapping[str, Peer] = {
             "thespian",
             0.02,
             {"idle": 0.05, "spawn": 0.01},
-            {"latency": "has one thread, in which a handler is over before the next begins"},
+            {"latency": "runs each handler to completion in a single thread"},
         ),
         Peer("xoscar", "xoscar", "xoscar_actors", "xoscar", 0.03, {"idle": 0.1}),
         Peer(
@@ -95,10 +95,10 @@ PEERS: Mapping[str, Peer] = {
             "bare_generators",
             None,
             1.0,
-            cannot={"latency": "leaves the processor to an actor that computes"},
+            unsupported={"latency": "cannot preempt a CPU-bound actor"},
         ),
         Peer("beam", "BEAM", "beam", None, 4.0, {"idle": 1.0, "latency": 0.1}),
     )
 }
 
-assert all(set(peer.shares) | set(peer.cannot) <= set(WORKLOADS) for peer in PEERS.values())
+assert all(set(peer.shares) | set(peer.unsupported) <= set(WORKLOADS) for peer in PEERS.values())

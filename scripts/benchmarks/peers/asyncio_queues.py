@@ -8,7 +8,7 @@ from time import process_time, process_time_ns
 from typing import Any
 
 from scripts.benchmarks.memory import resident
-from scripts.benchmarks.workloads import TURNS, distribution
+from scripts.benchmarks.workloads import YIELD_INTERVAL, distribution
 
 Inbox = asyncio.Queue[Any]
 Result = tuple[float, float]
@@ -150,7 +150,7 @@ async def idle(actors: int) -> Result:
 async def busy(running: list[bool]) -> None:
     number = 0
     while running[0]:
-        for _ in range(TURNS):
+        for _ in range(YIELD_INTERVAL):
             number += 1
         await asyncio.sleep(0)
 

@@ -1,4 +1,4 @@
-# The workloads on the BEAM. elixir beam.exs WORKLOAD SIZE prints the two numbers of the result.
+# Actor workloads on the BEAM. `elixir beam.exs WORKLOAD SIZE` prints the two result values.
 defmodule Till do
   use GenServer
 
@@ -7,7 +7,7 @@ defmodule Till do
 end
 
 defmodule Bench do
-  # Milliseconds of processor time, which is all the precision that there is.
+  # The BEAM reports CPU time only in milliseconds.
   def cpu, do: elem(:erlang.statistics(:runtime), 0)
 
   def timed(count, work) do

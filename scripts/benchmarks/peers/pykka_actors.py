@@ -9,7 +9,7 @@ from typing import Any
 import pykka
 
 from scripts.benchmarks.memory import resident
-from scripts.benchmarks.workloads import distribution, one_processor
+from scripts.benchmarks.workloads import distribution, pin_to_one_cpu
 
 Result = tuple[float, float]
 
@@ -232,7 +232,7 @@ WORKLOADS = {
 
 def measure(workload: str, size: int) -> Result:
     """Run one workload, pinned to one CPU."""
-    one_processor()
+    pin_to_one_cpu()
     try:
         return WORKLOADS[workload](size)
     finally:

@@ -14,7 +14,7 @@ from typing import Any
 import trio
 
 from scripts.benchmarks.memory import resident
-from scripts.benchmarks.workloads import TURNS, distribution
+from scripts.benchmarks.workloads import YIELD_INTERVAL, distribution
 
 Sender = trio.MemorySendChannel[Any]
 Receiver = trio.MemoryReceiveChannel[Any]
@@ -159,7 +159,7 @@ async def idle(nursery: trio.Nursery, actors: int) -> Result:
 async def busy() -> None:
     number = 0
     while True:
-        for _ in range(TURNS):
+        for _ in range(YIELD_INTERVAL):
             number += 1
         await trio.lowlevel.checkpoint()
 

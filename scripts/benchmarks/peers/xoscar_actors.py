@@ -10,7 +10,7 @@ from typing import Any
 import xoscar
 
 from scripts.benchmarks.memory import resident
-from scripts.benchmarks.workloads import TURNS, distribution
+from scripts.benchmarks.workloads import YIELD_INTERVAL, distribution
 
 Result = tuple[float, float]
 
@@ -187,7 +187,7 @@ class Busy(xoscar.Actor):
     async def compute(self) -> None:
         number = 0
         while self.running:
-            for _ in range(TURNS):
+            for _ in range(YIELD_INTERVAL):
                 number += 1
             await asyncio.sleep(0)
 

@@ -1,4 +1,4 @@
-# Calls of a service, one at a time: the handler is over at once.
+# Sequential service calls, with a handler that is short enough to run in the caller.
 service Till do
   fn init() do
     0

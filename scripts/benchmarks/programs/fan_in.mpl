@@ -1,4 +1,4 @@
-# A hundred actors that send to one, as fast as they can.
+# 100 actors send to one receiver as fast as they can.
 actor flood(target :: Pid, left :: Int) do
   send(target, left)
   if left > 1 do

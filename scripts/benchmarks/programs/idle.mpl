@@ -1,4 +1,4 @@
-# The memory of actors that wait.
+# Memory use of idle actors.
 actor idler(boss :: Pid) do
   send(boss, 1)
   receive do

@@ -1,4 +1,4 @@
-# A pair in ping-pong beside an actor that computes without end.
+# Ping-pong latency next to a CPU-bound actor.
 fn spin(n :: Int) = spin(n + 1)
 
 actor busy() do
@@ -26,7 +26,7 @@ end
 
 fn main() do
   let busy = spawn(busy)
-  # It has begun.
+  # Wait for the CPU-bound actor to start.
   Timer.sleep(20)
   spawn(pinger, spawn(ponger), Probe.size(), self())
   receive do

@@ -1,4 +1,4 @@
-# A message to another actor and its answer, one at a time.
+# Sequential message round trips between two actors.
 actor ponger() do
   receive do
     (from, n) -> send(from, n)

@@ -1,4 +1,4 @@
-# Calls of a service, one at a time: the handler has a loop, so that it runs in the service's own turn.
+# Sequential service calls. The handler has a loop, so it runs in the service's own process.
 service Till do
   fn init() do
     0

@@ -1,4 +1,4 @@
-# One message that goes round a thousand actors.
+# One message circulates in a ring of 1,000 actors.
 actor node(next :: Pid) do
   receive do
     lap -> send(next, lap)

@@ -1,4 +1,4 @@
-# Actors that send one message and end, a thousand at a time.
+# Spawns batches of 1,000 actors, each of which sends one message and exits.
 actor tiny(boss :: Pid) do
   send(boss, 1)
 end

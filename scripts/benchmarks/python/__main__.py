@@ -56,7 +56,7 @@ def longest_tick(rounds: int) -> list[int]:
 
 def table(mesh: Mapping[str, float], python: Mapping[str, float]) -> list[list[str]]:
     """Return a table of both times in microseconds, and their ratio."""
-    lines = [["with Mesh", "µs", "by hand", "µs", "ratio"]]
+    lines = [["with Mesh", "µs", "pure Python", "µs", "ratio"]]
     for name, (title, peer, *_) in PEERS.items():
         times = [f"{each[name] / 1000:.2f}" for each in (mesh, python)]
         ratio = mesh[name] / python[name]
@@ -69,8 +69,8 @@ def main(arguments: list[str]) -> int:
     """Run the benchmark and print the results."""
     parser = Parser(
         "python",
-        "Compares calls of Python code from Mesh with calls by hand: the least time of all rounds.",
-        "few calls",
+        "Compare calls between Mesh and Python with pure Python. Results are the fastest round.",
+        "fewer calls",
         rounds=15,
         few=3,
     )
@@ -82,15 +82,15 @@ def main(arguments: list[str]) -> int:
     print((markdown if options.markdown else text)(table(mesh, python)))
     ticks = longest_tick(min(options.rounds, 5))
     print(
-        "\nBeside 1,000 actors that call `time.sleep`, a timer of 5 ms took at most "
+        "\nWith 1,000 actors calling `time.sleep`, a 5 ms timer took at most "
         f"{ticks[len(ticks) // 2]} ms ({ticks[0]} to {ticks[-1]})"
     )
     memory, time, alone, beside = subprocess.check_output(
         [*RUN, str(HERE / "kept.mpl")], text=True
     ).split()
     print(
-        f"A thread that a process keeps: {memory} KB, {time} µs once\n"
-        f"A timer of 1 ms: {alone} ms; beside a thread that computes {beside} ms"
+        f"A process's dedicated thread: {memory} KB, {time} µs to start\n"
+        f"A 1 ms timer: {alone} ms alone, {beside} ms next to a CPU-bound thread"
     )
     return 0
 

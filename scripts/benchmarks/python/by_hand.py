@@ -115,14 +115,14 @@ def in_executor(count: int) -> None:
 # For each measurement: its label, the baseline's label, a function that runs the baseline a given
 # number of times, and a divisor that reduces the number of calls.
 PEERS: dict[str, tuple[str, str, Callable[[int], None], int]] = {
-    "sqrt": ("`math.sqrt` declared `:here`", "a function that calls it", _call(sqrt, 2.0), 1),
-    "try_sqrt": ("the same with `Float!String`", "a function that calls it", _call(sqrt, 2.0), 1),
+    "sqrt": ("`math.sqrt` declared `:here`", "a wrapper function", _call(sqrt, 2.0), 1),
+    "try_sqrt": ("the same with `Float!String`", "a wrapper function", _call(sqrt, 2.0), 1),
     "thread": ("in a thread", "`trio.to_thread`", in_threads, 100),
     "trio": ("`:trio`", "`await` in Trio", in_trio, 100),
     "asyncio": ("`:asyncio`", "`await` in asyncio", in_asyncio, 100),
     "beside": (
-        "a message to an actor and back, beside a thread that computes",
-        "by queues to a thread",
+        "an actor round trip next to a CPU-bound thread",
+        "a queue round trip to a thread",
         in_queues,
         1000,
     ),
@@ -131,8 +131,8 @@ PEERS: dict[str, tuple[str, str, Callable[[int], None], int]] = {
     "floats_from": ("1,000 Floats from Python", "copying the list", _call(list, FLOATS), 100),
     "map_to": ("a map of 1,000 to Python", "copying the dict", _call(dict, PRICES), 100),
     "map_from": ("a map of 1,000 from Python", "copying the dict", _call(dict, PRICES), 100),
-    "struct_from": ("a struct from a dict", "making an object", _call(Item, "tea", 4), 10),
-    "called": ("Python calls a Mesh function", "a function of Python's", _call(sqrt, 2.0), 1),
+    "struct_from": ("a struct from a dict", "creating an object", _call(Item, "tea", 4), 10),
+    "called": ("Python calls a Mesh function", "a Python function", _call(sqrt, 2.0), 1),
     "service": ("Python calls a service", "an executor with one thread", in_executor, 100),
 }
 

@@ -1,4 +1,4 @@
-# What Python code calls: a function that is called in place, and a service.
+# The targets of calls from Python: a directly called function and a service.
 
 pub fn root(x :: Float) -> Float = Math.sqrt(x)
 

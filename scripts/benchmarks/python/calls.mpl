@@ -1,5 +1,5 @@
-# What calls of Python code cost. Arguments: the number of rounds, and of calls. Prints the name of a measurement
-# and the nanoseconds of one call.
+# Times calls from Mesh to Python. The arguments are the number of rounds and of calls.
+# Prints each measurement's name and its nanoseconds per call.
 
 @python("time.perf_counter_ns", :here) fn now() -> Int
 
@@ -25,7 +25,7 @@ struct Item do
   price :: Int
 end
 
-# Computes in Python code, in the thread of this process, until told to stop.
+# Runs CPU-bound Python code in this process's thread until `stop` is called.
 actor thinker() do
   compute()
 end

@@ -1,5 +1,5 @@
-# What a thread costs that a process keeps, and how late a timer of 1 ms is beside a thread that computes. Prints KB and µs
-# for one thread, and the ms that the timer took without such a thread and beside one.
+# Prints the cost of a process's dedicated thread (KB and µs), and the actual duration of a
+# 1 ms timer (ms), first alone and then next to a CPU-bound thread.
 
 @python("fractions.Fraction") type Fraction
 

@@ -1,4 +1,4 @@
-# The longest time in ms that a timer of 5 ms has taken while a thousand actors call blocking Python functions.
+# Prints the longest duration (ms) of a 5 ms timer while 1,000 actors call blocking Python code.
 
 @python("time.sleep") fn sleep(seconds :: Float)
 

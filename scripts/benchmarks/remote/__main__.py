@@ -17,7 +17,15 @@ from pathlib import Path
 
 from scripts.benchmarks.local import amount, markdown, ratio, text
 from scripts.benchmarks.options import Parser, setting
-from scripts.benchmarks.remote.sides import SIDES, Failed, Place, Side, answer, prepare, running
+from scripts.benchmarks.remote.sides import (
+    SIDES,
+    Failed,
+    Resources,
+    Side,
+    prepare,
+    run_for_json,
+    running,
+)
 from tests.support.free_ports import free_ports
 
 MESH = "mesh"
@@ -31,13 +39,13 @@ class Workload:
     Attributes:
         size: The number of operations that Mesh runs.
         goal: The minimum ratio of Mesh's rate to the BEAM's.
-        least: The minimum rate, in operations per second.
+        minimum: The minimum rate, in operations per second.
     """
 
-    what: str
+    metric: str
     size: int
     goal: float | None = None
-    least: float | None = None
+    minimum: float | None = None
 
 
 WORKLOADS = {
@@ -52,24 +60,24 @@ JOIN = "join"
 Results = dict[str, dict[str, list[float]]]
 
 
-def measure(side: Side, place: Place, workload: str, size: int) -> float:
+def measure(side: Side, resources: Resources, workload: str, size: int) -> float:
     """Run a client and return its operations per second."""
-    count, took = json.loads(answer(side.command(place, "client", workload, size)))
+    count, took = json.loads(run_for_json(side.command(resources, "client", workload, size)))
     return float(count / took)
 
 
-def join_time(place: Place, members: int) -> float:
+def join_time(resources: Resources, members: int) -> float:
     """Return the seconds from `Node.connect` until `Node.list()` has all `members` other nodes."""
     command = [sys.executable, "-m", "scripts.benchmarks.remote.mesh"]
-    seed = f"n0@127.0.0.1:{place.ports[0]}"
+    seed = f"n0@127.0.0.1:{resources.ports[0]}"
     with ExitStack() as stack:
-        stack.enter_context(running([*command, "0", "server", seed, place.cookie]))
+        stack.enter_context(running([*command, "0", "server", seed, resources.cookie]))
         for number in range(1, members):
-            name = f"n{number}@127.0.0.1:{place.ports[number]}"
-            stack.enter_context(running([*command, "0", "member", name, place.cookie, seed]))
-        name = f"n{members}@127.0.0.1:{place.ports[members]}"
-        told = answer([*command, str(members), "join", name, place.cookie, seed])
-    return float(json.loads(told)[1])
+            name = f"n{number}@127.0.0.1:{resources.ports[number]}"
+            stack.enter_context(running([*command, "0", "member", name, resources.cookie, seed]))
+        name = f"n{members}@127.0.0.1:{resources.ports[members]}"
+        output = run_for_json([*command, str(members), "join", name, resources.cookie, seed])
+    return float(json.loads(output)[1])
 
 
 def compare(
@@ -81,31 +89,31 @@ def compare(
     notes: dict[str, None] = {}
     with tempfile.TemporaryDirectory() as directory:
         for number in range(rounds):
-            place = Place(Path(directory), free_ports(MEMBERS + 1))
-            prepare(place)
+            resources = Resources(Path(directory), free_ports(MEMBERS + 1))
+            prepare(resources)
             with ExitStack() as stack:
                 ready = []
                 for side in sides:
                     try:
-                        stack.enter_context(running(side.command(place, "server")))
+                        stack.enter_context(running(side.command(resources, "server")))
                         ready.append(side)
                     except Failed as failure:
                         notes[f"{side.title} failed: {failure}"] = None
                 for workload in [name for name in workloads if name != JOIN]:
                     for side in ready if number % 2 == 0 else ready[::-1]:
-                        if workload in side.cannot:
+                        if workload in side.unsupported:
                             continue
                         size = WORKLOADS[workload].size // (20 if quick else 1)
                         size = max(2, int(size * side.share))
                         try:
-                            rate = measure(side, place, workload, size)
+                            rate = measure(side, resources, workload, size)
                         except Failed as failure:
                             notes[f"{side.title} failed in {workload}: {failure}"] = None
                             continue
                         results.setdefault(workload, {}).setdefault(side.name, []).append(rate)
             if JOIN in workloads:
-                place = Place(Path(directory), free_ports(MEMBERS + 1))
-                joins.append(join_time(place, 2 if quick else MEMBERS))
+                resources = Resources(Path(directory), free_ports(MEMBERS + 1))
+                joins.append(join_time(resources, 2 if quick else MEMBERS))
     return results, joins, list(notes)
 
 
@@ -119,7 +127,7 @@ def tables(results: Results, sides: list[Side]) -> list[list[list[str]]]:
         cells = [found.get(side.name) for side in sides]
         rates.append(
             [
-                f"{workload}: {plan.what}",
+                f"{workload}: {plan.metric}",
                 *(amount(statistics.median(cell)) if cell else "–" for cell in cells),
             ]
         )
@@ -132,7 +140,7 @@ def tables(results: Results, sides: list[Side]) -> list[list[list[str]]]:
             spread = f" ({ratio(min(each))}–{ratio(max(each))})" if len(each) > 1 else ""
             line.append(ratio(statistics.median(each)) + spread if each else "–")
         goals = [] if plan.goal is None else [f"≥ {plan.goal:g} BEAM"]
-        goals += [] if plan.least is None else [f"≥ {plan.least:,.0f}/s"]
+        goals += [] if plan.minimum is None else [f"≥ {plan.minimum:,.0f}/s"]
         shares.append([*line, ", ".join(goals)])
     return [rates, shares]
 
@@ -142,18 +150,18 @@ def main(arguments: list[str]) -> int:
     names = [*WORKLOADS, JOIN]
     parser = Parser(
         "remote",
-        "Compares actors of two processes over TLS with streams, xoscar and the BEAM.",
+        "Compare messaging between two nodes over TLS with Trio streams, xoscar and the BEAM.",
         "small sizes",
     )
     parser.add_argument(
-        "--only", default="", metavar="NAME,NAME", help="workloads and peers, instead of all"
+        "--only", default="", metavar="NAME,NAME", help="run only these workloads and peers"
     )
     options = parser.options(arguments)
     rounds = options.rounds
     only = [name for name in options.only.split(",") if name]
     unknown = [name for name in only if name not in names and name not in SIDES]
     if unknown:
-        parser.error(f"there is no {unknown[0]}; {', '.join([*names, *SIDES])}")
+        parser.error(f"unknown name: {unknown[0]}; choose from {', '.join([*names, *SIDES])}")
     workloads = [name for name in names if name in only] or names
     wanted = [
         side

@@ -1,5 +1,5 @@
-# The workloads between two nodes of the BEAM: elixir … beam.exs server, or client SERVER WORKLOAD
-# SIZE, which prints the number of operations and the seconds.
+# Two-node workloads on the BEAM. The arguments are `server` or `client SERVER WORKLOAD SIZE`.
+# The client prints the operation count and the elapsed seconds.
 defmodule Bench do
   def echo do
     receive do
@@ -59,7 +59,7 @@ defmodule Bench do
     timed(count, fn _ -> spawn(Bench, :texts, [peer, text, count]) end)
   end
 
-  # A process may have one name only.
+  # A process can have only one registered name.
   def run(_server, "register", count) do
     pids = for _ <- 1..count, do: spawn(Bench, :echo, [])
 

@@ -1,4 +1,4 @@
-# Actors of two nodes. The first argument says what this one is; `client` measures.
+# Two-node workloads. The first argument is this node's role. The `client` takes the measurements.
 actor echo() do
   receive do
     (from, n, _) -> send(from, n)
@@ -55,7 +55,7 @@ fn await_members(count :: Int) do
   end
 end
 
-# Starts the work, whose end is a message to `boss`: the time at which it began.
+# Starts a workload and returns its start time. `boss` receives a message when it finishes.
 fn begin(workload :: String, peer :: String, boss :: Pid, count :: Int) -> Float do
   case workload do
     "round-trip" -> round_trips(Node.spawn(peer, echo), boss, count)

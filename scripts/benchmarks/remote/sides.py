@@ -17,7 +17,7 @@ from scripts.benchmarks.peers import PEERS
 
 ROOT = Path(__file__).parents[3]
 HERE = Path(__file__).parent
-LIMIT = 300
+TIMEOUT = 300
 """The timeout for one measurement, in seconds. Only a hung process reaches it."""
 
 REGISTER = "register"
@@ -28,7 +28,7 @@ class Failed(Exception):
 
 
 @dataclass(slots=True)
-class Place:
+class Resources:
     """The resources of one run: five ports, a cookie and a directory for the TLS files."""
 
     directory: Path
@@ -48,13 +48,13 @@ class Place:
 class Side:
     """A system under test.
 
-    `share` is its workload size as a fraction of Mesh's. `cannot` lists unsupported workloads.
+    `share` is its workload size as a fraction of Mesh's. It skips the workloads in `unsupported`.
     """
 
     name: str
     title: str
     share: float = 1.0
-    cannot: tuple[str, ...] = ()
+    unsupported: tuple[str, ...] = ()
 
     def found(self) -> str | None:
         """Return the installed version, or None if the system is not installed."""
@@ -67,20 +67,22 @@ class Side:
         except PackageNotFoundError:
             return None
 
-    def command(self, place: Place, role: str, workload: str = "", size: int = 0) -> list[str]:
+    def command(
+        self, resources: Resources, role: str, workload: str = "", size: int = 0
+    ) -> list[str]:
         """Return the command line for `role`, which is `server` or `client`."""
         if self.name == "beam":
-            return _elixir(place, role, workload, size)
+            return _elixir(resources, role, workload, size)
         module = {"mesh": "mesh", "trio": "trio_tls", "xoscar": "xoscar_pools"}[self.name]
         command = [sys.executable, "-m", f"scripts.benchmarks.remote.{module}"]
         if self.name == "mesh":
-            own, other = (f"s@127.0.0.1:{place.ports[0]}", f"c@127.0.0.1:{place.ports[1]}")
+            own, other = (f"s@127.0.0.1:{resources.ports[0]}", f"c@127.0.0.1:{resources.ports[1]}")
             if role == "server":
-                return [*command, "0", role, own, place.cookie]
-            return [*command, str(size), role, other, place.cookie, own, workload]
-        port = str(place.ports[3 if self.name == "trio" else 4])
+                return [*command, "0", role, own, resources.cookie]
+            return [*command, str(size), role, other, resources.cookie, own, workload]
+        port = str(resources.ports[3 if self.name == "trio" else 4])
         what = [] if role == "server" else [workload, str(size)]
-        files = [str(place.certificate), str(place.key)] if self.name == "trio" else []
+        files = [str(resources.certificate), str(resources.key)] if self.name == "trio" else []
         return [*command, role, port, *files, *what]
 
 
@@ -95,7 +97,7 @@ SIDES = {
 }
 
 
-def _elixir(place: Place, role: str, workload: str, size: int) -> list[str]:
+def _elixir(resources: Resources, role: str, workload: str, size: int) -> list[str]:
     """Return the command line of a BEAM node.
 
     Both nodes use the same port on different addresses. This avoids starting epmd, which would
@@ -104,19 +106,19 @@ def _elixir(place: Place, role: str, workload: str, size: int) -> list[str]:
     last = 1 if role == "server" else 2
     flags = [
         "-proto_dist inet_tls",
-        f"-ssl_dist_optfile {place.directory / 'tls.conf'}",
-        f"-start_epmd false -erl_epmd_port {place.ports[2]}",
+        f"-ssl_dist_optfile {resources.directory / 'tls.conf'}",
+        f"-start_epmd false -erl_epmd_port {resources.ports[2]}",
         f"-kernel inet_dist_use_interface {{127,0,0,{last}}}",
         "+S 1:1",
     ]
     what = [] if role == "server" else ["s@127.0.0.1", workload, str(size)]
     name = f"{role[0]}@127.0.0.{last}"
     script = str(HERE / "beam.exs")
-    start = ["elixir", "--name", name, "--cookie", place.cookie, "--erl", " ".join(flags)]
+    start = ["elixir", "--name", name, "--cookie", resources.cookie, "--erl", " ".join(flags)]
     return [*start, script, role, *what]
 
 
-def prepare(place: Place) -> None:
+def prepare(resources: Resources) -> None:
     """Write a self-signed certificate, its key and the BEAM's TLS configuration."""
     from cryptography import x509
     from cryptography.hazmat.primitives import hashes, serialization
@@ -137,16 +139,16 @@ def prepare(place: Place) -> None:
         .not_valid_after(now + day)
         .sign(key, hashes.SHA256())
     )
-    place.certificate.write_bytes(made.public_bytes(serialization.Encoding.PEM))
-    place.key.write_bytes(
+    resources.certificate.write_bytes(made.public_bytes(serialization.Encoding.PEM))
+    resources.key.write_bytes(
         key.private_bytes(
             serialization.Encoding.PEM,
             serialization.PrivateFormat.PKCS8,
             serialization.NoEncryption(),
         )
     )
-    (place.directory / "tls.conf").write_text(
-        f'[{{server, [{{certfile, "{place.certificate}"}}, {{keyfile, "{place.key}"}}, '
+    (resources.directory / "tls.conf").write_text(
+        f'[{{server, [{{certfile, "{resources.certificate}"}}, {{keyfile, "{resources.key}"}}, '
         "{verify, verify_none}, {versions, ['tlsv1.3']}]},\n"
         " {client, [{verify, verify_none}, {versions, ['tlsv1.3']}]}].\n"
     )
@@ -169,13 +171,13 @@ def running(command: list[str]) -> Iterator[subprocess.Popen[str]]:
             assert process.stdout is not None
             line = process.stdout.readline()
             if not line.startswith("ready"):
-                raise Failed(f"{command[0]} does not start: {line.strip() or 'no output'}")
+                raise Failed(f"{command[0]} failed to start: {line.strip() or 'no output'}")
             yield process
         finally:
             process.kill()
 
 
-def answer(command: list[str]) -> str:
+def run_for_json(command: list[str]) -> str:
     """Run a command and return the last JSON array that it prints. Raises `Failed`."""
     environment = os.environ | {"PYTHONPATH": os.pathsep.join([str(ROOT), _path()])}
     try:
@@ -186,11 +188,11 @@ def answer(command: list[str]) -> str:
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
-            timeout=LIMIT,
+            timeout=TIMEOUT,
             check=False,
         )
     except subprocess.TimeoutExpired as failure:
-        raise Failed(f"takes more than {LIMIT} s") from failure
+        raise Failed(f"timed out after {TIMEOUT} s") from failure
     lines = [line for line in done.stdout.splitlines() if line.startswith("[")]
     if not lines:
         raise Failed(([*done.stderr.splitlines(), "no output"])[0])

@@ -24,7 +24,7 @@ from typing import NamedTuple
 
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
-from scripts.benchmarks.remote.sides import Failed, answer
+from scripts.benchmarks.remote.sides import Failed, run_for_json
 from scripts.benchmarks.web.load import BROWSER_FIELDS, request
 from tests.support.free_ports import free_ports
 
@@ -57,14 +57,14 @@ TASKS = (
     ),
     Task("route with a parameter", *("item", 64), {"uvicorn": 2.5, "granian": 1.5, "node": 1.5}),
     Task("bodies of 10 KiB", *("echo", 64), {"uvicorn": 2.0, "granian": 2.0, "node": 2.0}),
-    Task("a connection for each", *("new", 16), {"uvicorn": 2.0, "granian": 1.0, "node": 2.0}),
+    Task("new connection per request", *("new", 16), {"uvicorn": 2.0, "granian": 1.0, "node": 2.0}),
     Task("one connection", *("hello", 1), {"uvicorn": 1.5, "node": 1.0}),
     Task(
         "WebSocket, 64 connections",
         *("ws", 64),
         {"websockets": 3.0, "cowboy": 1.5, "picows": 0.7, "bare": 0.7},
     ),
-    Task("beside an actor that computes", *("hello", 1), {}, 2.0),
+    Task("next to a CPU-bound actor", *("hello", 1), {}, 2.0),
 )
 
 
@@ -75,7 +75,7 @@ def cowboy() -> str | None:
     return next((folder for folder in folders if [*Path(folder).glob("cowboy-*/ebin")]), None)
 
 
-def found(peer: str) -> bool:
+def is_installed(peer: str) -> bool:
     """Return whether a peer is installed."""
     if peer == "cowboy":
         return shutil.which("elixir") is not None and cowboy() is not None
@@ -84,14 +84,14 @@ def found(peer: str) -> bool:
     return peer == "bare" or find_spec(peer) is not None
 
 
-Found = tuple[float, float, float]
+Measurement = tuple[float, float, float]
 """The result of `measure`."""
 
 # The number of times per round that Mesh and each peer are measured.
 _TURNS = 10
 
 # The warm-up time in seconds. Some servers have a JIT compiler.
-_WARMING = 3.0
+_WARM_UP = 3.0
 
 
 class Served(NamedTuple):
@@ -141,7 +141,7 @@ def _wait_for(port: int, server: subprocess.Popen[bytes]) -> None:
             if server.poll() is not None:
                 break
             time.sleep(0.05)
-    raise Failed(f"{server.args!r} does not listen")
+    raise Failed(f"{server.args!r} did not start listening")
 
 
 def _pin(server: int) -> None:
@@ -157,20 +157,22 @@ def _pin(server: int) -> None:
                 os.sched_setaffinity(int(thread.name), processors[:1])
 
 
-def measure(server: Served, task: Task, seconds: float) -> Found:
+def measure(server: Served, task: Task, seconds: float) -> Measurement:
     """Return the requests per second, and the median and 99th percentile latency in µs."""
     if task.name == "new" and shutil.which("wrk"):
         # A Python client opens connections more slowly than most servers accept them.
         return _by_wrk(server.port, task.connections, seconds)
     command = [sys.executable, "-m", "scripts.benchmarks.web.load", str(server.port)]
     command += [str(task.connections), str(seconds), task.name]
-    count, length, half, most = map(float, answer(_beside(command)).strip("[]").split(","))
-    return count / length, half, most
+    count, length, p50, p99 = map(
+        float, run_for_json(_on_other_cpu(command)).strip("[]").split(",")
+    )
+    return count / length, p50, p99
 
 
 def compare(
     task: Task, sides: Iterable[str], turns: int, warming: float
-) -> Iterator[dict[str, Found]]:
+) -> Iterator[dict[str, Measurement]]:
     """Warm up each server for `warming` seconds, then yield `turns` sets of measurements.
 
     The servers alternate every half second, because background load varies from second to second.
@@ -183,29 +185,29 @@ def compare(
             yield {side: measure(server, task, 0.5) for side, server in servers.items()}
 
 
-def _beside(command: list[str]) -> list[str]:
+def _on_other_cpu(command: list[str]) -> list[str]:
     """Return `command` wrapped to run on a different CPU from the server."""
     if not (hasattr(os, "sched_setaffinity") and shutil.which("taskset")):
         return command
     return ["taskset", "-c", str(max(os.sched_getaffinity(0))), *command]
 
 
-def _by_wrk(port: int, connections: int, seconds: float) -> Found:
+def _by_wrk(port: int, connections: int, seconds: float) -> Measurement:
     """Like `measure`, but use wrk with a new connection per request. wrk needs whole seconds."""
     command = ["wrk", "-t1", f"-c{connections}", f"-d{max(1, round(seconds))}", "--latency"]
     for field in (*BROWSER_FIELDS, "Connection: close"):
         command += ["-H", field]
     command += ["-s", str(HERE / "vary.lua"), f"http://127.0.0.1:{port}/hello"]
-    run = subprocess.run(_beside(command), capture_output=True, text=True, check=False)
+    run = subprocess.run(_on_other_cpu(command), capture_output=True, text=True, check=False)
     rate = re.search(r"Requests/sec:\s+([\d.]+)", run.stdout)
     times = dict(re.findall(r"^\s+(50|99)%\s+([\d.]+[um]?s)$", run.stdout, re.MULTILINE))
     if rate is None or len(times) < 2:
-        raise Failed(f"wrk said {run.stdout + run.stderr!r}")
-    half, most = (
+        raise Failed(f"unexpected output from wrk: {run.stdout + run.stderr!r}")
+    p50, p99 = (
         float(t.rstrip("ums")) * _MICROSECONDS[t.lstrip("0123456789.")]
         for t in (times["50"], times["99"])
     )
-    return float(rate[1]), half, most
+    return float(rate[1]), p50, p99
 
 
 _MICROSECONDS = {"us": 1.0, "ms": 1e3, "s": 1e6}
@@ -242,11 +244,11 @@ def memory(connections: int = 2000) -> tuple[float, float]:
             return (silent - before) / connections, (resident() - before) / connections
 
 
-def table(results: dict[Task, list[dict[str, Found]]]) -> list[list[str]]:
+def table(results: dict[Task, list[dict[str, Measurement]]]) -> list[list[str]]:
     """Return a header and one row of medians per task."""
-    lines = [["", "requests/s", "median µs", "99 % µs", "times as many as (goal)"]]
+    lines = [["", "requests/s", "median µs", "p99 µs", "ratio to peer (goal)"]]
     for task, rounds in results.items():
-        rate, half, most = (statistics.median(r["mesh"][at] for r in rounds) for at in range(3))
+        rate, p50, p99 = (statistics.median(r["mesh"][at] for r in rounds) for at in range(3))
         shares = []
         for peer, goal in task.goals.items():
             ratios = [r["mesh"][0] / r[peer][0] for r in rounds if peer in r]
@@ -255,9 +257,7 @@ def table(results: dict[Task, list[dict[str, Found]]]) -> list[list[str]]:
                 shares.append(f"{peer} {ratio:.2f} ({goal:g})")
         if task.latency:
             shares.append(f"median at most {task.latency:g} ms")
-        lines.append(
-            [task.title, f"{rate:,.0f}", f"{half:,.0f}", f"{most:,.0f}", ", ".join(shares)]
-        )
+        lines.append([task.title, f"{rate:,.0f}", f"{p50:,.0f}", f"{p99:,.0f}", ", ".join(shares)])
     return lines
 
 
@@ -265,18 +265,18 @@ def main(arguments: list[str]) -> int:
     """Benchmark Mesh and every installed peer."""
     parser = Parser(
         "web",
-        "Compares HTTP and WebSocket servers: medians over the rounds. What is not "
-        "installed is left out.",
+        "Compare HTTP and WebSocket servers. Results are medians over the rounds. "
+        "Servers that are not installed are skipped.",
         "each server once, for half a second",
     )
     options = parser.options(arguments)
     rounds = options.rounds
-    results: dict[Task, list[dict[str, Found]]] = {task: [] for task in TASKS}
+    results: dict[Task, list[dict[str, Measurement]]] = {task: [] for task in TASKS}
     try:
         for _ in range(rounds):
             for task in TASKS:
-                turns = (1, 0.1) if options.quick else (_TURNS, _WARMING)
-                pairs = [("mesh", peer) for peer in task.goals if found(peer)] or [("mesh",)]
+                turns = (1, 0.1) if options.quick else (_TURNS, _WARM_UP)
+                pairs = [("mesh", peer) for peer in task.goals if is_installed(peer)] or [("mesh",)]
                 for pair in pairs:
                     results[task] += compare(task, pair, *turns)
     except Failed as failure:
@@ -286,7 +286,7 @@ def main(arguments: list[str]) -> int:
     print((markdown if options.markdown else text)(table(results)))
     if Path("/proc/self/status").exists():
         silent, idle = memory()
-        print(f"\nKB of memory a connection: silent {silent:.2f}, after a request {idle:.2f}")
+        print(f"\nKB of memory per connection: new {silent:.2f}, after a request {idle:.2f}")
     return 0
 
 

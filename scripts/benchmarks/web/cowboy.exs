@@ -1,4 +1,4 @@
-# The server of `bench web` for cowboy: ERL_LIBS=FOLDER elixir cowboy.exs PORT, where FOLDER has cowboy-*/ebin
+# The cowboy server for `bench web`: ERL_LIBS=FOLDER elixir cowboy.exs PORT, where FOLDER has cowboy-*/ebin
 
 [port] = System.argv()
 
@@ -41,7 +41,7 @@ routes = [
   :cowboy.start_clear(
     :bench,
     %{socket_opts: [ip: {127, 0, 0, 1}, port: String.to_integer(port)], max_connections: :infinity},
-    # A connection is closed after so many requests, and cowboy's own limit is 1,000,000.
+    # The maximum number of requests per connection. cowboy's own limit is 1,000,000.
     %{env: %{dispatch: :cowboy_router.compile([{:_, routes}])}, max_keepalive: :infinity}
   )
 

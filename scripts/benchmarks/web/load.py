@@ -80,17 +80,17 @@ def connect(port: int, task: str) -> tuple[socket.socket, int]:
     stream.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     if task == "ws":
         stream.sendall(_HANDSHAKE)
-        answer = b""
-        while b"\r\n\r\n" not in answer:
-            answer += stream.recv(4096)
+        response = b""
+        while b"\r\n\r\n" not in response:
+            response += stream.recv(4096)
         return stream, 34
     stream.sendall(request(task))
-    answer = b""
-    while b"\r\n\r\n" not in answer:
-        answer += stream.recv(65536)
-    head, _, body = answer.partition(b"\r\n\r\n")
+    response = b""
+    while b"\r\n\r\n" not in response:
+        response += stream.recv(65536)
+    head, _, body = response.partition(b"\r\n\r\n")
     if not head.startswith(b"HTTP/1.1 200"):
-        raise SystemExit(f"answered with {head!r}")
+        raise SystemExit(f"unexpected response: {head!r}")
     fields = dict(line.lower().split(b": ", 1) for line in head.split(b"\r\n")[1:])
     length = int(fields[b"content-length"])
     while len(body) < length:
@@ -98,7 +98,7 @@ def connect(port: int, task: str) -> tuple[socket.socket, int]:
     return stream, len(head) + 4 + length
 
 
-def ask(port: int, connections: int, seconds: float, task: str) -> list[float]:
+def run_persistent(port: int, connections: int, seconds: float, task: str) -> list[float]:
     """Send requests over persistent connections and return their latencies in seconds."""
     poll = select.epoll()
     open_: dict[int, list[object]] = {}
@@ -123,7 +123,7 @@ def ask(port: int, connections: int, seconds: float, task: str) -> list[float]:
     return times
 
 
-def ask_anew(port: int, seconds: float) -> list[float]:
+def run_reconnecting(port: int, seconds: float) -> list[float]:
     """Send each request on a new connection, 16 at a time, and return the latencies in seconds."""
     poll = select.epoll()
     open_: dict[int, tuple[socket.socket, float]] = {}
@@ -158,12 +158,12 @@ def main(arguments: list[str]) -> None:
     """Generate the load and print the results as JSON."""
     port, connections, seconds, task = arguments
     if task == "new":
-        times = ask_anew(int(port), float(seconds))
+        times = run_reconnecting(int(port), float(seconds))
     else:
-        times = ask(int(port), int(connections), float(seconds), task)
+        times = run_persistent(int(port), int(connections), float(seconds), task)
     times.sort()
-    half, most = (times[int(len(times) * part)] * 1e6 for part in (0.5, 0.99))
-    print(f"[{len(times)}, {seconds}, {half:.0f}, {most:.0f}]")
+    p50, p99 = (times[int(len(times) * part)] * 1e6 for part in (0.5, 0.99))
+    print(f"[{len(times)}, {seconds}, {p50:.0f}, {p99:.0f}]")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-// The server of `bench web` for Node: node server.js PORT
+// The Node.js server for `bench web`: node server.js PORT
 const http = require("http");
 
 http.createServer((request, response) => {

@@ -1,4 +1,4 @@
-# The server of `bench web`: web.mpl PORT WEBSOCKET_PORT [busy]
+# The Mesh server for `bench web`: web.mpl PORT WEBSOCKET_PORT [busy]
 
 fn hello(request :: Request) -> Response do
   HTTP.response(200, json { hello: "world" })
@@ -23,7 +23,7 @@ fn count(n :: Int, total :: Int) -> Int do
   end
 end
 
-# Computes for ever.
+# An infinite CPU-bound loop.
 actor busy() do
   let _ = count(1000000, 0)
   busy()

@@ -163,11 +163,11 @@ def test_a_benchmark_runs_even_if_its_optional_packages_fail_to_install(project:
     (project / "fail").write_text("")
     output, errors, status = run(project, "local", "--quick", script="bench")
     assert (output, status) == ("ran --quick\n", 0)
-    assert "it cannot be installed; the reason is in .venv.log" in errors
+    assert "the installation failed; see .venv.log for details" in errors
     assert (project / ".venv.log").read_text() == "no network\n"
     # Each run retries the installation until it succeeds.
     (project / "fail").unlink()
-    assert "meshc: adding what is needed for bench" in run(project, "local", script="bench")[1]
+    assert "meshc: installing dependencies for bench" in run(project, "local", script="bench")[1]
     assert run(project, "local", script="bench") == ("ran \n", "", 0)
     assert take_calls(project) == ["pip", "pip"]
     # The other benchmarks need no additional packages.

@@ -41,5 +41,5 @@ def in_process() -> Callable[[Callable[..., Any]], Any]:
 def control(postgres: str) -> Any:
     """A libpq connection to the suite's own server, for tests that need its roles or TLS."""
     if "MESH_TEST_DATABASE_URL" in os.environ:
-        pytest.skip("the server of MESH_TEST_DATABASE_URL is used as it is")
+        pytest.skip("cannot reconfigure the server in MESH_TEST_DATABASE_URL")
     return connect(postgres)

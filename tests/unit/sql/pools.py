@@ -18,14 +18,14 @@ def finished(running: Generator[Any, Any, Any]) -> Any:
         next(running)
     except StopIteration as end:
         return end.value
-    raise AssertionError("it waits")
+    raise AssertionError("the generator suspended unexpectedly")
 
 
 def row(**columns: str) -> Map:
     return Map.from_pairs(columns.items())
 
 
-class NotingPool:
+class RecordingPool:
     """A pool that records each statement with its parameters and returns canned results.
 
     It also acts as its own session.
@@ -33,28 +33,28 @@ class NotingPool:
 
     aborted = False
 
-    def __init__(self, *answers: Any, dialect: str = "postgresql") -> None:
-        self.answers = deque(answers)
+    def __init__(self, *results: Any, dialect: str = "postgresql") -> None:
+        self.results = deque(results)
         self.dialect = dialect
-        self.noted: list[tuple[str, list[str]]] = []
+        self.recorded: list[tuple[str, list[str]]] = []
 
     def query(self, _me: Any, sql: str, parameters: Iterable[str]) -> Generator[Any, Any, Any]:
-        self.noted.append((sql, [*parameters]))
-        return self.answers.popleft() if self.answers else Ok(List.of())
+        self.recorded.append((sql, [*parameters]))
+        return self.results.popleft() if self.results else Ok(List.of())
         yield
 
     def execute(self, _me: Any, sql: str, parameters: Iterable[str]) -> Generator[Any, Any, Any]:
-        self.noted.append((sql, [*parameters]))
-        return self.answers.popleft() if self.answers else Ok(0)
+        self.recorded.append((sql, [*parameters]))
+        return self.results.popleft() if self.results else Ok(0)
         yield
 
     def checkout(self, _me: Any) -> Generator[Any, Any, Any]:
-        self.noted.append(("checkout", []))
+        self.recorded.append(("checkout", []))
         return Ok(Handle(self, "PgConn"))
         yield
 
     def checkin(self, _me: Any, _connection: Any) -> Generator[Any, Any, None]:
-        self.noted.append(("checkin", []))
+        self.recorded.append(("checkin", []))
         return
         yield
 
@@ -62,7 +62,7 @@ class NotingPool:
         """Do nothing, since there is no connection to close."""
 
 
-class SqlitePool(NotingPool):
+class SqlitePool(RecordingPool):
     """A pool with the same interface that runs statements on an in-memory SQLite database."""
 
     def __init__(self, *statements: str) -> None:

@@ -10,9 +10,9 @@ from meshrt.sql.changeset import Changeset, cast
 from meshrt.sql.constraint_errors import constraint_violation
 from meshrt.std import repo
 from meshrt.values import Err, List, Map, Ok
-from tests.unit.sql.pools import NotingPool, SqlitePool, finished, row
+from tests.unit.sql.pools import RecordingPool, SqlitePool, finished, row
 
-REFUSALS = [
+CONSTRAINT_ERRORS = [
     ("23505\tusers_email_key\tusers\t\tduplicate", "email", "has already been taken"),
     ("23505\tusers_pkey\tusers\t\tduplicate", "_base", "has already been taken"),
     ("23505\tone_email\tusers\t\tduplicate", "_base", "has already been taken"),
@@ -32,7 +32,7 @@ REFUSALS = [
 ]
 
 
-@pytest.mark.parametrize(("error", "field", "message"), REFUSALS)
+@pytest.mark.parametrize(("error", "field", "message"), CONSTRAINT_ERRORS)
 def test_constraint_error_maps_to_a_field_error(error: str, field: str, message: str) -> None:
     assert constraint_violation(error, "users") == (field, message)
 
@@ -53,20 +53,20 @@ def save(pool: Any, changes: Changeset, id: str | None = None) -> Any:
 
 
 def test_changeset_generates_insert_and_update_statements() -> None:
-    pool = NotingPool(Ok(List.of(row(id="1"))), Ok(List.of(row(id="2"))))
+    pool = RecordingPool(Ok(List.of(row(id="1"))), Ok(List.of(row(id="2"))))
     assert save(pool, changeset(a="x")) == Ok(row(id="1"))
     assert save(pool, changeset(a="x"), "7") == Ok(row(id="2"))
-    assert pool.noted == [
+    assert pool.recorded == [
         ('INSERT INTO "users" ("a") VALUES ($1) RETURNING *', ["x"]),
         ('UPDATE "users" SET "a" = $1 WHERE "id" = $2 RETURNING *', ["x", "7"]),
     ]
 
 
 def test_invalid_or_empty_changeset_runs_no_statement() -> None:
-    pool = NotingPool()
+    pool = RecordingPool()
     for changes in (changeset(), changeset(a="x").with_error("a", "is invalid")):
         assert save(pool, changes) == save(pool, changes, "7") == Err(changes)
-    assert pool.noted == []
+    assert pool.recorded == []
 
 
 def test_database_errors_become_changeset_errors() -> None:

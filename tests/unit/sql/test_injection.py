@@ -11,7 +11,7 @@ from meshrt.sql import ddl, orm
 from meshrt.sql.expression import call, cast, column
 from meshrt.std import migration, pg_schema, query, repo
 from meshrt.values import Atom, Err, List, Panic, display
-from tests.unit.sql.pools import NotingPool, finished, row
+from tests.unit.sql.pools import RecordingPool, finished, row
 
 T = query.from_("t")
 A = column("a")
@@ -75,11 +75,11 @@ def test_valid_identifiers_and_keywords_are_accepted(builder: str, text: str, wr
     ["a:TEXT, DROP COLUMN b", "a:TEXT) INHERITS (users", "a TEXT --:TEXT", "a:TEXT:'", "a;"],
 )
 def test_injection_in_a_column_definition_is_rejected(entry: str) -> None:
-    pool: Any = NotingPool()
+    pool: Any = RecordingPool()
     me: Any = None
     assert isinstance(finished(migration.add_column(me, pool, "t", entry)), Err)
     assert isinstance(finished(migration.create_table(me, pool, "t", List.of(entry))), Err)
-    assert pool.noted == []
+    assert pool.recorded == []
 
 
 def test_column_definition_preserves_its_name_and_literals() -> None:
@@ -88,14 +88,14 @@ def test_column_definition_preserves_its_name_and_literals() -> None:
 
 
 def test_partition_names_that_would_be_truncated_are_rejected() -> None:
-    pool: Any = NotingPool()
+    pool: Any = RecordingPool()
     me: Any = None
     result = finished(pg_schema.create_daily_partitions_ahead(me, pool, "t" * 55, 2))
     assert "would exceed 63 bytes" in result._0
 
 
 def test_update_and_delete_reject_a_query_with_limit_offset_or_join() -> None:
-    pool: Any = NotingPool()
+    pool: Any = RecordingPool()
     me: Any = None
     some = query.where(T, Atom("a"), "1")
     for bounded in (
@@ -105,4 +105,4 @@ def test_update_and_delete_reject_a_query_with_limit_offset_or_join() -> None:
     ):
         assert isinstance(finished(repo.delete_where(me, pool, "t", bounded)), Err)
         assert isinstance(finished(repo.update_where(me, pool, "t", row(a="2"), bounded)), Err)
-    assert pool.noted == []
+    assert pool.recorded == []

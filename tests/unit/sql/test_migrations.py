@@ -8,7 +8,7 @@ import pytest
 
 from meshrt.std import migration, pg_schema
 from meshrt.values import Err, List, Ok
-from tests.unit.sql.pools import NotingPool, SqlitePool, finished, row
+from tests.unit.sql.pools import RecordingPool, SqlitePool, finished, row
 
 COLUMNS = List.of(
     "id:BIGSERIAL:PRIMARY KEY",
@@ -61,13 +61,15 @@ STATEMENTS: list[tuple[str, tuple[Any, ...], str]] = [
 
 
 @pytest.mark.parametrize(("name", "arguments", "sql"), STATEMENTS)
-def test_migration_generates_the_expected_sql(name: str, arguments: tuple[Any, ...], sql: str) -> None:
-    pool = NotingPool()
+def test_migration_generates_the_expected_sql(
+    name: str, arguments: tuple[Any, ...], sql: str
+) -> None:
+    pool = RecordingPool()
     assert finished(getattr(migration, name)(None, pool, *arguments)) == Ok(0)
-    assert pool.noted == [(sql, [])]
+    assert pool.recorded == [(sql, [])]
 
 
-REFUSED = [
+REJECTED = [
     (["a:up"], "", "columns: `a:up` only supports :ASC or :DESC order suffixes"),
     (["a", ":asc"], "", "columns: column name must not be empty"),
     ([], "", "columns: at least one column is required"),
@@ -79,12 +81,12 @@ REFUSED = [
 ]
 
 
-@pytest.mark.parametrize(("columns", "options", "message"), REFUSED)
+@pytest.mark.parametrize(("columns", "options", "message"), REJECTED)
 def test_invalid_index_is_rejected(columns: list[str], options: str, message: str) -> None:
-    pool = NotingPool()
+    pool = RecordingPool()
     result = finished(migration.create_index(None, pool, "t", List.of(*columns), options))
     assert result == Err(f"Migration.create_index {message}")
-    assert pool.noted == []
+    assert pool.recorded == []
 
 
 def test_schema_changes_work_in_sqlite() -> None:
@@ -128,13 +130,15 @@ HELPERS: list[tuple[str, tuple[Any, ...], str]] = [
 
 
 @pytest.mark.parametrize(("name", "arguments", "sql"), HELPERS)
-def test_pg_helper_generates_the_expected_sql(name: str, arguments: tuple[Any, ...], sql: str) -> None:
-    pool = NotingPool()
+def test_pg_helper_generates_the_expected_sql(
+    name: str, arguments: tuple[Any, ...], sql: str
+) -> None:
+    pool = RecordingPool()
     assert finished(getattr(pg_schema, name)(None, pool, *arguments)) == Ok(0)
-    assert pool.noted == [(sql, [])]
+    assert pool.recorded == [(sql, [])]
 
 
-REFUSED_HELPERS: list[tuple[str, tuple[Any, ...], str]] = [
+REJECTED_HELPERS: list[tuple[str, tuple[Any, ...], str]] = [
     ("create_extension", (" ",), "extension name must not be empty"),
     ("create_range_partitioned_table", ("", COLUMNS, "id"), "table name must not be empty"),
     ("create_range_partitioned_table", ("t", COLUMNS, ""), "partition column must not be empty"),
@@ -156,16 +160,18 @@ REFUSED_HELPERS: list[tuple[str, tuple[Any, ...], str]] = [
 ]
 
 
-@pytest.mark.parametrize(("name", "arguments", "message"), REFUSED_HELPERS)
-def test_pg_helper_rejects_invalid_arguments(name: str, arguments: tuple[Any, ...], message: str) -> None:
-    pool = NotingPool()
+@pytest.mark.parametrize(("name", "arguments", "message"), REJECTED_HELPERS)
+def test_pg_helper_rejects_invalid_arguments(
+    name: str, arguments: tuple[Any, ...], message: str
+) -> None:
+    pool = RecordingPool()
     result = finished(getattr(pg_schema, name)(None, pool, *arguments))
     assert result == Err(f"Pg.{name}: {message}")
-    assert pool.noted == []
+    assert pool.recorded == []
 
 
 def test_daily_partitions_are_created_until_the_first_error() -> None:
-    pool = NotingPool(Ok(0), Ok(0), Err("gone"))
+    pool = RecordingPool(Ok(0), Ok(0), Err("gone"))
     assert finished(pg_schema.create_daily_partitions_ahead(None, pool, " t ", 5)) == Err("gone")
-    assert [sql.startswith("DO E'") for sql, _ in pool.noted] == [True] * 3
-    assert ["current_date + 2;" in sql for sql, _ in pool.noted] == [False, False, True]
+    assert [sql.startswith("DO E'") for sql, _ in pool.recorded] == [True] * 3
+    assert ["current_date + 2;" in sql for sql, _ in pool.recorded] == [False, False, True]

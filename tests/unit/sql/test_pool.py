@@ -43,7 +43,7 @@ def opened(
     return pool
 
 
-def borrowed(me: Any, pool: Pool) -> Generator[Any, Any, Handle]:
+def checkout(me: Any, pool: Pool) -> Generator[Any, Any, Handle]:
     result: Any = yield from pool.checkout(me)
     assert result.__class__ is Ok, display(result)
     handle: Handle = result._0
@@ -57,7 +57,7 @@ def received(me: Any) -> Generator[Any, Any, Any]:
     return (yield)
 
 
-def waiting(me: Any, pool: Pool, count: int) -> Generator[Any, Any, None]:
+def wait_for_waiters(me: Any, pool: Pool, count: int) -> Generator[Any, Any, None]:
     """Wait until `count` processes are queued for a connection."""
     while len(pool._waiters) < count:
         yield from me.sleep(1)
@@ -77,7 +77,9 @@ def test_pool_runs_statements_and_queries(in_process: InProcess, url: str) -> No
     assert display(in_process(main)[2]) == "Ok([%{n => 2}])"
 
 
-def test_multiple_statements_and_wrong_parameter_counts_are_rejected(in_process: InProcess, url: str) -> None:
+def test_multiple_statements_and_wrong_parameter_counts_are_rejected(
+    in_process: InProcess, url: str
+) -> None:
     """No part of a rejected statement may run."""
     two = "CREATE TABLE a (x integer); CREATE TABLE b (x integer)"
 
@@ -93,7 +95,7 @@ def test_multiple_statements_and_wrong_parameter_counts_are_rejected(in_process:
         for parameters in ([], ["1"], ["1", "2", "3"]):
             sql = "INSERT INTO a VALUES ($1), ($2)"
             refused.append((yield from pool.execute(me, sql, parameters)))
-        handle = yield from borrowed(me, pool)
+        handle = yield from checkout(me, pool)
         refused.append((yield from handle.query(me, "SELECT x FROM a WHERE x = $1", [])))
         return refused, (yield from handle.query(me, "SELECT count(*) AS n FROM a", []))
 
@@ -133,7 +135,9 @@ def test_nested_repo_transaction_rolls_back_independently(in_process: InProcess,
     ]
 
 
-def test_concurrent_read_then_write_transactions_all_commit(in_process: InProcess, tmp_path: Path) -> None:
+def test_concurrent_read_then_write_transactions_all_commit(
+    in_process: InProcess, tmp_path: Path
+) -> None:
     """With deferred transactions, SQLite would fail all but one of them immediately."""
 
     def add_one(me: Any, boss: Any, pool: Pool) -> Any:
@@ -177,21 +181,21 @@ def test_sqlite_reports_multiple_statements_and_missing_parameters(in_process: I
 
 def test_waiters_get_connections_in_fifo_order(in_process: InProcess, url: str) -> None:
     def visitor(me: Any, boss: Any, pool: Pool, n: int) -> Any:
-        handle = yield from borrowed(me, pool)
+        handle = yield from checkout(me, pool)
         boss.send(n)
         yield from pool.checkin(me, handle)
 
     def main(me: Any) -> Any:
         pool = yield from opened(me, url)
-        handle = yield from borrowed(me, pool)
+        handle = yield from checkout(me, pool)
         for n in range(5):
             spawn(visitor, me, pool, n)
-            yield from waiting(me, pool, n + 1)
+            yield from wait_for_waiters(me, pool, n + 1)
         yield from pool.checkin(me, handle)
-        heard = []
+        order = []
         for _ in range(5):
-            heard.append((yield from received(me)))
-        return heard
+            order.append((yield from received(me)))
+        return order
 
     assert in_process(main) == [0, 1, 2, 3, 4]
 
@@ -202,14 +206,14 @@ def test_checkout_times_out(in_process: InProcess, url: str) -> None:
 
     def main(me: Any) -> Any:
         pool = yield from opened(me, url, timeout=0)
-        handle = yield from borrowed(me, pool)
+        handle = yield from checkout(me, pool)
         for _ in range(3):
             spawn(visitor, me, pool)
-        heard = []
+        order = []
         for _ in range(3):
-            heard.append((yield from received(me)))
+            order.append((yield from received(me)))
         yield from pool.checkin(me, handle)
-        return [*heard, (yield from pool.checkout(me)).__class__]
+        return [*order, (yield from pool.checkout(me)).__class__]
 
     assert in_process(main) == [*[Err("pool checkout timeout")] * 3, Ok]
 
@@ -218,15 +222,15 @@ def test_connection_returns_to_the_pool_exactly_once(in_process: InProcess, url:
     """It returns on `checkin`, on `close`, when the process exits, and on garbage collection."""
 
     def killed(me: Any, pool: Pool, handles: list[Handle]) -> Any:
-        handles.append((yield from borrowed(me, pool)))
+        handles.append((yield from checkout(me, pool)))
         yield from received(me)
 
     def main(me: Any) -> Any:
         pool = yield from opened(me, url)
-        handles = [(yield from borrowed(me, pool))]
+        handles = [(yield from checkout(me, pool))]
         yield from pool.checkin(me, handles[0])
         yield from pool.checkin(me, handles[0])
-        handles.append((yield from borrowed(me, pool)))
+        handles.append((yield from checkout(me, pool)))
         yield from pool.checkin(me, handles[0])
         assert pool._idle == []
         handles[1].close()
@@ -235,18 +239,20 @@ def test_connection_returns_to_the_pool_exactly_once(in_process: InProcess, url:
         while len(handles) < 3:
             yield from me.sleep(1)
         borrower.interrupt(KILLED)
-        yield from borrowed(me, pool)
+        yield from checkout(me, pool)
         gc.collect()
-        handles.append((yield from borrowed(me, pool)))
+        handles.append((yield from checkout(me, pool)))
         stale = yield from handles[2].query(me, "SELECT 1", [])
         return [stale, len(pool._idle), pool._count]
 
     assert in_process(main) == [Err("connection is closed"), 0, 1]
 
 
-def test_open_transaction_is_rolled_back_when_its_connection_is_released(in_process: InProcess, url: str) -> None:
+def test_open_transaction_is_rolled_back_when_its_connection_is_released(
+    in_process: InProcess, url: str
+) -> None:
     def killed(me: Any, pool: Pool) -> Any:
-        handle = yield from borrowed(me, pool)
+        handle = yield from checkout(me, pool)
         yield from handle.run(me, "BEGIN")
         yield from handle.execute(me, "INSERT INTO t VALUES (2)", [])
         me.interrupt(KILLED)
@@ -255,7 +261,7 @@ def test_open_transaction_is_rolled_back_when_its_connection_is_released(in_proc
     def main(me: Any) -> Any:
         pool = yield from opened(me, url)
         yield from pool.execute(me, "CREATE TABLE t (n integer)", [])
-        handle = yield from borrowed(me, pool)
+        handle = yield from checkout(me, pool)
         yield from handle.run(me, "BEGIN")
         yield from handle.execute(me, "INSERT INTO t VALUES (1)", [])
         yield from pool.checkin(me, handle)
@@ -275,9 +281,9 @@ def test_closed_pool_rejects_waiters_and_new_queries(in_process: InProcess, url:
 
     def main(me: Any) -> Any:
         pool = yield from opened(me, url, least=2, most=2)
-        handles = [(yield from borrowed(me, pool)), (yield from borrowed(me, pool))]
+        handles = [(yield from checkout(me, pool)), (yield from checkout(me, pool))]
         spawn(visitor, me, pool)
-        yield from waiting(me, pool, 1)
+        yield from wait_for_waiters(me, pool, 1)
         pool.close()
         pool.close()
         answers = [(yield from received(me)), (yield from pool.query(me, "SELECT 1", []))]
@@ -321,7 +327,7 @@ def test_in_memory_database_has_one_connection(in_process: InProcess) -> None:
     def main(me: Any) -> Any:
         pool = yield from opened(me, "sqlite::memory:", most=5)
         yield from pool.execute(me, "CREATE TABLE t (n)", [])
-        yield from borrowed(me, pool)
+        yield from checkout(me, pool)
         gc.collect()
         return (yield from pool.query(me, "SELECT n FROM t", []))
 
@@ -341,7 +347,7 @@ def test_replaced_sqlite_file_is_reopened(in_process: InProcess, tmp_path: Path)
             new.execute("CREATE TABLE t (n)")
         new.close()
         (tmp_path / "new").rename(file)
-        handles = [(yield from borrowed(me, pool)), (yield from borrowed(me, pool))]
+        handles = [(yield from checkout(me, pool)), (yield from checkout(me, pool))]
         for handle in handles:
             answers.append((yield from handle.execute(me, "INSERT INTO t VALUES (1)", [])))
         return answers
@@ -364,7 +370,7 @@ def test_lost_connections_are_replaced(
         yield from admin.query(me, f"{others} AND datname = current_database()", [])
         handles, answers = [], []
         for _ in range(3):
-            handles.append((yield from borrowed(me, pool)))
+            handles.append((yield from checkout(me, pool)))
             answers.append((yield from handles[-1].query(me, "SELECT 1 AS n", [])))
         return answers
 
@@ -376,7 +382,7 @@ def test_pool_reconnects_after_a_server_outage(in_process: InProcess, postgres: 
     address = urlsplit(postgres)
     gate = Gate(str(address.hostname), address.port or 5432)
     server = f"{address.hostname}:{address.port}"
-    assert server in postgres, "MESH_TEST_DATABASE_URL has to name the port"
+    assert server in postgres, "MESH_TEST_DATABASE_URL must include the port"
 
     def main(me: Any) -> Any:
         pool = yield from opened(me, postgres.replace(server, f"127.0.0.1:{gate.port}"), 2, 2)

@@ -44,7 +44,7 @@ def running(me: Any, db: Handle) -> Generator[Any, Any, None]:
 
 
 @pytest.fixture
-def answers(in_process: InProcess, postgres: str) -> Callable[..., list[str]]:
+def results(in_process: InProcess, postgres: str) -> Callable[..., list[str]]:
     """Return a function that runs statements on one connection and returns the displayed results.
 
     A statement that starts with `!` is run with `execute`, and any other with `query`.
@@ -68,19 +68,19 @@ def answers(in_process: InProcess, postgres: str) -> Callable[..., list[str]]:
     return ask
 
 
-def test_values_are_returned_in_the_server_text_format(answers: Any) -> None:
+def test_values_are_returned_in_the_server_text_format(results: Any) -> None:
     sql = "SELECT true AS a, 2 AS b, 1.50 AS c, NULL AS d, '{1,2}'::int[] AS e, 'é' AS f, 3 AS a"
-    assert answers(sql, ("SELECT $1 || $1 AS a, $2::int + 1 AS b", "x", "4"), "") == [
+    assert results(sql, ("SELECT $1 || $1 AS a, $2::int + 1 AS b", "x", "4"), "") == [
         "Ok([%{a:1 => t, b => 2, c => 1.50, d => , e => {1,2}, f => é, a => 3}])",
         "Ok([%{a => xx, b => 5}])",
         "Ok([])",
     ]
 
 
-def test_session_settings_cannot_make_results_inexact(answers: Any) -> None:
+def test_session_settings_cannot_make_results_inexact(results: Any) -> None:
     query = "SELECT 0.1::float8 + 0.2 AS x, '2024-03-10 06:00Z'::timestamptz AS t, $1::text AS s"
     changes = ["SET DateStyle = German", "SET extra_float_digits = 0", "SET NAMES 'LATIN1'"]
-    found = answers(
+    found = results(
         "!SET TimeZone = 'Asia/Kathmandu'",
         *(step for change in changes for step in (f"!{change}", (query, "é€"))),
     )
@@ -89,9 +89,9 @@ def test_session_settings_cannot_make_results_inexact(answers: Any) -> None:
     ] * len(changes)
 
 
-def test_special_floats_round_trip_and_invalid_unicode_is_rejected(answers: Any) -> None:
+def test_special_floats_round_trip_and_invalid_unicode_is_rejected(results: Any) -> None:
     sql = "SELECT $1::float8 AS a, $2::float8 AS b, $3::float8 AS c, $4::float4 AS d"
-    assert answers((sql, "-0", "NaN", "-inf", "0.1"), ("SELECT $1", "\udcff")) == [
+    assert results((sql, "-0", "NaN", "-inf", "0.1"), ("SELECT $1", "\udcff")) == [
         "Ok([%{a => -0, b => NaN, c => -Infinity, d => 0.1}])",
         "Err(send query: the statement or a parameter is not valid Unicode)",
     ]
@@ -112,8 +112,8 @@ def test_the_commit_of_an_aborted_transaction_is_an_error(
     )
 
 
-def test_execute_returns_the_number_of_affected_rows(answers: Any) -> None:
-    assert answers(
+def test_execute_returns_the_number_of_affected_rows(results: Any) -> None:
+    assert results(
         "!CREATE TABLE t (id int PRIMARY KEY, name text UNIQUE NOT NULL)",
         "!INSERT INTO t VALUES (1, 'a'), (2, 'b'), (3, 'c')",
         "!UPDATE t SET name = name || '!' WHERE id > 1",
@@ -122,8 +122,8 @@ def test_execute_returns_the_number_of_affected_rows(answers: Any) -> None:
     ) == ["Ok(0)", "Ok(3)", "Ok(2)", "Ok(0)", "Ok([%{id => 4}])"]
 
 
-def test_server_errors_have_five_fields(answers: Any) -> None:
-    assert answers(
+def test_server_errors_have_five_fields(results: Any) -> None:
+    assert results(
         "!CREATE TABLE t (id int PRIMARY KEY, name text UNIQUE NOT NULL)",
         "!INSERT INTO t VALUES (1, 'a')",
         "!INSERT INTO t VALUES (2, 'a')",
@@ -144,9 +144,9 @@ def test_server_errors_have_five_fields(answers: Any) -> None:
     ]
 
 
-def test_client_rejects_nul_bytes_and_copy(answers: Any) -> None:
+def test_client_rejects_nul_bytes_and_copy(results: Any) -> None:
     refusal = "Err(read query: COPY from and to the client is not supported)"
-    assert answers(
+    assert results(
         "SELECT 1 \0",
         "!COPY (SELECT generate_series(1, 10000)) TO STDOUT",
         "!CREATE TABLE t (id int)",
@@ -161,18 +161,18 @@ def test_client_rejects_nul_bytes_and_copy(answers: Any) -> None:
     ]
 
 
-def test_large_parameter_and_large_result_are_transferred(answers: Any) -> None:
+def test_large_parameter_and_large_result_are_transferred(results: Any) -> None:
     text = "x" * 5_000_000
-    (answer,) = answers(("SELECT $1 || $1 AS a", text))
+    (answer,) = results(("SELECT $1 || $1 AS a", text))
     assert len(answer) == 10_000_000 + len("Ok([%{a => }])")
 
 
 # ---------------------------------------------------------------- prepared statements
 
 
-def test_stale_prepared_statement_is_prepared_again(answers: Any) -> None:
+def test_stale_prepared_statement_is_prepared_again(results: Any) -> None:
     query = "SELECT * FROM t"
-    found = answers(
+    found = results(
         "!CREATE TABLE t (a int)",
         "!INSERT INTO t VALUES (1)",
         *[query] * 6,
@@ -199,25 +199,25 @@ def test_stale_prepared_statement_is_prepared_again(answers: Any) -> None:
     assert not any(text.startswith("Err") for text in found)
 
 
-def test_no_more_than_a_hundred_statements_are_prepared(answers: Any) -> None:
+def test_no_more_than_a_hundred_statements_are_prepared(results: Any) -> None:
     texts = [f"SELECT {n} AS n" for n in range(150) for _ in range(6)]
-    *rows, prepared = answers(*texts, "SELECT count(*) AS n FROM pg_prepared_statements")
+    *rows, prepared = results(*texts, "SELECT count(*) AS n FROM pg_prepared_statements")
     assert rows == [f"Ok([%{{n => {n}}}])" for n in range(150) for _ in range(6)]
     assert prepared == "Ok([%{n => 50}])"
 
 
-def test_a_statement_with_an_error_is_not_prepared(answers: Any) -> None:
+def test_a_statement_with_an_error_is_not_prepared(results: Any) -> None:
     error = 'Err(42P01\t\t\t\trelation "nowhere" does not exist)'
-    *errors, prepared = answers(
+    *errors, prepared = results(
         *["SELECT * FROM nowhere"] * 7, "SELECT count(*) AS n FROM pg_prepared_statements"
     )
     assert errors == [error] * 7
     assert prepared == "Ok([%{n => 0}])"
 
 
-def test_indexes_with_long_names_do_not_collide(answers: Any) -> None:
+def test_indexes_with_long_names_do_not_collide(results: Any) -> None:
     table, first = "organization_membership_invitations", "inviting_organization_ïd"
-    found = answers(
+    found = results(
         f"!CREATE TABLE {table} ({first} int, a int, b int)",
         "!" + ddl.create_index(table, [first, "a"], ""),
         "!" + ddl.create_index(table, [first, "b"], "unique:true"),
@@ -291,7 +291,9 @@ def test_query_times_out_and_the_connection_stays_usable(
     assert display(after) == "Ok([%{n => 1}])"
 
 
-def test_lost_connection_fails_the_query_and_is_closed(in_process: InProcess, postgres: str) -> None:
+def test_lost_connection_fails_the_query_and_is_closed(
+    in_process: InProcess, postgres: str
+) -> None:
     def main(me: Any) -> Any:
         db, other = (yield from opened(me, postgres)), (yield from opened(me, postgres))
         rows: Any = yield from db.query(me, "SELECT pg_backend_pid() AS pid", [])
@@ -436,7 +438,9 @@ def outcome(me: Any, url: str) -> Generator[Any, Any, str]:
     return display((yield from db.query(me, sql, [])))
 
 
-def test_scram_md5_and_cleartext_password_authentication(in_process: InProcess, postgres: str, control: Any) -> None:
+def test_scram_md5_and_cleartext_password_authentication(
+    in_process: InProcess, postgres: str, control: Any
+) -> None:
     methods = ("scram", "md5", "password")
     for method in methods:
         encryption = "md5" if method == "md5" else "scram-sha-256"

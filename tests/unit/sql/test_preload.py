@@ -9,7 +9,7 @@ import pytest
 from meshrt.sql.row_decoding import loaded_column
 from meshrt.std import repo
 from meshrt.values import Err, List, Map, Ok, Panic
-from tests.unit.sql.pools import NotingPool, SqlitePool, finished, row
+from tests.unit.sql.pools import RecordingPool, SqlitePool, finished, row
 
 METADATA = (
     "has_many:posts:Post:user_id:posts",
@@ -68,21 +68,21 @@ def test_nested_paths_load_in_any_order() -> None:
 
 
 def test_each_association_needs_one_query() -> None:
-    pool = NotingPool()
+    pool = RecordingPool()
     rows = List.of(row(id="1", user_id="5"), row(id="2", user_id="5"), row(id="3", user_id=""))
     load(pool, rows, "posts", "user", "posts.comments")
-    assert pool.noted == [
+    assert pool.recorded == [
         ('SELECT * FROM "posts" WHERE "user_id" IN ($1, $2, $3)', ["1", "2", "3"]),
         ('SELECT * FROM "users" WHERE "id" IN ($1)', ["5"]),
     ]
 
 
 def test_no_query_runs_without_parent_rows() -> None:
-    pool = NotingPool()
+    pool = RecordingPool()
     assert load(pool, List.of(), "posts") == Ok(List.of())
     without_posts = List.of(row(id="1"))
     assert load(pool, without_posts, "posts.comments") == Ok(without_posts)
-    assert pool.noted == []
+    assert pool.recorded == []
 
 
 @pytest.mark.parametrize(
@@ -97,11 +97,11 @@ def test_no_query_runs_without_parent_rows() -> None:
     ],
 )
 def test_unknown_association_is_an_error(path: str, message: str) -> None:
-    assert load(NotingPool(), List.of(row(id="1")), path) == Err(message)
+    assert load(RecordingPool(), List.of(row(id="1")), path) == Err(message)
 
 
 def test_database_error_is_propagated() -> None:
-    assert load(NotingPool(Err("gone")), List.of(row(id="1")), "posts") == Err("gone")
+    assert load(RecordingPool(Err("gone")), List.of(row(id="1")), "posts") == Err("gone")
 
 
 COLUMNS = Map.from_pairs(

@@ -9,7 +9,7 @@ import pytest
 from meshrt.sql.expression import column, operation, value
 from meshrt.std import query, repo
 from meshrt.values import Err, List, Map, Ok
-from tests.unit.sql.pools import NotingPool, finished, row
+from tests.unit.sql.pools import RecordingPool, finished, row
 
 ROW = row(id="7", a="1")
 ROWS = List.of(ROW, row(id="8", a="2"))
@@ -123,27 +123,27 @@ STATEMENTS: list[tuple[str, tuple[Any, ...], str, list[str], Any]] = [
 def test_function_generates_the_expected_sql_and_result(
     name: str, arguments: tuple[Any, ...], sql: str, parameters: list[str], result: Any
 ) -> None:
-    pool = NotingPool(Ok(ROWS))
+    pool = RecordingPool(Ok(ROWS))
     assert finished(function(name)(None, pool, *arguments)) == result
-    assert pool.noted == [(sql, parameters)]
+    assert pool.recorded == [(sql, parameters)]
 
 
 @pytest.mark.parametrize("name", [name for name, *_ in STATEMENTS])
 def test_database_errors_are_propagated(name: str) -> None:
     arguments = next(arguments for other, arguments, *_ in STATEMENTS if other == name)
-    pool = NotingPool(Err("42P01\t\t\t\tno table"))
+    pool = RecordingPool(Err("42P01\t\t\t\tno table"))
     assert finished(function(name)(None, pool, *arguments)) == Err("42P01\t\t\t\tno table")
 
 
 def test_affected_row_count_is_returned() -> None:
-    pool = NotingPool(Ok(3), Ok(4))
+    pool = RecordingPool(Ok(3), Ok(4))
     assert finished(repo.delete_where(None, pool, "t", CONDITIONS)) == Ok(3)
     assert finished(repo.execute_raw(None, pool, "VACUUM", List.of())) == Ok(4)
-    assert pool.noted == [('DELETE FROM "t" WHERE "x" = $1', ["9"]), ("VACUUM", [])]
+    assert pool.recorded == [('DELETE FROM "t" WHERE "x" = $1', ["9"]), ("VACUUM", [])]
 
 
 ALL = query.from_("t")
-REFUSED = [
+REJECTED = [
     ("insert", ("t", NOTHING), "insert: no fields provided"),
     ("insert_expr", ("t", NOTHING), "insert_expr: no fields provided"),
     ("update", ("t", "1", NOTHING), "update: no fields provided"),
@@ -174,11 +174,13 @@ REFUSED = [
 ]
 
 
-@pytest.mark.parametrize(("name", "arguments", "message"), REFUSED)
-def test_invalid_arguments_are_rejected_before_any_statement_runs(name: str, arguments: tuple[Any, ...], message: str) -> None:
-    pool = NotingPool()
+@pytest.mark.parametrize(("name", "arguments", "message"), REJECTED)
+def test_invalid_arguments_are_rejected_before_any_statement_runs(
+    name: str, arguments: tuple[Any, ...], message: str
+) -> None:
+    pool = RecordingPool()
     assert finished(function(name)(None, pool, *arguments)) == Err(message)
-    assert pool.noted == []
+    assert pool.recorded == []
 
 
 WITHOUT_ROWS = [
@@ -195,7 +197,7 @@ WITHOUT_ROWS = [
 
 @pytest.mark.parametrize(("name", "arguments", "message"), WITHOUT_ROWS)
 def test_empty_result_is_an_error(name: str, arguments: tuple[Any, ...], message: str) -> None:
-    assert finished(function(name)(None, NotingPool(), *arguments)) == Err(message)
+    assert finished(function(name)(None, RecordingPool(), *arguments)) == Err(message)
 
 
 def function(name: str) -> Any:
@@ -205,17 +207,17 @@ def function(name: str) -> Any:
 # ---------------------------------------------------------------- transactions
 
 
-def noted(pool: NotingPool) -> list[str]:
-    return [sql for sql, _ in pool.noted]
+def recorded(pool: RecordingPool) -> list[str]:
+    return [sql for sql, _ in pool.recorded]
 
 
 def test_transaction_commits_on_ok() -> None:
-    pool = NotingPool()
+    pool = RecordingPool()
     given: list[Any] = []
     work = lambda connection: given.append(connection.session) or Ok("done")  # noqa: E731
     assert finished(repo.transaction(None, pool, work)) == Ok("done")
     assert given == [pool]
-    assert noted(pool) == ["checkout", "BEGIN", "COMMIT", "checkin"]
+    assert recorded(pool) == ["checkout", "BEGIN", "COMMIT", "checkin"]
 
 
 def test_transaction_rolls_back_on_err_or_panic() -> None:
@@ -223,19 +225,19 @@ def test_transaction_rolls_back_on_err_or_panic() -> None:
         (lambda _: Err("no"), Err("no")),
         (lambda _: 1 // 0, Err("transaction aborted: panic in callback")),
     ):
-        pool = NotingPool()
+        pool = RecordingPool()
         assert finished(repo.transaction(None, pool, work)) == result
-        assert noted(pool) == ["checkout", "BEGIN", "ROLLBACK", "checkin"]
+        assert recorded(pool) == ["checkout", "BEGIN", "ROLLBACK", "checkin"]
 
 
 def test_failed_commit_is_rolled_back() -> None:
-    pool = NotingPool(Ok(0), Err("40001\t\t\t\tserialization"))
+    pool = RecordingPool(Ok(0), Err("40001\t\t\t\tserialization"))
     result = finished(repo.transaction(None, pool, lambda _: Ok(1)))
     assert result == Err("transaction: COMMIT failed")
-    assert noted(pool) == ["checkout", "BEGIN", "COMMIT", "ROLLBACK", "checkin"]
+    assert recorded(pool) == ["checkout", "BEGIN", "COMMIT", "ROLLBACK", "checkin"]
 
 
 def test_failed_begin_releases_the_connection() -> None:
-    pool = NotingPool(Err("gone"))
+    pool = RecordingPool(Err("gone"))
     assert finished(repo.transaction(None, pool, lambda _: Ok(1))) == Err("BEGIN: gone")
-    assert noted(pool) == ["checkout", "BEGIN", "checkin"]
+    assert recorded(pool) == ["checkout", "BEGIN", "checkin"]

@@ -115,7 +115,9 @@ ERRORS = [
 
 
 @pytest.mark.parametrize(("sql", "parameters", "message"), ERRORS)
-def test_error_is_reported_and_the_database_stays_usable(database: Database, sql: str, parameters: tuple[str, ...], message: str) -> None:
+def test_error_is_reported_and_the_database_stays_usable(
+    database: Database, sql: str, parameters: tuple[str, ...], message: str
+) -> None:
     database.execute("CREATE TABLE t (id INTEGER PRIMARY KEY)", ())
     database.execute("INSERT INTO t VALUES (1)", ())
     assert database.execute(sql, parameters) == Err(message)

@@ -22,8 +22,8 @@ def pool() -> Any:
     )
 
 
-def ids(pool: Any, asked: Any) -> str:
-    result = finished(repo.all_(None, pool, asked))
+def ids(pool: Any, select: Any) -> str:
+    result = finished(repo.all_(None, pool, select))
     return " ".join(found.get("id") for found in result._0)
 
 
@@ -62,9 +62,9 @@ CONDITIONS = [
 ]
 
 
-@pytest.mark.parametrize(("asked", "found"), CONDITIONS)
-def test_condition_selects_the_expected_rows(pool: Any, asked: Any, found: str) -> None:
-    assert ids(pool, asked) == found
+@pytest.mark.parametrize(("select", "found"), CONDITIONS)
+def test_condition_selects_the_expected_rows(pool: Any, select: Any, found: str) -> None:
+    assert ids(pool, select) == found
 
 
 MISSPELT = [
@@ -78,9 +78,9 @@ MISSPELT = [
 ]
 
 
-@pytest.mark.parametrize("asked", MISSPELT)
-def test_unknown_column_is_not_treated_as_a_string_literal(pool: Any, asked: Any) -> None:
-    assert finished(repo.all_(None, pool, asked)) == Err("no such column: corp")
+@pytest.mark.parametrize("select", MISSPELT)
+def test_unknown_column_is_not_treated_as_a_string_literal(pool: Any, select: Any) -> None:
+    assert finished(repo.all_(None, pool, select)) == Err("no such column: corp")
 
 
 def test_write_with_an_unknown_column_changes_nothing(pool: Any) -> None:
@@ -142,6 +142,6 @@ def test_failed_transaction_is_rolled_back(pool: Any) -> None:
 
 
 def test_placeholders_are_renumbered_for_sqlite() -> None:
-    asked = query.where_raw(where("eq", "a", "x"), "b = $1 OR c = $1", List.of("y"))
+    select = query.where_raw(where("eq", "a", "x"), "b = $1 OR c = $1", List.of("y"))
     sql = 'SELECT * FROM "beds" WHERE "a" = ?1 AND b = ?2 OR c = ?2'
-    assert render(asked.text(), "sqlite") == (sql, ["x", "y"])
+    assert render(select.text(), "sqlite") == (sql, ["x", "y"])

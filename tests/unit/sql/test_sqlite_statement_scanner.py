@@ -121,7 +121,9 @@ def test_selects_and_function_calls_are_detected(sql: str, selects: bool, calls:
 
 
 @given(st.text(alphabet="'\"`[]-/* ;?$:1a\n", max_size=40), st.booleans())
-def test_any_input_yields_one_statement_with_the_right_parameter_count(sql: str, strict: bool) -> None:
+def test_any_input_yields_one_statement_with_the_right_parameter_count(
+    sql: str, strict: bool
+) -> None:
     found = statement(sql, strict)
     # Invalid SQL raises OperationalError, which is expected. A ProgrammingError would indicate
     # multiple statements or a wrong parameter count.

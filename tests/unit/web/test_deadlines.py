@@ -20,7 +20,7 @@ from meshrt.web.websocket.connection import Server as WebSocketServer
 from tests.support.websocket_frames import client_frame
 
 
-class QuietHub:
+class FakeReactor:
     """A fake reactor that never polls. The test delivers all events."""
 
     def __init__(self) -> None:
@@ -37,22 +37,22 @@ class QuietHub:
 
 
 @pytest.fixture
-def ends() -> Iterator[tuple[Any, socket.socket]]:
+def endpoints() -> Iterator[tuple[Any, socket.socket]]:
     """Yield a server-side HTTP connection and the client's socket."""
     ours, theirs = socket.socketpair()
     ours.setblocking(False)
-    hub: Any = QuietHub()
+    hub: Any = FakeReactor()
     with ours, theirs:
         yield HttpConnection(Server(hub, RequestParser(Routes(Router()).find)), ours), theirs
 
 
-def after(connection: Any) -> float:
+def time_left(connection: Any) -> float:
     return float(connection.due - monotonic())
 
 
-def test_idle_connection_times_out(ends: tuple[Any, socket.socket]) -> None:
-    connection, client = ends
-    assert IDLE - 5 < after(connection) <= IDLE
+def test_idle_connection_times_out(endpoints: tuple[Any, socket.socket]) -> None:
+    connection, client = endpoints
+    assert IDLE - 5 < time_left(connection) <= IDLE
     connection.overdue(connection.due)
     assert client.recv(100) == b""
 
@@ -61,12 +61,14 @@ def test_idle_connection_times_out(ends: tuple[Any, socket.socket]) -> None:
     "beginning",
     [b"GET / HT", b"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\nabc"],
 )
-def test_slow_request_times_out_with_408(ends: tuple[Any, socket.socket], beginning: bytes) -> None:
-    connection, client = ends
+def test_slow_request_times_out_with_408(
+    endpoints: tuple[Any, socket.socket], beginning: bytes
+) -> None:
+    connection, client = endpoints
     client.sendall(beginning)
     connection.ready(1)
     due = connection.due
-    assert IDLE < after(connection) <= REQUEST_TIMEOUT
+    assert IDLE < time_left(connection) <= REQUEST_TIMEOUT
     client.sendall(b"a")
     connection.ready(1)
     assert connection.due == due
@@ -81,7 +83,7 @@ def test_slow_request_times_out_with_408(ends: tuple[Any, socket.socket], beginn
 def test_unhandled_websocket_messages_pause_reading(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("meshrt.web.websocket.connection.MESSAGE", 1000)
     ours, client = socket.socketpair()
-    hub: Any = QuietHub()
+    hub: Any = FakeReactor()
     callbacks = Callbacks(lambda _: 1, lambda _number, _text: 1, lambda _: 1)
     with ours, client:
         connection = WebSocketConnection(WebSocketServer(hub, callbacks), ours)
@@ -94,16 +96,18 @@ def test_unhandled_websocket_messages_pause_reading(monkeypatch: pytest.MonkeyPa
             assert connection.reading is is_reading
 
 
-def test_websocket_client_is_disconnected_when_it_stops_reading(capfd: pytest.CaptureFixture[str]) -> None:
+def test_websocket_client_is_disconnected_when_it_stops_reading(
+    capfd: pytest.CaptureFixture[str],
+) -> None:
     ours, client = socket.socketpair()
     ours.setblocking(False)
-    hub: Any = QuietHub()
+    hub: Any = FakeReactor()
     callbacks = Callbacks(lambda _: 1, lambda _number, _text: 1, lambda _: 1)
     with ours, client:
         connection = WebSocketConnection(WebSocketServer(hub, callbacks), ours)
         connection.number = 7
         assert connection.send_message("x" * (4 << 20))
-        assert PEER_TIMEOUT - 5 < after(connection) <= PEER_TIMEOUT
+        assert PEER_TIMEOUT - 5 < time_left(connection) <= PEER_TIMEOUT
         for _ in range(5):
             # A slow client stays connected as long as it reads something.
             assert client.recv(1 << 17)

@@ -302,7 +302,7 @@ def test_a_body_that_cannot_be_decompressed_is_an_error(
         lambda _connection: None,
         lambda connection: connection.wfile.write(answer(200, "whole")[:-1]),
     ],
-    ids=["no HTTP", "length", "chunk", "gzip", "reset", "no answer", "cut off"],
+    ids=["not HTTP", "length", "chunk", "gzip", "reset", "no response", "truncated"],
 )
 def test_malformed_response_is_an_error(given: Answer) -> None:
     outcome = fetch(given)
@@ -532,7 +532,9 @@ def test_redirect_from_https_to_http_is_rejected(authority: TestAuthority) -> No
     assert plain.requests == []
 
 
-def test_untrusted_or_mismatched_certificate_is_rejected(authority: TestAuthority, tmp_path: Path) -> None:
+def test_untrusted_or_mismatched_certificate_is_rejected(
+    authority: TestAuthority, tmp_path: Path
+) -> None:
     stranger = TestAuthority(tmp_path / "stranger", "stranger")
     for files in (authority.files("elsewhere"), stranger.files("localhost")):
         with Server(lambda _request: answer(), files) as server:

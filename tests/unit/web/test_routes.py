@@ -16,7 +16,7 @@ def router(*routes: tuple[str | None, str]) -> Router:
     return made
 
 
-def asked(router: Router, method: str, path: str) -> tuple[str, dict[str, str]]:
+def dispatch(router: Router, method: str, path: str) -> tuple[str, dict[str, str]]:
     handler, parameters, *_ = Routes(router).find(method, path)
     return str(handler(Request(Head(method, path), None)).body), dict(parameters)
 
@@ -46,8 +46,10 @@ MIXED = router((None, "/*"), ("GET", "/u/:id"), ("GET", "/u/me"))
         (router((None, "/a/%41")), "GET", "/a/A", ("Not Found", {})),
     ],
 )
-def test_request_matches_the_expected_route(routes: Router, method: str, path: str, expected: tuple[str, object]) -> None:
-    assert asked(routes, method, path) == expected
+def test_request_matches_the_expected_route(
+    routes: Router, method: str, path: str, expected: tuple[str, object]
+) -> None:
+    assert dispatch(routes, method, path) == expected
 
 
 @pytest.mark.parametrize(
@@ -82,5 +84,5 @@ def test_a_router_can_be_extended_twice() -> None:
     shared = router((None, "/a"))
     first = shared.with_route(None, "/b", lambda _request: Response(200, "b"))
     second = shared.with_route(None, "/c", lambda _request: Response(200, "c"))
-    assert asked(first, "GET", "/c")[0] == asked(second, "GET", "/b")[0] == "Not Found"
-    assert asked(first, "GET", "/a") == asked(second, "GET", "/a") == ("1", {})
+    assert dispatch(first, "GET", "/c")[0] == dispatch(second, "GET", "/b")[0] == "Not Found"
+    assert dispatch(first, "GET", "/a") == dispatch(second, "GET", "/a") == ("1", {})

@@ -100,7 +100,9 @@ def test_client_exchanges_messages_until_the_server_closes(run: Run) -> None:
     ("word", "code", "reason"),
     [("close", 1000, ""), ("fail", 1011, "internal error"), ("exit", 1001, "")],
 )
-def test_close_panic_and_exit_send_their_close_codes(run: Run, word: str, code: int, reason: str) -> None:
+def test_close_panic_and_exit_send_their_close_codes(
+    run: Run, word: str, code: int, reason: str
+) -> None:
     ends: list[tuple[int, str]] = []
 
     def converse(connection: ServerConnection) -> None:

@@ -1,4 +1,4 @@
-# What the conformance suite of WebSocket talks to.
+# An echo server for the WebSocket conformance suite.
 
 fn main() do
   let options = Ws.options()

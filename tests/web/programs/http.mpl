@@ -1,4 +1,4 @@
-# What the tests of the server ask for.
+# The server for the HTTP server tests.
 
 fn text(found) -> String do
   case found do

@@ -1,4 +1,4 @@
-# What the tests of clients that read slowly talk to.
+# The server for the WebSocket backpressure tests.
 
 fn said(conn :: Int, text :: String) do
   let long = "x".repeat(100000)

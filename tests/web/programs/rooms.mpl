@@ -1,4 +1,4 @@
-# A node with a room: rooms.mpl NAME. A line of input names another node to connect to.
+# A node with one room: rooms.mpl NAME. Each input line is the name of a node to connect to.
 
 fn joined(conn :: Int) do
   let _ = Ws.join(conn, "hall")

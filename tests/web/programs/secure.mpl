@@ -1,4 +1,4 @@
-# The same over TLS: secure.mpl CERTIFICATE KEY
+# HTTP and WebSocket servers over TLS: secure.mpl CERTIFICATE KEY
 
 fn doubled(text :: String, times :: Int) -> String do
   if times == 0 do

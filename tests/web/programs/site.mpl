@@ -1,4 +1,4 @@
-# Everything that a site needs besides answers of text: site.mpl FOLDER
+# Static files, streaming, uploads, cookies and WebSocket routes: site.mpl FOLDER
 
 fn guarded(request, next) do
   case Request.header(request, "X-Forbidden") do
@@ -23,7 +23,7 @@ fn events(request) do
   HTTP.stream(200, %{"Content-Type" => "text/event-stream"}, fn write -> counted(write, 1) end)
 end
 
-# Writes what it is sent.
+# Writes each message that it receives to the response stream.
 actor feed(write) do
   let _ = Process.register("feed", self())
   let _ = write("first")

@@ -1,4 +1,4 @@
-# What the tests of WebSocket talk with. The target says what is to happen.
+# The server for the WebSocket tests. The request target selects the behaviour.
 
 fn joined(conn :: Int, target :: String, headers :: Map<String, String>) do
   println("joined ${target} ${Map.get(headers, "host")}")

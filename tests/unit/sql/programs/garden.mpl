@@ -1,4 +1,4 @@
-# The same on every database, whose URL is the argument.
+# Prints the same output on every database. The argument is the database URL.
 
 struct Bed do
   id :: Int

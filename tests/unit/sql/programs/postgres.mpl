@@ -1,4 +1,4 @@
-# What only PostgreSQL has.
+# PostgreSQL-specific features.
 
 fn names(rows) = String.join(List.map(rows, fn row -> row["name"] end), " ")
 
@@ -77,7 +77,7 @@ fn search(pool :: PoolHandle) -> Int ! String do
 end
 
 fn passwords(pool :: PoolHandle) -> Int ! String do
-  # The extension pgcrypto has these; not every server has the extension.
+  # Stubs for the functions of pgcrypto, which is not installed on every server.
   Migration.execute(
     pool,
     "CREATE FUNCTION gen_salt(text, integer) RETURNS text LANGUAGE sql AS 'SELECT $1 || $2'"
@@ -112,7 +112,7 @@ fn refusals(pool :: PoolHandle) -> Int ! String do
   Ok(0)
 end
 
-# Tables of a schema: each part of the name is quoted.
+# Schema-qualified tables: each part of the name is quoted separately.
 fn schemas(pool :: PoolHandle) -> Int ! String do
   Migration.execute(pool, "CREATE SCHEMA \"The archive\"")?
   let (orders, lines) = ("The archive.orders", "The archive.lines")

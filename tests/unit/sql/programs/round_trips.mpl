@@ -1,4 +1,4 @@
-# Writes awkward values in every way, and reads them back. The output is the same for both databases.
+# Writes edge-case values through each API and reads them back. Both databases print the same.
 struct Sample do
   id :: Int
   real :: Float?
@@ -143,7 +143,7 @@ fn main() do
   end
   println("${counts}")
 
-  # In everything else, NULL is the empty String.
+  # In all other operations, NULL behaves like the empty string.
   let row = Repo.get(pool, "samples", "0")?
   let note = Map.get(row, "note")
   println("${Sql.to_option(note)} ${note == ""} ${Json.encode([note])} ${List.sort(["a", note])}")

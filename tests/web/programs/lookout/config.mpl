@@ -1,4 +1,4 @@
-##! What the environment says about this installation.
+##! Configuration from environment variables.
 
 pub struct Config do
   database_url :: String

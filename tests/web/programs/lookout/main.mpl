@@ -1,4 +1,4 @@
-##! Lookout tells teams about the errors of their programs.
+##! Lookout, an error monitoring service.
 
 from Config import Config, load_config
 from Api.Router import build_router
@@ -9,7 +9,7 @@ from Services.Meter import Meter, meter_ticker
 from Services.Registry import start_registry, current_writer, current_meter
 from Stream.Rooms import serve_streams
 
-# Whatever runs again and again; one that fails does not take the others along.
+# Supervises the periodic jobs. A crash in one job does not affect the others.
 supervisor Periodic do
   strategy: one_for_one
   max_restarts: 10

@@ -1,4 +1,4 @@
-##! What the front page of a project shows.
+##! Endpoints for a project's dashboard.
 
 from Types.Account import Role
 from Types.Failure import Failure, reply

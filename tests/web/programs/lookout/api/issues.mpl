@@ -1,4 +1,4 @@
-##! Issues, their events and what people say about them.
+##! Endpoints for issues, their events and their comments.
 
 from Types.Account import Role
 from Types.Issue import Issue, Comment
@@ -32,7 +32,7 @@ pub fn handle_list_issues(request :: Request) -> Response do
   reply(200, project_issues(request))
 end
 
-# Fails for those who are not in the team of the issue's project.
+# Loads an issue. Fails unless the user has the required role in its project's team.
 fn issue_for(request :: Request, least :: Role) -> Issue ! Failure do
   let issue_id = path_param(request, "issue_id")?
   let row = Repo.get(current_pool(), "issues", issue_id)?
@@ -109,7 +109,7 @@ pub fn handle_create_comment(request :: Request) -> Response do
   reply(201, new_comment(request))
 end
 
-# Columns of type jsonb come as text, which is JSON already.
+# jsonb columns are returned as JSON text, so they need no encoding.
 fn event_json(row :: Map<String, String>) -> String do
   let tags :: Json = Map.get(row, "tags")
   let frames :: Json = Map.get(row, "frames")

@@ -1,4 +1,4 @@
-##! Reading requests.
+##! Request parameter parsing.
 
 from Types.Failure import Failure
 
@@ -25,7 +25,7 @@ fn decode_plus(text :: String) -> String do
     |> String.replace("%2B", "+")
 end
 
-# The named members of a JSON object that are there.
+# Returns the listed fields of the JSON body, omitting absent ones.
 pub fn body_fields(request :: Request, names :: List<String>) -> Map<String, String> do
   let body = Request.body(request)
   List.reduce(names, Map.new(), fn (fields, name) do

@@ -44,7 +44,7 @@ pub fn handle_create_project(request :: Request) -> Response do
   reply(201, new_project(request))
 end
 
-# Built by hand, as rows with what belongs to them have no struct.
+# Serialized manually, because a row with preloaded associations has no struct.
 fn project_line(row :: Map<String, Any>) -> String do
   let team = Map.get(row, "team")
   json {

@@ -1,4 +1,4 @@
-##! All routes, and what every request goes through.
+##! The route table and middleware.
 
 import Api.Accounts
 import Api.Alerts
@@ -33,7 +33,7 @@ pub fn handle_health(request :: Request) -> Response do
   end
 end
 
-# Long requests are worth a line.
+# Logs slow requests.
 fn log_slow(request :: Request, next) -> Response do
   let before = DateTime.utc_now()
   let response = next(request)

@@ -1,4 +1,4 @@
-##! Who asks, and what they may do.
+##! Authentication and authorization.
 
 from Types.Account import User, Role
 from Types.Failure import Failure, failure_response
@@ -29,7 +29,7 @@ pub fn current_user(request :: Request) -> User ! Failure do
   end
 end
 
-# The project of an API key in the request.
+# Returns the project that the request's API key belongs to.
 pub fn current_project(request :: Request) -> String ! Failure do
   case Request.header(request, "X-Lookout-Key") do
     None -> Err(Denied("no API key"))
@@ -43,7 +43,7 @@ pub fn current_project(request :: Request) -> String ! Failure do
   end
 end
 
-# Ok with the user's role if it is enough.
+# Returns the current user if their role in the team is at least `least`.
 pub fn require_role(request :: Request, team_id :: String, least :: Role) -> User ! Failure do
   let user = current_user(request)?
   let role = role_in_team(current_pool(), team_id, user.id)?
@@ -68,7 +68,7 @@ fn is_public(method :: String, path :: String) -> Bool do
   end
 end
 
-# Everything but a few routes needs a session, or a key where applications report.
+# All but a few public routes require a session, or an API key for ingestion.
 pub fn authenticate(request :: Request, next) -> Response do
   let path = Request.path(request)
   if is_public(Request.method(request), path) do

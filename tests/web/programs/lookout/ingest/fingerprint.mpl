@@ -1,8 +1,8 @@
-##! Which events are the same error.
+##! Fingerprints, which group events of the same error.
 
 from Types.Issue import Frame, Report
 
-# Numbers, addresses and quoted text differ between events of one error.
+# Masks numbers, addresses and quoted strings, which vary between events of the same error.
 pub fn normalize(message :: String) -> String do
   let without_text = Regex.replace(~r/"[^"]*"/, message, "?")
   let without_ids = Regex.replace(~r/\b[0-9a-f]{8}-[0-9a-f-]{27}\b/i, without_text, "?")
@@ -17,7 +17,7 @@ fn top_frame(frames :: List<Frame>) -> String do
   end
 end
 
-# An application may say itself what belongs together, in the tag `group`.
+# An application can override the grouping with the `group` tag.
 pub fn fingerprint_of(report :: Report) -> String do
   if Map.has_key(report.tags, "group") do
     Crypto.sha256("group:" <> Map.get(report.tags, "group"))

@@ -1,4 +1,4 @@
-##! From a report to an issue, an event on its way, and a message to those who watch.
+##! The ingestion pipeline: updates the issue, queues the event and notifies subscribers.
 
 from Types.Issue import Report, NewEvent
 from Ingest.Fingerprint import fingerprint_of, title_of

@@ -1,4 +1,4 @@
-##! Where applications report.
+##! Endpoints to which applications submit reports.
 
 from Types.Issue import Report
 from Types.Failure import Failure, failure_response, reply
@@ -43,7 +43,7 @@ pub fn handle_event(request :: Request) -> Response do
   metered(request, 1, fn (project_id) -> one_event(request, project_id) end)
 end
 
-# All of a batch or none: its reports are checked before the first is taken.
+# Validates all reports first, so an invalid report rejects the whole batch.
 fn take_batch(project_id :: String, batch :: Batch) -> String ! Failure do
   let checked = for report in batch.events do
     check_report(report)?

@@ -1,4 +1,4 @@
-##! What a report has to be like.
+##! Report validation.
 
 from Types.Issue import Report, known_levels
 from Types.Failure import Failure

@@ -1,4 +1,4 @@
-##! Looks at the rules again and again, and tells about those that are broken.
+##! A periodic job that evaluates alert rules and sends notifications.
 
 from Types.Alert import Alert, AlertRule
 from Services.Registry import current_pool
@@ -6,7 +6,7 @@ from Storage.Alerts import enabled_rules, events_in_window, has_alert, raise_ale
 from Storage.Projects import settings_of
 from Stream.Rooms import room_of
 
-# A webhook that does not answer must not hold up the other rules.
+# An unresponsive webhook must not block the other rules.
 fn notify(url :: String, alert :: Alert) -> Int ! String do
   let request = Http.build(:post, url)
     |> Http.header("Content-Type", "application/json")

@@ -1,4 +1,4 @@
-##! Makes room: partitions for the days to come, none for those long past.
+##! A periodic job that creates future partitions and drops expired ones.
 
 from Services.Registry import current_pool
 

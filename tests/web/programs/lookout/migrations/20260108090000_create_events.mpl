@@ -1,4 +1,4 @@
-# A partition a day, so that old events go by dropping a table.
+# Events are partitioned by day, so old events can be deleted by dropping a table.
 pub fn up(pool :: PoolHandle) -> Int ! String do
   let _ = Pg.create_range_partitioned_table(
     pool,

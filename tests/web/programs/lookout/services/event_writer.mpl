@@ -1,4 +1,4 @@
-##! Writes events in batches: one statement for many.
+##! Buffers events and inserts each batch with one statement.
 
 from Types.Issue import NewEvent
 from Storage.Events import insert_events
@@ -69,7 +69,7 @@ service EventWriter do
   end
 end
 
-# Keeps events from waiting longer than `every` milliseconds.
+# Flushes the buffered events every `every` milliseconds.
 actor flush_ticker(writer :: Pid, every :: Int) do
   Timer.sleep(every)
   EventWriter.flush(writer)

@@ -1,4 +1,4 @@
-##! Lets an API key report so many events a minute.
+##! Rate limiting: events per minute for each API key.
 
 struct Window do
   limit :: Int

@@ -1,4 +1,4 @@
-##! Where handlers, which capture nothing, find what they need.
+##! A registry of shared resources, for handlers that capture no variables.
 
 struct Known do
   pool :: PoolHandle

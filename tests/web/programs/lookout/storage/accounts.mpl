@@ -2,7 +2,7 @@
 
 from Types.Account import User
 
-# The table keeps what the token hashes to, never the token.
+# The table stores only a hash of each token.
 fn digest(token :: String) -> String do
   Crypto.sha256("lookout:" <> token)
 end

@@ -1,4 +1,4 @@
-##! Rules, the search for what breaks them, and alerts.
+##! Storage and evaluation of alert rules and alerts.
 
 from Types.Alert import Alert, AlertRule
 
@@ -19,7 +19,7 @@ pub fn enabled_rules(pool :: PoolHandle) -> List<AlertRule> ! String do
   Ok(good)
 end
 
-# How many events of a rule's level have come within its window.
+# Counts the events at the rule's level within its time window.
 pub fn events_in_window(pool :: PoolHandle, rule :: AlertRule) -> Int ! String do
   let since = Expr.sub(
     Expr.fn_call("now", []),
@@ -32,7 +32,7 @@ pub fn events_in_window(pool :: PoolHandle, rule :: AlertRule) -> Int ! String d
   Repo.count(pool, query)
 end
 
-# An alert that is not resolved is enough, and so is one within the same window.
+# Checks whether the rule has an unresolved alert, or any alert within its time window.
 pub fn has_alert(pool :: PoolHandle, rule :: AlertRule) -> Bool ! String do
   let query = Query.from("alerts")
     |> Query.where(:rule_id, rule.id)
@@ -69,7 +69,7 @@ pub fn list_alerts(pool :: PoolHandle, project_id :: String, status :: String) -
   end
 end
 
-# Open to acknowledged to resolved, never back. The column of the new status notes the time.
+# Advances an alert (open, acknowledged, resolved) and records the time of the change.
 pub fn move_alert(
   pool :: PoolHandle,
   alert_id :: String,

@@ -1,8 +1,8 @@
-##! Events, which lie in a partition for each day.
+##! Event storage, partitioned by day.
 
 from Types.Issue import NewEvent
 
-# The array is spelt out, so that one parameter carries all of them.
+# Passes the whole batch in one parameter, as a JSON array.
 pub fn insert_events(pool :: PoolHandle, events :: List<NewEvent>) -> Int ! String do
   let rows = List.map(events, fn (event) -> Json.encode(event) end)
   let batch = "[" <> String.join(rows, ",") <> "]"
@@ -47,7 +47,7 @@ pub fn events_of_issue(pool :: PoolHandle, issue_id :: String, before :: String,
   Repo.all(pool, query)
 end
 
-# Text search with a rank, and tags that have to be among those of the event.
+# Ranked full-text search, restricted to events that have the given tags.
 pub fn search_events(
   pool :: PoolHandle,
   project_id :: String,
@@ -68,7 +68,7 @@ pub fn search_events(
   Repo.all(pool, query)
 end
 
-# How many values each tag has, most frequent first.
+# Counts the occurrences of each tag value, most frequent first.
 pub fn tag_values(pool :: PoolHandle, issue_id :: String) -> List<Map<String, String>> ! String do
   Repo.query_raw(
     pool,

@@ -2,7 +2,7 @@
 
 from Types.Issue import Issue
 
-# The first event opens an issue, others count on. What was resolved is open again.
+# The first event opens an issue. Later events increment its count and reopen it if resolved.
 pub fn record_issue(
   pool :: PoolHandle,
   project_id :: String,
@@ -46,7 +46,7 @@ fn filtered(project_id :: String, status :: String, levels :: List<String>) do
   end
 end
 
-# The cursor is the last_seen and id of the last issue on the page before, with a comma between.
+# The cursor is "last_seen,id" of the last issue on the previous page.
 fn after_cursor(query, cursor :: String) do
   case Regex.captures(~r/^([^,]+),([0-9a-f-]{36})$/, cursor) do
     None -> query
@@ -91,7 +91,7 @@ pub fn next_cursor(issues :: List<Issue>, size :: Int) -> String do
   end
 end
 
-# With its comments and its project.
+# Loads an issue with its comments and its project.
 pub fn issue_with_comments(pool :: PoolHandle, issue_id :: String) do
   let row = Repo.get(pool, "issues", issue_id)?
   let full = Repo.preload(pool, [row], ["comments", "project"], Issue.__relationship_meta__())?

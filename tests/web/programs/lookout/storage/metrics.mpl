@@ -1,6 +1,6 @@
-##! Sums by the minute, and what dashboards show.
+##! Per-minute metrics and dashboard queries.
 
-# One row for each project, name and minute.
+# Samples are aggregated into one row per project, name and minute.
 pub fn add_sample(pool :: PoolHandle, project_id :: String, name :: String, value :: Float) -> Map<String, String> ! String do
   Repo.insert_or_update_expr(
     pool,
@@ -54,7 +54,7 @@ pub fn levels(pool :: PoolHandle, project_id :: String) -> List<Map<String, Stri
   Repo.all(pool, query)
 end
 
-# Issues with the most events, and how many comments each has.
+# Returns the issues with the most events, with their comment counts.
 pub fn top_issues(pool :: PoolHandle, project_id :: String, at_least :: Int) -> List<Map<String, String>> ! String do
   let query = Query.from("issues")
     |> Query.select_raw([

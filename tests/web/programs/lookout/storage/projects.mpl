@@ -2,7 +2,7 @@
 
 from Types.Project import Project, ApiKey, ProjectSettings
 
-# Project, settings and a first key belong together.
+# Creates a project, its settings and its first API key in one transaction.
 pub fn create_project(pool :: PoolHandle, team_id :: String, name :: String, platform :: String) -> Map<String, String> ! String do
   let conn = Pool.checkout(pool)?
   let key = new_key()
@@ -32,7 +32,7 @@ fn new_key() -> String do
   "lk_" <> String.replace(Crypto.uuid4(), "-", "")
 end
 
-# All projects of somebody's teams, each with its team.
+# Returns the projects of all of a user's teams, each with its team.
 pub fn projects_of(pool :: PoolHandle, user_id :: String) do
   let rows = Repo.query_raw(
     pool,
@@ -80,7 +80,7 @@ pub fn revoke_key(pool :: PoolHandle, project_id :: String, key_id :: String) ->
   Repo.update_where_expr(pool, "api_keys", %{"revoked_at" => Expr.fn_call("now", [])}, valid)
 end
 
-# The project that a key belongs to; the use of the key is noted.
+# Returns the project that a key belongs to, and records the use of the key.
 pub fn project_of_key(pool :: PoolHandle, key :: String) -> String ! String do
   let valid = Query.from("api_keys")
     |> Query.where(:key_value, key)

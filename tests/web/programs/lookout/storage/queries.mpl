@@ -1,6 +1,6 @@
 ##! Small helpers that several tables use.
 
-# A page of rows: at most 100 at once.
+# Parses the requested page size, which is capped at 100 rows.
 pub fn page_size(asked :: String?) -> Int do
   case asked do
     None -> 25
@@ -21,7 +21,7 @@ pub fn first_row(rows :: List<Map<String, String>>, what :: String) -> Map<Strin
   end
 end
 
-# Rows whose struct cannot be made of them are left out, with a line in the log.
+# Logs and drops the rows that could not be decoded into a struct.
 pub fn keep_good(results, what :: String) do
   List.flat_map(results, fn result ->
     case result do

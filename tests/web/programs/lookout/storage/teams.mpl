@@ -1,10 +1,10 @@
-##! Teams, and who is in them with which role.
+##! Teams, their members and the members' roles.
 
 from Types.Account import Team, Membership, Role, parse_role, role_name
 from Types.Failure import Failure
 from Storage.Queries import first_row
 
-# A team without an owner must never be seen: both rows or none.
+# Inserts both rows in one transaction, so a team is never visible without its owner.
 pub fn create_team(pool :: PoolHandle, owner_id :: String, slug :: String, name :: String) -> Map<String, String> ! String do
   Repo.transaction(pool, fn (conn) do
     let teams = Pg.query(conn, "INSERT INTO teams (slug, name) VALUES ($1, $2) RETURNING *", [
@@ -63,7 +63,7 @@ pub fn change_role(pool :: PoolHandle, team_id :: String, member_id :: String, r
   Repo.update_where(pool, "memberships", %{"role" => role_name(role)}, theirs)
 end
 
-# Issues of somebody who leaves are nobody's.
+# Unassigns the issues of a departing member.
 fn free_issues(conn :: PgConn, user_id :: String, team_id :: String) -> Int ! String do
   Pg.execute(
     conn,
@@ -85,7 +85,7 @@ fn remove_with(conn :: PgConn, team_id :: String, member_id :: String) -> Int ! 
   Ok(List.length(freed))
 end
 
-# How many have left: the owner stays.
+# Returns the number of removed members. The owner cannot be removed.
 pub fn remove_member(pool :: PoolHandle, team_id :: String, member_id :: String) -> Int ! String do
   let conn = Pool.checkout(pool)?
   let begun = Pg.begin(conn)

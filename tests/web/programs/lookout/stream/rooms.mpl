@@ -17,7 +17,7 @@ pub fn announce(project_id :: String, level :: String, message :: String) -> Int
   Ws.broadcast(room_of(project_id), message) + Ws.broadcast(level_room(project_id, level), message)
 end
 
-# "/stream/PROJECT?token=TOKEN" as (PROJECT, TOKEN).
+# Parses "/stream/PROJECT?token=TOKEN" into (PROJECT, TOKEN).
 fn parse_target(target :: String) -> (String, String) do
   case Regex.captures(~r/^\/stream\/([0-9a-f-]+)\?token=([0-9a-f-]+)$/, target) do
     Some(parts) -> (List.get(parts, 1), List.get(parts, 2))
@@ -54,7 +54,7 @@ fn on_connect(conn :: Int, target :: String, headers :: Map<String, String>) -> 
   end
 end
 
-# {"watch": PROJECT, "level": LEVEL} narrows the stream, {"watch": PROJECT, "say": TEXT} talks to the others.
+# {"watch": PROJECT, "level": LEVEL} sets a filter. {"watch": PROJECT, "say": TEXT} is a chat line.
 fn on_message(conn :: Int, text :: String) do
   let project_id = Json.get(text, "watch")
   let level = Json.get(text, "level")

@@ -1,4 +1,4 @@
-##! People, and the teams that they belong to.
+##! Users and teams.
 
 pub struct User do
   table "users"
@@ -30,7 +30,7 @@ pub struct Membership do
   belongs_to :team, Team
 end deriving(Schema, Json, Row)
 
-# What somebody may do in a team, from little to much.
+# Team roles, from least to most privileged.
 pub type Role do
   Viewer
   Member

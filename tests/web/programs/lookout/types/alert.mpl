@@ -1,4 +1,4 @@
-##! Rules, and what happens when one is broken.
+##! Alert rules and alerts.
 
 pub struct AlertRule do
   table "alert_rules"

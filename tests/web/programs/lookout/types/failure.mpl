@@ -1,4 +1,4 @@
-##! What can go wrong with a request, and the answer to it.
+##! Request errors and their HTTP responses.
 
 pub type Failure do
   Missing(String)
@@ -9,7 +9,7 @@ pub type Failure do
   Broken(String)
 end
 
-# Errors of the server are five fields, others are plain text.
+# Database server errors have five tab-separated fields. Other errors are simple messages.
 fn from_database(text :: String) -> Failure do
   let fields = String.split(text, "\t")
   if text == "not found" do

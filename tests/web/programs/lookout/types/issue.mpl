@@ -1,4 +1,4 @@
-##! Errors as they are reported, and as they are grouped.
+##! Error reports, events and issues.
 
 pub struct Frame do
   file :: String
@@ -6,7 +6,7 @@ pub struct Frame do
   function :: String
 end deriving(Json)
 
-# What an application sends.
+# An error report as submitted by an application.
 pub struct Report do
   message :: String
   level :: String
@@ -14,7 +14,7 @@ pub struct Report do
   tags :: Map<String, String>
 end deriving(Json)
 
-# An event on its way into the database.
+# An event that has not been written to the database yet.
 pub struct NewEvent do
   id :: String
   project_id :: String

@@ -1,4 +1,4 @@
-##! Projects and what belongs to them.
+##! Projects and their associated records.
 
 pub struct Project do
   table "projects"
