@@ -72,7 +72,9 @@ def first_call(codes: Codes, size: int, *, of_mesh: bool) -> float:
 def seconds(run: Run, size: int, *, of_mesh: bool) -> float:
     """Return the CPU seconds of one call, using Mesh's or Python's garbage collector settings."""
     gc.collect()
-    before = set_collector() if of_mesh else gc.get_threshold()
+    before = gc.get_threshold()
+    if of_mesh:
+        set_collector()
     start = process_time()
     run(size)
     taken = process_time() - start
