@@ -64,7 +64,9 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     "meshrt.values.to_string": ("WHITE_SPACE",),
     "meshrt.std.prelude": ("panic",),
     "meshrt.values.collections.chunked": ("listed",),
-    "meshrt.values.collections.sorting": ("ascending", "by_keys", "by_plain_keys", "index_of_extreme"),
+    "meshrt.values.collections.sorting": (
+        "ascending", "by_keys", "by_plain_keys", "index_of_extreme",
+    ),
     "meshrt.std.math": (
         "math_ceil", "math_cos", "math_floor", "math_log", "math_sin", "nan", "no_logarithm",
         "sqrt",
