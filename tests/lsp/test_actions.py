@@ -43,8 +43,8 @@ CASES = {
     "Add the missing arms": (
         "type By do\n  Nothing\n  Percent(Int)\n  Off(cents :: Int, why :: String)\nend\n\n"
         "fn f(by :: By) -> Int do\n  ca¦se by do\n    Nothing -> 0\n  end\nend",
-        '    Nothing -> 0\n    Percent(_) -> panic("not written yet")\n'
-        '    Off(cents, why) -> panic("not written yet")\n  end',
+        '    Nothing -> 0\n    Percent(_) -> panic("not implemented yet")\n'
+        '    Off(cents, why) -> panic("not implemented yet")\n  end',
     ),
     "Replace with `gross`": (
         "fn gross(n) = n + 1\n\nfn f() = gro¦s(1)",
@@ -60,13 +60,13 @@ CASES = {
     "Replace with `2.0`": ("fn f(n :: Float) = n\n\nfn g() = f(¦2)", "fn g() = f(2.0)"),
     "Create function `subtract`": (
         "fn f(n :: Int) -> Int do\n  sub¦tract(n, 2)\nend",
-        '\nfn subtract(n :: Int, b :: Int) -> Int do\n  panic("not written yet")\nend',
+        '\nfn subtract(n :: Int, b :: Int) -> Int do\n  panic("not implemented yet")\nend',
     ),
     "Add the missing methods": (
         "interface Shown do\n  fn shown(self, n :: Int) -> String\nend\n\n"
         "struct Item do\n  n :: Int\nend\n\n"
         "im¦pl Shown for Item do\nend",
-        '  fn shown(self, arg1) -> String do\n    panic("not written yet")\n  end\nend',
+        '  fn shown(self, arg1) -> String do\n    panic("not implemented yet")\n  end\nend',
     ),
     "Add type annotations": (
         "fn a¦dd(a, b) do\n  a + b + 1\nend",
@@ -124,7 +124,7 @@ CASES = {
     "Unwrap with `case`": (
         "fn f(n :: Int) -> Int? = Some(n)\n\nfn g() -> Int do\n  ¦f(1)\nend",
         "  case f(1) do\n    Some(value) -> value\n"
-        '    None -> panic("not written yet")\n  end\nend',
+        '    None -> panic("not implemented yet")\n  end\nend',
     ),
     "Supervise in `Shop`": (
         "service Till do\n  fn init(n :: Int) = n\nend\n\n"

@@ -18,7 +18,7 @@ QUICK_FIX, EXTRACT, INLINE, REWRITE = (
     *("refactor.inline", "refactor.rewrite"),
 )
 ORGANIZE_IMPORTS = "source.organizeImports"
-NOT_WRITTEN = 'panic("not written yet")'
+PLACEHOLDER = 'panic("not implemented yet")'
 
 
 @dataclass(slots=True)

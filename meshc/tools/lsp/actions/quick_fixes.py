@@ -9,7 +9,7 @@ from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.diagnostics.suggest import Replacement
 from meshc.source import Span
 from meshc.syntax import tree
-from meshc.tools.lsp.actions.code_action import NOT_WRITTEN, QUICK_FIX, CodeAction, indent_at
+from meshc.tools.lsp.actions.code_action import PLACEHOLDER, QUICK_FIX, CodeAction, indent_at
 from meshc.tools.lsp.actions.nodes import below, nodes_at, results
 from meshc.tools.lsp.features.auto_import import import_edit
 from meshc.tools.lsp.projects import View
@@ -45,7 +45,7 @@ def _unwrap(view: View, found: Diagnostic, written: str) -> Iterator[CodeAction]
     """Offer to unwrap an Option or a Result with `case`. Only the matching variant will compile."""
     indent = indent_at(view.text, found.span.start)
     for has, has_none in (("Some(value)", "None"), ("Ok(value)", "Err(_)")):
-        arms = f"{indent}  {has} -> value\n{indent}  {has_none} -> {NOT_WRITTEN}\n"
+        arms = f"{indent}  {has} -> value\n{indent}  {has_none} -> {PLACEHOLDER}\n"
         new = f"case {written} do\n{arms}{indent}end"
         yield CodeAction("Unwrap with `case`", QUICK_FIX, [(found.span, new)], found)
 
@@ -83,7 +83,7 @@ def _write_function(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     around = nodes[-1]
     wanted = _wanted(view, nodes, call)
     arrow = f" -> {wanted}" if wanted else ""
-    text = f"\n\nfn {call.callee.name}({params}){arrow} do\n  {NOT_WRITTEN}\nend"
+    text = f"\n\nfn {call.callee.name}({params}){arrow} do\n  {PLACEHOLDER}\nend"
     end = around.span.end
     yield CodeAction(
         f"Create function `{call.callee.name}`", QUICK_FIX, [(Span(end, end), text)], found
@@ -154,7 +154,7 @@ def _write_handler(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     )
     wanted = _wanted(view, nodes, call)
     result = f" :: {wanted}" if wanted else ""
-    text = f"\n  call {name}({params}){result} do |state|\n    (state, {NOT_WRITTEN})\n  end\n"
+    text = f"\n  call {name}({params}){result} do |state|\n    (state, {PLACEHOLDER})\n  end\n"
     end = service.span.end - len("end")
     yield CodeAction(f"Create handler `{name}`", QUICK_FIX, [(Span(end, end), text)], found)
 
@@ -177,7 +177,7 @@ def _write_methods(view: View, found: Diagnostic) -> Iterator[CodeAction]:
             result = written_type(method.type.result)
             arrow = f" -> {result}" if result else ""
             methods.append(
-                f"  fn {method.name}({', '.join(params)}){arrow} do\n    {NOT_WRITTEN}\n  end\n"
+                f"  fn {method.name}({', '.join(params)}){arrow} do\n    {PLACEHOLDER}\n  end\n"
             )
         end = impl.definition.span.end - len("end")
         text = "\n".join(methods)
@@ -213,7 +213,7 @@ def _write_fields(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     for name, type_ in info.fields.items():
         if name not in written:
             head = prune(type_)
-            zero = _ZEROS.get(head.name, NOT_WRITTEN) if isinstance(head, TCon) else NOT_WRITTEN
+            zero = _ZEROS.get(head.name, PLACEHOLDER) if isinstance(head, TCon) else PLACEHOLDER
             missing.append(f"{name}: {zero}")
     at = literal.fields[-1].span.end if literal.fields else literal.span.end - 1
     before = ", " if literal.fields else " "
