@@ -88,6 +88,7 @@ def documented_modules() -> dict[str, list[LibraryFunction]]:
         owner = function.name.rpartition(".")[0] or PRELUDE
         if function.python_module == "meshrt.std.traits" or owner in _ITERATION_TRAITS:
             owner = TRAITS
-        if function.name not in INTERNAL:
+        # Benchmarks and tests register functions of their own.
+        if function.name not in INTERNAL and function.python_module.startswith("meshrt."):
             modules[owner].append(function)
     return modules

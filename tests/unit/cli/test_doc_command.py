@@ -49,7 +49,8 @@ def test_default_page_lists_every_module(capsys: pytest.CaptureFixture[str]) -> 
     owners = {
         name.rpartition(".")[0]
         for name, function in LIBRARY.items()
-        if not function.python_module.endswith("traits")
+        if function.python_module.startswith("meshrt.")
+        and not function.python_module.endswith("traits")
     }
     shown = [line.split()[0] for line in listing.splitlines()[2:] if line[2:3].strip()]
     assert set(shown) == (owners - {"", "Iterable", "Iterator"}) | {"prelude", "traits"}
