@@ -140,13 +140,13 @@ def signals(seconds: float, seed: int) -> int:
     """
     from meshrt.process import run
     from tests.unit.process.conftest import load
-    from tests.unit.process.test_process_model import ACTORS, Drive
+    from tests.unit.process.test_process_model import ACTORS, Driver
 
     until = time.monotonic() + seconds
     first = seed
     while seed == first or time.monotonic() < until:
         names = load(ACTORS)
-        names["drive"] = Drive(seed, random.Random(seed).randrange(20, 200))
+        names["drive"] = Driver(seed, random.Random(seed).randrange(20, 200))
         # Capture stderr, because processes crash constantly.
         with redirect_stderr(StringIO()) as reports:
             status = run(names["main"])

@@ -245,7 +245,9 @@ end
 def test_pool_survives_random_kills_of_jobs_and_workers(start: Start) -> None:
     source = """
 actor owner(endless) do
-  Job.map((0..30).to_list(), fn n -> if n == endless do forever(n) else work(12 + n % 12) end end)
+  let _ = Job.map((0..30).to_list(), fn n ->
+    if n == endless do forever(n) else work(12 + n % 12) end
+  end)
   ()
 end
 
