@@ -44,12 +44,11 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Atom
 
 if TYPE_CHECKING:
-    import ssl
-
+    from meshrt.node.wire.ca_certificates import Contexts
     from meshrt.node.wire.connection import Connection, PeerInfo
     from meshrt.node.wire.dialling import DialFailed, Listener, TransportConfig
     from meshrt.node.wire.handshake import Rejection
-    from meshrt.node.wire.self_signed import Credentials
+    from meshrt.node.wire.renewal import Renewable
     from meshrt.node.wire.transport import TlsConnection
     from meshrt.process.core.pid import Pid
 
@@ -151,7 +150,7 @@ class Node:
             self.report(f"start: {error}")
             return BAD_NAME
         try:
-            credentials, context = await trio.to_thread.run_sync(_make_credentials)
+            (credentials, context), certificates = await trio.to_thread.run_sync(_make_credentials)
         except ValueError as error:
             self.report(f"start: {error}")
             return BAD_NAME
@@ -174,6 +173,7 @@ class Node:
             write_timeout=ticktime,
             report_unauthenticated=Reporter(),
             client_context=context,
+            certificates=certificates,
         )
         self._listener = listener
         self._serving = trio.CancelScope()
@@ -215,6 +215,8 @@ class Node:
             async with trio.open_nursery() as nursery:
                 if discovery is not None:
                     nursery.start_soon(discovery.run)
+                if wire.certificates is not None:
+                    nursery.start_soon(wire.certificates.watch)
                 await listener.serve(wire, self._decide, self._welcome, self._confirm)
 
     async def _run_timer(self) -> None:
@@ -435,12 +437,14 @@ class Node:
         local(effect.number).down(effect.ref, self.pid(effect.target), reason)
 
 
-def _make_credentials() -> tuple[Credentials, ssl.SSLContext]:
-    """Return this node's server credentials and its client TLS context. Raises ValueError."""
+def _make_credentials() -> tuple[Contexts, Renewable[Contexts] | None]:
+    """Return this node's TLS contexts and, with mutual TLS, their source. Raises ValueError."""
     from meshrt.node.wire.ca_certificates import authority_from
     from meshrt.node.wire.self_signed import client_context, make_credentials
 
     authority = authority_from(os.environ)
     if authority is None:
-        return make_credentials(), client_context()
-    return authority.credentials(), authority.client_context()
+        return (make_credentials(), client_context()), None
+    # A separate rate limit prevents other log lines from suppressing an expiry warning.
+    certificates = authority.renewable(Reporter())
+    return certificates.contexts, certificates

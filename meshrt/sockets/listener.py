@@ -8,13 +8,19 @@ import ssl
 from collections.abc import Callable
 from functools import partial
 from time import monotonic
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
+
+import trio
 
 from meshrt.crash_report import system_text
+from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.reactor import NEVER, READ, Reactor
 from meshrt.sockets.tls import Handshake
 from meshrt.system.stdio import write_error
 from meshrt.values.panic import StartupFailure
+
+if TYPE_CHECKING:
+    from meshrt.node.wire.renewal import Renewable
 
 # The length of the accept queue, and the maximum number of connections accepted per event.
 _BACKLOG: Final = 1024
@@ -51,7 +57,7 @@ def announce(
     reactor: Reactor,
     port: int,
     connected: Callable[[Any], object],
-    tls: ssl.SSLContext | None = None,
+    tls: Renewable[ssl.SSLContext] | None = None,
     only: str = "",
 ) -> Listener:
     """Start a listener on `port` of the address `only`, or of all addresses, and log it to stderr.
@@ -86,7 +92,7 @@ class Listener:
         reactor: Reactor,
         stream: socket.socket,
         connected: Callable[[Any], object],
-        tls: ssl.SSLContext | None = None,
+        tls: Renewable[ssl.SSLContext] | None = None,
     ) -> None:
         self.due = NEVER
         self._reactor = reactor
@@ -100,6 +106,13 @@ class Listener:
         # Disable Nagle's algorithm, which would delay responses. Accepted sockets inherit this.
         stream.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         reactor.add(stream.fileno(), self, READ)
+        self._watching = trio.CancelScope()
+        if tls is not None:
+            scheduler.nursery.start_soon(self._watch, tls)
+
+    async def _watch(self, tls: Renewable[ssl.SSLContext]) -> None:
+        with self._watching:
+            await tls.watch()
 
     def ready(self, _events: int) -> None:
         """Accept a batch of pending connections."""
@@ -121,7 +134,7 @@ class Listener:
             if self._tls is None:
                 self._connected(stream)
             else:
-                self._start_handshake(stream, self._tls)
+                self._start_handshake(stream, self._tls.current())
 
     def _start_handshake(self, stream: socket.socket, tls: ssl.SSLContext) -> None:
         try:
@@ -139,6 +152,7 @@ class Listener:
 
     def close(self) -> None:
         """Stop listening. Connections that are still in the accept queue are reset."""
+        self._watching.cancel()
         if self._stream.fileno() >= 0:
             self._reactor.remove(self._stream.fileno())
             self._stream.close()

@@ -8,33 +8,48 @@ from __future__ import annotations
 
 import ssl
 from collections.abc import Callable
+from functools import partial
 from time import monotonic
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.crash_report import system_text
 from meshrt.sockets.reactor import READ, WRITE, Reactor
 from meshrt.system.stdio import write_error
 from meshrt.values.panic import StartupFailure
 
+if TYPE_CHECKING:
+    from meshrt.node.wire.renewal import Renewable
+
 HANDSHAKE: Final = 10.0
 """The TLS handshake timeout, in seconds."""
 
 
-def context(certificate: str, key: str) -> ssl.SSLContext:
-    """Return a server context for the PEM files of a certificate chain and its private key.
+def context(certificate: str, key: str) -> Renewable[ssl.SSLContext]:
+    """Return a server context that follows the PEM files of a certificate chain and its key.
 
     If they cannot be loaded, report the reason on standard error and raise `StartupFailure`.
     """
+    # Servers without TLS should not pay for importing `cryptography`.
+    from meshrt.node.wire.renewal import Renewable
+
+    try:
+        return Renewable(partial(_load, certificate, key), (certificate,), key, _report)
+    except (OSError, ValueError) as failure:
+        why = str(failure) if isinstance(failure, ssl.SSLError) else system_text(failure)
+        _report(f"Failed to load TLS certificates: {why}")
+        raise StartupFailure from None
+
+
+def _report(text: str) -> None:
+    write_error(f"[mesh-rt] {text}\n", report=True)
+
+
+def _load(certificate: str, key: str) -> ssl.SSLContext:
     server_context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     server_context.minimum_version = ssl.TLSVersion.TLSv1_2
     server_context.set_alpn_protocols(["http/1.1"])
-    try:
-        # Prevent OpenSSL from prompting for the password of an encrypted key.
-        server_context.load_cert_chain(certificate, key, password=_no_password)
-    except (OSError, ValueError) as failure:
-        why = str(failure) if isinstance(failure, ssl.SSLError) else system_text(failure)
-        write_error(f"[mesh-rt] Failed to load TLS certificates: {why}\n", report=True)
-        raise StartupFailure from None
+    # Prevent OpenSSL from prompting for the password of an encrypted key.
+    server_context.load_cert_chain(certificate, key, password=_no_password)
     return server_context
 
 

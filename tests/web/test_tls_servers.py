@@ -101,3 +101,21 @@ def test_unusable_certificate_or_key_exits_the_program(
             found = program.error(r"^\[mesh-rt\] Failed to load TLS certificates: (.*)$")
             assert is_right(found[1]), found[1]
             assert program.end()[0] == 1
+
+
+def test_servers_use_a_renewed_certificate_but_not_a_half_written_one(tmp_path: Path) -> None:
+    def connect_to_both(trusted: ssl.SSLContext) -> None:
+        with Peer(ports[0], "/", trusted), Client(ports[1], trusted) as client:
+            assert client.request("/echo", method="POST", body=b"abc").body == "abc"
+
+    old = TestAuthority(tmp_path)
+    certificate, key = old.files("localhost")
+    with killing_programs():
+        program = Program(PROGRAM, certificate, key)
+        ports = port_of(program), port_of(program)
+        Path(certificate).write_text(Path(certificate).read_text()[:300])
+        connect_to_both(ssl.create_default_context(cafile=old.path))
+        program.error("certificate renewal rejected, keeping the previous one")
+        new = TestAuthority(tmp_path, "new")
+        new.files("localhost")
+        connect_to_both(ssl.create_default_context(cafile=new.path))

@@ -13,13 +13,18 @@ from __future__ import annotations
 
 import os
 import ssl
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 
 from meshrt.node.wire.cookies import privacy_violation
+from meshrt.node.wire.renewal import Renewable
 from meshrt.node.wire.self_signed import Credentials, client_context, hash_of, server_context
 
 CA, CERTIFICATE, KEY = "MESH_TLS_CA", "MESH_TLS_CERT", "MESH_TLS_KEY"
+
+Contexts = tuple[Credentials, ssl.SSLContext]
+"""A node's credentials for incoming connections, and its context for outgoing ones."""
 
 
 class BadCertificate(ValueError):
@@ -47,6 +52,16 @@ class Authority:
         self._load(context)
         return context
 
+    def renewable(self, report: Callable[[str], object]) -> Renewable[Contexts]:
+        """Return contexts that follow the files and log to `report`. Raises `BadCertificate`."""
+        return Renewable(
+            lambda: (self.credentials(), self.client_context()),
+            (self.certificate, self.ca),
+            self.key,
+            report,
+            _verify,
+        )
+
     def _load(self, context: ssl.SSLContext) -> None:
         with _of(KEY, self.key):
             why = privacy_violation(os.stat(self.key))
@@ -57,6 +72,22 @@ class Authority:
         with _of(CA, self.ca):
             context.load_verify_locations(self.ca)
         context.verify_mode = ssl.CERT_REQUIRED
+
+
+def _verify(contexts: Contexts) -> None:
+    """Raise `BadCertificate` unless the node would accept a peer with its own certificate."""
+    credentials, client = contexts
+    to_client, to_server = ssl.MemoryBIO(), ssl.MemoryBIO()
+    near = client.wrap_bio(to_client, to_server)
+    far = credentials.server_context.wrap_bio(to_server, to_client, server_side=True)
+    try:
+        # A TLS 1.3 handshake has three flights, and the server then checks the last one.
+        for side in (near, far, near, far):
+            with suppress(ssl.SSLWantReadError):
+                side.do_handshake()
+    except ssl.SSLError as error:
+        why = getattr(error, "verify_message", error.reason)
+        raise BadCertificate(f"{CERTIFICATE} fails verification against {CA}: {why}") from None
 
 
 def _first_certificate(path: str) -> bytes:

@@ -12,13 +12,14 @@ import socket
 import ssl
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import count
 from typing import Final
 
 import trio
 
 from meshrt.node.wire.admission import Admission
+from meshrt.node.wire.ca_certificates import Contexts
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.handshake import (
@@ -36,6 +37,7 @@ from meshrt.node.wire.handshake import (
 )
 from meshrt.node.wire.names import NodeName
 from meshrt.node.wire.peer_log import Reporter
+from meshrt.node.wire.renewal import Renewable
 from meshrt.node.wire.self_signed import Credentials, client_context
 from meshrt.node.wire.tls import StreamBroken, TlsStream
 from meshrt.node.wire.transport import TlsConnection
@@ -90,7 +92,7 @@ class TransportConfig:
 
     `credentials` is None for a client that never listens. `report_unauthenticated` logs events that
     unauthenticated peers can trigger. It has its own rate limit, so that they cannot suppress other
-    log lines.
+    log lines. With mutual TLS, `certificates` supplies the contexts for each new connection.
     """
 
     identity: Identity
@@ -101,6 +103,15 @@ class TransportConfig:
     write_timeout: float = 60.0
     report_unauthenticated: Reporter | None = None
     client_context: ssl.SSLContext | None = None
+    certificates: Renewable[Contexts] | None = None
+
+    def renewed(self) -> TransportConfig:
+        """Return the configuration for one handshake, with the secrets that are now on disk."""
+        wire = self
+        if self.certificates is not None:
+            credentials, context = self.certificates.current()
+            wire = replace(wire, credentials=credentials, client_context=context)
+        return wire
 
 
 async def dial(
@@ -144,6 +155,7 @@ async def _initiate(
     agreed = False
     with _closing_unless_kept(sock) as owner:
         try:
+            wire = wire.renewed()
             context = wire.client_context or client_context()
             stream = owner.stream(context, server_side=False)
             await stream.handshake()
@@ -324,8 +336,6 @@ class Listener:
         """Authenticate an accepted socket. Close it and return None if that fails."""
         wire = listen_config.wire
         report = wire.report_unauthenticated or wire.report
-        credentials = wire.credentials
-        assert credentials is not None
         with _closing_unless_kept(sock) as owner:
             try:
                 if not await _starts_tls(sock) or scope.cancel_called:
@@ -333,6 +343,9 @@ class Listener:
                 if not self._admission.start_tls(scope, trio.current_time()):
                     report(f"connection from {address} closed: too many failed handshakes")
                     return None
+                wire = wire.renewed()
+                credentials = wire.credentials
+                assert credentials is not None
                 stream = owner.stream(credentials.server_context, server_side=True)
                 await stream.handshake()
                 self._admission.finish_tls(scope)

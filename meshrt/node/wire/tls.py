@@ -162,6 +162,8 @@ class TlsStream:
 def _reason(error: Exception) -> str:
     if isinstance(error, ssl.SSLZeroReturnError | ssl.SSLEOFError):
         return "closed by the peer"
+    if isinstance(error, ssl.SSLCertVerificationError):
+        return f"TLS error: {error.reason} ({error.verify_message})"
     if isinstance(error, ssl.SSLError):
         return f"TLS error: {error.reason or 'protocol violation'}"
     if isinstance(error, OSError) and error.strerror:

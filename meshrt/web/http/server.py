@@ -17,11 +17,16 @@ from meshrt.web.http.request_parser import RequestParser
 from meshrt.web.http.routes import Router, Routes
 
 if TYPE_CHECKING:
+    from meshrt.node.wire.renewal import Renewable
     from meshrt.process.core.process import Process
 
 
 def serve(
-    me: Process, router: Router, port: int, tls: ssl.SSLContext | None = None, address: str = ""
+    me: Process,
+    router: Router,
+    port: int,
+    tls: Renewable[ssl.SSLContext] | None = None,
+    address: str = "",
 ) -> Generator[Any, Any, None]:
     """Listen on `port` of `address`, or of all addresses, and serve until the program stops.
 

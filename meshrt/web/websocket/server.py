@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import ssl
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.listener import announce
 from meshrt.sockets.reactor import READ, current_reactor
 from meshrt.web.websocket.connection import Callbacks, Server, WebSocketConnection
 
+if TYPE_CHECKING:
+    from meshrt.node.wire.renewal import Renewable
 
-def serve(callbacks: Callbacks, port: int, tls: ssl.SSLContext | None = None) -> None:
+
+def serve(callbacks: Callbacks, port: int, tls: Renewable[ssl.SSLContext] | None = None) -> None:
     """Start listening on `port`. Raises `StartupFailure` if the port cannot be opened."""
     server = Server(current_reactor(), callbacks)
 
