@@ -25,6 +25,7 @@ import meshrt
 from meshrt.multicore.pool import Batch
 from meshrt.multicore.protocol import FUNCTION_CACHE_SIZE, HEADER, WorkerExited, frame
 from meshrt.multicore.serialization import NotPortable, encode
+from meshrt.system.forking import close_on_fork
 
 # The code that the fork server runs. It inherits `sys.path`, so it does not need `site`.
 _COMMAND: Final = """\
@@ -45,6 +46,8 @@ class Connection:
         self.socket, self.far = socket.socketpair()
         self.socket.setblocking(False)
         self._life, self.life = socket.socketpair()
+        close_on_fork(self.socket)
+        close_on_fork(self._life)
 
     def hand_over(self) -> None:
         """Close the parent's copies of the child's sockets."""

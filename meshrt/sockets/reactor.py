@@ -23,6 +23,7 @@ from meshrt.node.wire.busy_polling import Polling
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
 from meshrt.process.scheduling import preemption
+from meshrt.system.forking import close_on_fork
 
 READ: Final = 1
 WRITE: Final = 4
@@ -63,6 +64,11 @@ class Reactor:
         self._watched: dict[int, Handler] = {}
         self._waiting: _Epoll | _Tasks = _Epoll(self) if hasattr(select, "epoll") else _Tasks(self)
         self._sweeping: Timer | None = None
+        close_on_fork(self)
+
+    def descriptors(self) -> Iterable[int]:
+        """Return the file descriptors of all registered sockets."""
+        return self._watched.keys()
 
     def add(self, descriptor: int, handler: Handler, events: int) -> None:
         """Register a socket, so that `handler` is called whenever it is ready for `events`."""

@@ -41,6 +41,7 @@ from meshrt.node.wire.renewal import Renewable
 from meshrt.node.wire.self_signed import Credentials, client_context
 from meshrt.node.wire.tls import StreamBroken, TlsStream
 from meshrt.node.wire.transport import TlsConnection
+from meshrt.system.forking import close_on_fork
 
 HANDSHAKE_DEADLINE: Final = 10.0
 
@@ -304,6 +305,7 @@ class Listener:
                 if error.errno in (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM):
                     await trio.sleep(_PAUSE_WITHOUT_DESCRIPTORS)
                 continue
+            close_on_fork(sock)
             scope = trio.CancelScope(deadline=trio.current_time() + listen_config.wire.deadline)
             evicted = self._admission.add(scope, address)
             if evicted is not None:
@@ -442,6 +444,7 @@ def _bind_all(addresses: list[tuple[int, tuple[object, ...]]], port: int) -> lis
 
 def _bind_one(family: int, address: tuple[object, ...]) -> socket.socket:
     sock = socket.socket(family, socket.SOCK_STREAM)
+    close_on_fork(sock)
     try:
         sock.setblocking(False)
         sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)

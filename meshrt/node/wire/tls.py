@@ -18,6 +18,7 @@ import trio
 from trio.lowlevel import wait_readable, wait_writable
 
 from meshrt.node.wire.self_signed import SERVER_NAME, hash_of
+from meshrt.system.forking import close_on_fork
 
 T = TypeVar("T")
 Wait = Callable[[Any], Awaitable[None]]
@@ -48,6 +49,7 @@ class TlsStream:
             server_hostname=None if server_side else SERVER_NAME,
             do_handshake_on_connect=False,
         )
+        close_on_fork(self._socket)
         self._server_side = server_side
         self._poll = None
         if hasattr(select, "poll"):
