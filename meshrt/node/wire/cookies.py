@@ -1,7 +1,9 @@
 """Loading of the cluster cookie from the environment or from a file.
 
 A secret file must be private, as Erlang requires for `.erlang.cookie` and ssh for its keys. A file
-that the group or other users can read or write is rejected.
+that the group or other users can read or write is rejected. The exception is a file of root that
+one of this program's groups can read, which is how Kubernetes mounts secrets for an `fsGroup`.
+PostgreSQL applies the same rule to its private key.
 """
 
 from __future__ import annotations
@@ -53,9 +55,11 @@ def privacy_violation(status: os.stat_result) -> str | None:
         return None
     if status.st_uid not in (os.geteuid(), 0):
         return "belongs to another user"
-    if status.st_mode & 0o077:
+    mounted = status.st_uid == 0 and status.st_gid in (os.getegid(), *os.getgroups())
+    if status.st_mode & (0o037 if mounted else 0o077):
         return (
-            f"is accessible to other users (mode {stat.S_IMODE(status.st_mode):o}); use chmod 600"
+            f"is accessible to other users (mode {stat.S_IMODE(status.st_mode):o}); use chmod 600, "
+            "or in Kubernetes defaultMode 0440 and an fsGroup"
         )
     return None
 

@@ -103,9 +103,9 @@ def test_missing_or_invalid_files_are_reported(
             use(of(environment))
 
 
-def test_group_readable_or_encrypted_key_is_rejected(ours: TestAuthority) -> None:
+def test_world_readable_or_encrypted_key_is_rejected(ours: TestAuthority) -> None:
     environment = ours.environment("a")
-    Path(environment["MESH_TLS_KEY"]).chmod(0o640)
+    Path(environment["MESH_TLS_KEY"]).chmod(0o644)
     with pytest.raises(BadCertificate, match="is accessible to other users"):
         of(environment).credentials()
     with pytest.raises(BadCertificate, match="password"):

@@ -9,7 +9,7 @@ import pytest
 
 from meshrt.node.bootstrap import plan
 from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.cookies import NoCookie, cookie_from, read_cookie
+from meshrt.node.wire.cookies import NoCookie, cookie_from, privacy_violation, read_cookie
 from meshrt.node.wire.dialling import TransportConfig
 from meshrt.node.wire.handshake import Acceptor, HandshakeFailed, Identity, Initiator
 from meshrt.node.wire.peer_log import Reporter
@@ -30,11 +30,33 @@ def test_owner_only_file_is_accepted(file: Path, mode: int) -> None:
     assert read_cookie(str(file)) == "a secret of the cluster"
 
 
-@pytest.mark.parametrize("mode", [0o640, 0o604, 0o660, 0o601, 0o644])
+@pytest.mark.parametrize("mode", [0o604, 0o660, 0o601, 0o644])
 def test_file_accessible_to_others_is_rejected(file: Path, mode: int) -> None:
     file.chmod(mode)
     with pytest.raises(NoCookie, match=f"to other users .mode {mode:o}.; use chmod 600"):
         read_cookie(str(file))
+
+
+@pytest.mark.parametrize(
+    ("owner", "group", "mode", "private"),
+    [
+        (0, 1000, 0o440, True),
+        (0, 2000, 0o640, True),
+        (0, 3000, 0o440, False),
+        (0, 2000, 0o460, False),
+        (0, 2000, 0o444, False),
+        (1000, 1000, 0o640, False),
+        (1001, 2000, 0o440, False),
+    ],
+)
+def test_only_a_file_of_root_may_be_readable_by_a_group_of_the_program(
+    monkeypatch: pytest.MonkeyPatch, owner: int, group: int, mode: int, private: bool
+) -> None:
+    monkeypatch.setattr(os, "geteuid", lambda: 1000)
+    monkeypatch.setattr(os, "getegid", lambda: 1000)
+    monkeypatch.setattr(os, "getgroups", lambda: [2000])
+    status = os.stat_result((mode, 0, 0, 1, owner, group, 0, 0, 0, 0))
+    assert (privacy_violation(status) is None) == private
 
 
 def test_permissions_of_the_symlink_target_are_checked(file: Path, tmp_path: Path) -> None:
