@@ -49,11 +49,11 @@ def program_node() -> Node:
 # ------------------------------------------------------------------------------- Node
 
 
-def start(me: Process, name: str, cookie: str) -> IntLater:
+def start(me: Process, name: str, cookie: str, cookie_file: str = "") -> IntLater:
     """Start the node. Return 0, -1 (already started), -2 (cannot bind) or -3 (bad name or
     cookie).
     """
-    code: int = yield from me.trio(program_node().start, name, cookie)
+    code: int = yield from me.trio(program_node().start, name, cookie, cookie_file)
     return code
 
 
@@ -65,7 +65,7 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
         return Err(str(error))
     if not wanted.name:
         return Ok(BootstrapStatus("standalone", "", "", wanted.port))
-    code = yield from start(me, wanted.name, wanted.cookie)
+    code = yield from start(me, wanted.name, wanted.cookie, wanted.cookie_file)
     if code == STARTED:
         return Ok(BootstrapStatus("cluster", self_name(), wanted.seed, wanted.port))
     if code == ALREADY_STARTED:

@@ -40,6 +40,7 @@ class Plan:
     cookie: str = field(default="", repr=False)
     seed: str = ""
     port: int = DEFAULT_PORT
+    cookie_file: str = ""
 
 
 def plan(environment: Mapping[str, str], host_name: str) -> Plan:
@@ -69,7 +70,7 @@ def plan(environment: Mapping[str, str], host_name: str) -> Plan:
         raise BadEnvironment(
             f"the port of {text} is {name.port}, but the cluster port is {port} ({PORT})"
         )
-    return Plan(text, cookie, seed, port)
+    return Plan(text, cookie, seed, port, environment.get(COOKIE_FILE, ""))
 
 
 def cluster_port(environment: Mapping[str, str]) -> int:

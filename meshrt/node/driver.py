@@ -37,6 +37,7 @@ from meshrt.node.state import effects as do
 from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire import names
+from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.messages import Call, CallReply, Message, PidTriple, Request, Spawn
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.process.core.process import PROCESSES, Process, local
@@ -123,18 +124,21 @@ class Node:
 
     # ------------------------------------------------------------------ start and stop
 
-    async def start(self, text: str, cookie: str) -> int:
-        """Start the node with the name `text`, and return the code for `Node.start`."""
+    async def start(self, text: str, cookie: str, cookie_file: str = "") -> int:
+        """Start the node with the name `text`, and return the code for `Node.start`.
+
+        If `cookie` was read from `cookie_file`, the node reads that file again at each handshake.
+        """
         if self.cluster.started or self._starting:
             self.report("start: this node is already started")
             return ALREADY_STARTED
         self._starting = True
         try:
-            return await self._start(text, cookie)
+            return await self._start(text, cookie, cookie_file)
         finally:
             self._starting = False
 
-    async def _start(self, text: str, cookie: str) -> int:
+    async def _start(self, text: str, cookie: str, cookie_file: str) -> int:
         # These imports take 0.1 s, so only programs that start a node should pay for them.
         from meshrt.node.wire.codec import MessageCodec
         from meshrt.node.wire.dialling import HANDSHAKE_DEADLINE, TransportConfig, bind
@@ -174,6 +178,7 @@ class Node:
             report_unauthenticated=Reporter(),
             client_context=context,
             certificates=certificates,
+            cookie_files=CookieFiles(cookie_file, cookie, Reporter()) if cookie_file else None,
         )
         self._listener = listener
         self._serving = trio.CancelScope()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
@@ -9,8 +10,10 @@ import pytest
 import trio
 
 from meshrt.node.wire.ca_certificates import Authority
+from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.dialling import DialFailed, dial
 from tests.cluster.connected_nodes import TWO, Node, connect, run
+from tests.cluster.mesh_programs import Member, Program
 from tests.support.certificates import TestAuthority
 
 
@@ -36,3 +39,70 @@ def test_both_sides_of_a_handshake_use_renewed_certificates(tmp_path: Path) -> N
             nursery.cancel_scope.cancel()
 
     run(scenario)
+
+
+def write_secret(path: Path, text: str) -> None:
+    path.touch(0o600)
+    path.write_text(text)
+
+
+def test_nodes_can_connect_at_every_step_of_a_cookie_rotation(tmp_path: Path) -> None:
+    async def scenario() -> None:
+        a, b = map(Node, TWO)
+        files = tmp_path / "a", tmp_path / "b"
+        for node, path in zip((a, b), files, strict=True):
+            write_secret(path, "old")
+            node.wire = replace(node.wire, cookie_files=CookieFiles(str(path), "old", print))
+        async with trio.open_nursery() as nursery:
+            for node in (a, b):
+                nursery.start_soon(node.serve)
+            for first, second in (("old", "new"), ("new", "old"), ("new", None)):
+                for path in files:
+                    write_secret(path, first)
+                    if second is None:
+                        path.with_suffix(".also").unlink()
+                    else:
+                        write_secret(path.with_suffix(".also"), second)
+                    await connect(a, b, nursery)
+                    await connect(b, a, nursery)
+            write_secret(files[0], "old")
+            with pytest.raises(DialFailed, match="authentication failed"):
+                await dial(a.wire, b.name)
+            assert a.owner.lost == b.owner.lost == []
+            nursery.cancel_scope.cancel()
+
+    run(scenario)
+
+
+def test_unusable_files_keep_the_first_cookie_and_revoke_the_second(tmp_path: Path) -> None:
+    first, second = tmp_path / "cookie", tmp_path / "cookie.also"
+    lines: list[str] = []
+    files = CookieFiles(str(first), "at startup", lines.append)
+    write_secret(first, "one")
+    write_secret(second, "two")
+    assert files.read() == ("one", "two")
+    first.unlink()
+    second.write_text("")
+    assert files.read() == ("one", "")
+    assert [line.partition(":")[0] for line in lines] == [
+        "keeping the previous cookie",
+        "ignoring the second cookie",
+    ]
+
+
+def test_node_from_the_environment_follows_its_cookie_file(
+    member: type[Member], program: Callable[..., Program], tmp_path: Path, port: int
+) -> None:
+    write_secret(tmp_path / "cookie", "old")
+    a = program(
+        "a",
+        "fn main() do\n  Node.start_from_env()\n  println(Node.self())\nend\n",
+        MESH_CLUSTER_COOKIE_FILE=str(tmp_path / "cookie"),
+        MESH_DISCOVERY_SEED="127.0.0.1",
+        MESH_NODE_HOST="127.0.0.1",
+        MESH_CLUSTER_PORT=str(port),
+    )
+    b = member("b", cookie="new")
+    name = a.first_line()
+    write_secret(tmp_path / "cookie.also", "new")
+    assert b.call("connect", name) == "0"

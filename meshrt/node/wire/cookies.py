@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import os
 import stat
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 
 MAX_BYTES = 4096
 
@@ -75,3 +75,32 @@ def cookie_from(environment: Mapping[str, str]) -> str | None:
     if text.strip():
         return text
     return read_cookie(path) if path else None
+
+
+class CookieFiles:
+    """The cookie file `path` and the optional file `path.also`, which allow cookie rotation.
+
+    `cookie` is the content of `path` at startup, and `report` logs one line.
+    """
+
+    def __init__(self, path: str, cookie: str, report: Callable[[str], object]) -> None:
+        self._path = path
+        self._cookie = cookie
+        self._report = report
+
+    def read(self) -> tuple[str, str]:
+        """Return the cookie to dial with, and a second cookie to accept or "" if there is none.
+
+        If the first file is unusable, for example in the middle of a swap, its previous cookie
+        stays in use. The second file has no such fallback, so that emptying it revokes its cookie.
+        """
+        try:
+            self._cookie = read_cookie(self._path)
+        except NoCookie as error:
+            self._report(f"keeping the previous cookie: {error}")
+        second = f"{self._path}.also"
+        try:
+            return self._cookie, read_cookie(second) if os.path.exists(second) else ""
+        except NoCookie as error:
+            self._report(f"ignoring the second cookie: {error}")
+            return self._cookie, ""

@@ -22,6 +22,7 @@ from meshrt.node.wire.admission import Admission
 from meshrt.node.wire.ca_certificates import Contexts
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import PeerInfo
+from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.handshake import (
     Acceptor,
     Established,
@@ -93,7 +94,8 @@ class TransportConfig:
 
     `credentials` is None for a client that never listens. `report_unauthenticated` logs events that
     unauthenticated peers can trigger. It has its own rate limit, so that they cannot suppress other
-    log lines. With mutual TLS, `certificates` supplies the contexts for each new connection.
+    log lines. If `certificates` or `cookie_files` is set, it supplies the TLS contexts or the
+    cookies for each new connection.
     """
 
     identity: Identity
@@ -105,6 +107,7 @@ class TransportConfig:
     report_unauthenticated: Reporter | None = None
     client_context: ssl.SSLContext | None = None
     certificates: Renewable[Contexts] | None = None
+    cookie_files: CookieFiles | None = None
 
     def renewed(self) -> TransportConfig:
         """Return the configuration for one handshake, with the secrets that are now on disk."""
@@ -112,6 +115,11 @@ class TransportConfig:
         if self.certificates is not None:
             credentials, context = self.certificates.current()
             wire = replace(wire, credentials=credentials, client_context=context)
+        if self.cookie_files is not None:
+            first, second = self.cookie_files.read()
+            wire = replace(
+                wire, identity=replace(self.identity, cookie=first, second_cookie=second)
+            )
         return wire
 
 
@@ -351,7 +359,9 @@ class Listener:
                 stream = owner.stream(credentials.server_context, server_side=True)
                 await stream.handshake()
                 self._admission.finish_tls(scope)
-                event = await _accept(stream, listen_config, credentials.certificate_hash)
+                event = await _accept(
+                    stream, listen_config, wire.identity, credentials.certificate_hash
+                )
             except HandshakeFailed as failure:
                 who = f" with {failure.peer}" if failure.peer else ""
                 report(f"handshake{who} failed: {failure}")
@@ -378,9 +388,9 @@ async def _starts_tls(sock: socket.socket) -> bool:
 
 
 async def _accept(
-    stream: TlsStream, listen_config: _ListenConfig, certificate_hash: bytes
+    stream: TlsStream, listen_config: _ListenConfig, identity: Identity, certificate_hash: bytes
 ) -> Established | None:
-    machine = Acceptor(listen_config.wire.identity, certificate_hash, confirm=listen_config.confirm)
+    machine = Acceptor(identity, certificate_hash, confirm=listen_config.confirm)
     while True:
         for event in machine.receive(await stream.receive()):
             if isinstance(event, Hello):

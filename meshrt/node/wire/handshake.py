@@ -16,6 +16,9 @@ replayed, or used for different names, creations, versions or flags. The initiat
 the acceptor reveals nothing about the cookie to an unauthenticated peer. One risk remains: a
 dialled host sees one HMAC and can mount an offline guessing attack on a weak cookie.
 
+During a cookie rotation, A accepts a proof for either of two cookies, and answers with the one that
+matched.
+
 Machine  State           Event              Next            Action
 -------  --------------  -----------------  --------------  ------------------------------------
 I        START           start()            HELLO_SENT      HELLO
@@ -111,6 +114,8 @@ class HandshakeFailed(Exception):
 class Identity:
     """A node's identity, and the secret that it shares with its peers.
 
+    As an acceptor, the node also admits peers that know `second_cookie`, unless that is empty.
+
     Raises ValueError if the cookie is empty or not valid Unicode, the creation is not a positive
     32-bit number, or the name is invalid.
     """
@@ -119,6 +124,7 @@ class Identity:
     creation: int
     cookie: str = field(repr=False)
     flags: int = 0
+    second_cookie: str = field(default="", repr=False)
 
     def __post_init__(self) -> None:
         if not self.cookie:
@@ -250,17 +256,19 @@ class _Machine:
         (creation,) = _CREATION.unpack_from(data, at + size)
         return PeerInfo(name, creation, flags, version, dialled)
 
-    def _proof(self, label: bytes) -> bytes:
+    def _proof(self, label: bytes, cookie: str) -> bytes:
         transcript = self._transcript.copy()
         transcript.update(self._certificate_hash)
-        key = self._identity.cookie.encode()
-        return hmac.digest(key, label + transcript.digest(), "sha256")
+        return hmac.digest(cookie.encode(), label + transcript.digest(), "sha256")
 
-    def _check_proof(self, payload: bytes, label: bytes) -> None:
+    def _check_proof(self, payload: bytes, label: bytes, *cookies: str) -> str:
+        """Return the one of `cookies` that the proof is for. Empty cookies never match."""
         if payload[0] != _PROOF or len(payload) != 1 + _PROOF_SIZE:
             raise HandshakeFailed("proof expected")
-        if not hmac.compare_digest(payload[1:], self._proof(label)):
-            raise HandshakeFailed("cookie mismatch")
+        for cookie in cookies:
+            if cookie and hmac.compare_digest(payload[1:], self._proof(label, cookie)):
+                return cookie
+        raise HandshakeFailed("cookie mismatch")
 
 
 class Initiator(_Machine):
@@ -309,7 +317,7 @@ class Initiator(_Machine):
         if self.state is State.PROOF_SENT and tag == _REFUSE:
             return self._on_refuse(payload)
         if self.state is State.PROOF_SENT and self._peer is not None:
-            self._check_proof(payload, _ACCEPTOR_LABEL)
+            self._check_proof(payload, _ACCEPTOR_LABEL, self._identity.cookie)
             self.state = State.ESTABLISHED
             trailing, self._buffer = self._buffer, b""
             return [Established(self._peer, trailing)]
@@ -329,7 +337,7 @@ class Initiator(_Machine):
         if rejected_locally is not None:
             raise RejectedPeer(rejected_locally, peer.name)
         self._note(payload)
-        self._send(bytes([_PROOF]) + self._proof(_INITIATOR_LABEL))
+        self._send(bytes([_PROOF]) + self._proof(_INITIATOR_LABEL, self._identity.cookie))
         self.state = State.PROOF_SENT
         return []
 
@@ -384,13 +392,14 @@ class Acceptor(_Machine):
         if self.state is State.WAIT_HELLO and payload[0] == _HELLO:
             return self._on_hello(payload)
         if self.state is State.CHALLENGED and self._peer is not None:
-            self._check_proof(payload, _INITIATOR_LABEL)
+            cookies = self._identity.cookie, self._identity.second_cookie
+            cookie = self._check_proof(payload, _INITIATOR_LABEL, *cookies)
             if self._buffer:
                 raise HandshakeFailed("data before the end of the handshake")
             rejection = self._confirm(self._peer) if self._confirm is not None else None
             if rejection is not None:
                 return [self._refuse(*rejection)]
-            self._send(bytes([_PROOF]) + self._proof(_ACCEPTOR_LABEL))
+            self._send(bytes([_PROOF]) + self._proof(_ACCEPTOR_LABEL, cookie))
             self.state = State.ESTABLISHED
             return [Established(self._peer, b"")]
         return super()._on_message(payload)

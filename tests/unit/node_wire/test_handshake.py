@@ -70,6 +70,14 @@ def test_handshake_succeeds_with_equal_cookies() -> None:
     assert initiator.data_to_send() == acceptor.data_to_send() == b""
 
 
+def test_a_proof_with_an_empty_key_does_not_match_an_absent_second_cookie() -> None:
+    # HMAC pads its key with zero bytes, so this cookie is equivalent to an empty one.
+    initiator, acceptor = pair(replace(ALICE, cookie="\0"))
+    initiator.receive(say_hello(initiator, acceptor))
+    with pytest.raises(HandshakeFailed, match="cookie mismatch"):
+        acceptor.receive(initiator.data_to_send())
+
+
 def test_handshake_accepts_one_byte_at_a_time() -> None:
     initiator, acceptor = pair(expected=None)
     events = []
