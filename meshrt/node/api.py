@@ -13,7 +13,7 @@ from typing import Any
 
 import trio
 
-from meshrt.node.bootstrap import BadEnvironment, plan
+from meshrt.node.bootstrap import BadEnvironment, describe_bind, plan
 from meshrt.node.driver import ALREADY_STARTED, CANNOT_BIND, STARTED, Node
 from meshrt.node.remote_pid import pid_to_triple
 from meshrt.node.state.calls import TIMEOUT
@@ -71,7 +71,7 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
     if code == ALREADY_STARTED:
         return Err("this node is already started")
     if code == CANNOT_BIND:
-        return Err(f"cannot listen on {wanted.name}")
+        return Err(f"cannot listen on {describe_bind(os.environ, wanted.name)}")
     return Err(f"cannot start {wanted.name}: invalid node name, cookie or TLS files")
 
 

@@ -21,6 +21,7 @@ INTERVAL = "MESH_DISCOVERY_INTERVAL_MS"
 NAME = "MESH_NODE_NAME"
 HOST = "MESH_NODE_HOST"
 PORT = "MESH_CLUSTER_PORT"
+BIND = "MESH_NODE_BIND"
 
 DEFAULT_PORT = 4370
 DEFAULT_INTERVAL = 5.0
@@ -81,6 +82,18 @@ def cluster_port(environment: Mapping[str, str]) -> int:
     if not (text.isascii() and text.isdigit() and len(text) <= 5 and 0 < int(text) < 65536):
         raise BadEnvironment(f"{PORT} is not a number from 1 to 65535: {text}")
     return int(text)
+
+
+def bind_address(environment: Mapping[str, str], name: names.NodeName) -> names.NodeName:
+    """Return `name` with the address on which the node listens. Raises `InvalidName`."""
+    address = environment.get(BIND, "").strip()
+    return names.bound_to(name, address) if address else name
+
+
+def describe_bind(environment: Mapping[str, str], name: str) -> str:
+    """Return the address on which the node `name` listens, for an error message."""
+    address = environment.get(BIND, "").strip()
+    return f"{address} ({BIND})" if address else name
 
 
 def discovery_interval(environment: Mapping[str, str]) -> float:

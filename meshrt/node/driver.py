@@ -22,6 +22,7 @@ from typing import TYPE_CHECKING, Any
 import trio
 
 from meshrt.node.admin_server import AdminServer
+from meshrt.node.bootstrap import SEED, bind_address, describe_bind
 from meshrt.node.discovery_task import discovery_task_from, outcome_of
 from meshrt.node.pending_requests import Requests
 from meshrt.node.receiving import receive
@@ -159,9 +160,10 @@ class Node:
             self.report(f"start: {error}")
             return BAD_NAME
         try:
-            listener = await trio.to_thread.run_sync(bind, name)
-        except OSError as error:
-            self.report(f"start: cannot listen on {text}: {error.strerror or error}")
+            listener = await trio.to_thread.run_sync(bind, bind_address(os.environ, name))
+        except (OSError, names.InvalidName) as error:
+            why = getattr(error, "strerror", None) or error
+            self.report(f"start: cannot listen on {describe_bind(os.environ, text)}: {why}")
             return CANNOT_BIND
         if name.port == 0:
             name = name.with_port(listener.port)
@@ -181,6 +183,7 @@ class Node:
             cookie_files=CookieFiles(cookie_file, cookie, Reporter()) if cookie_file else None,
         )
         self._listener = listener
+        self._expect_peers(name.host, os.environ.get(SEED, "").strip())
         self._serving = trio.CancelScope()
         self.started_at = self.now
         self.cluster.start(name.text, creation, self.started_at)
@@ -188,6 +191,11 @@ class Node:
         self.nursery.start_soon(self._serve, self._wire, listener, self._serving)
         self.nursery.start_soon(self._run_timer)
         return STARTED
+
+    def _expect_peers(self, *hosts: str) -> None:
+        """Warn if `hosts` suggest a cluster of several machines that cannot reach this node."""
+        if self._listener is not None and (warning := self._listener.loopback_warning(*hosts)):
+            self.report(warning)
 
     async def stop(self, reason: str) -> bool:
         """Send `Goodbye`, flush queued messages and stop the node. Return False if not started."""
@@ -371,8 +379,10 @@ class Node:
     async def _dial(self, wire: TransportConfig, name: str, attempt: int) -> None:
         from meshrt.node.wire.dialling import DialFailed, dial
 
+        target = names.parse(name)
+        self._expect_peers(target.host)
         try:
-            connection = await dial(wire, names.parse(name))
+            connection = await dial(wire, target)
         except DialFailed as failure:
             if self._wire is wire:
                 self.dial_failed(name, attempt, failure)

@@ -35,7 +35,7 @@ def start(me: Process, name: str, cookie: str) -> Generator[Any, Any, int]:
     Nodes with the same cookie can connect to it. Port 0 selects a free port, which becomes part of
     the name. A node continues to run after `main` returns. Returns 0 on success, -1 if the node is
     already started, -2 if it cannot listen on the address, and -3 if the name is malformed or the
-    cookie is empty.
+    cookie is empty. If `MESH_NODE_BIND` is set, the node listens on that address instead.
 
     Example: Node.start("shop@localhost:0", "") == -3
     """

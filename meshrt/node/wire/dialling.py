@@ -36,7 +36,7 @@ from meshrt.node.wire.handshake import (
     Rejection,
     SelfConnection,
 )
-from meshrt.node.wire.names import NodeName
+from meshrt.node.wire.names import NodeName, is_loopback
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.renewal import Renewable
 from meshrt.node.wire.self_signed import Credentials, client_context
@@ -259,6 +259,22 @@ class Listener:
         self.port: int = sockets[0].getsockname()[1]
         self._sockets = sockets
         self._admission: Admission[trio.CancelScope] = Admission()
+        self._warned = False
+
+    def loopback_warning(self, *hosts: str) -> str | None:
+        """Return a warning, at most once, if a node on one of `hosts` could not connect here."""
+        remote = [host for host in hosts if host and not is_loopback(host)]
+        if self._warned or not remote:
+            return None
+        addresses = [sock.getsockname()[0] for sock in self._sockets if sock.fileno() != -1]
+        if not addresses or not all(map(is_loopback, addresses)):
+            return None
+        self._warned = True
+        return (
+            f"listening only on the loopback address {addresses[0]}, which other machines cannot "
+            "reach. Use a reachable host in the node name (MESH_NODE_HOST), or set "
+            "MESH_NODE_BIND=0.0.0.0"
+        )
 
     @property
     def unauthenticated_count(self) -> int:
@@ -411,8 +427,11 @@ def bind(name: NodeName) -> Listener:
     """Listen on the address in `name`, whose port may be 0. Raises OSError.
 
     If the host name resolves to several addresses, all of them are bound with the same port.
+    The host `::` includes all IPv4 addresses.
     """
     addresses = _addresses(name.host)
+    if name.host == "::":
+        addresses += _addresses("0.0.0.0")
     for attempt in range(_PORT_ATTEMPTS):
         try:
             return Listener(_bind_all(addresses, name.port))

@@ -68,6 +68,27 @@ def parse(text: str, *, allow_port_zero: bool = False) -> NodeName:
     return NodeName(text, part, host, number)
 
 
+def bound_to(name: NodeName, address: str) -> NodeName:
+    """Return `name` with the `HOST[:PORT]` on which its node listens. Raises `InvalidName`.
+
+    The port defaults to that of `name`.
+    """
+    try:
+        parsed = parse(f"bind@{address}")
+    except InvalidName:
+        raise InvalidName("expected HOST or HOST:PORT, with a port from 1 to 65535") from None
+    has_port = _split_address(address, address)[1] is not None
+    return NodeName(name.text, name.part, parsed.host, parsed.port if has_port else name.port)
+
+
+def is_loopback(host: str) -> bool:
+    """Return whether `host` is a loopback address or a `localhost` name (RFC 6761, section 6.3)."""
+    try:
+        return ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return host.lower().rstrip(".").rpartition(".")[2] == "localhost"
+
+
 def _split_address(address: str, text: str) -> tuple[str, str | None]:
     """Split an address into the host and the port's digits, which are None if there is no port."""
     if address.startswith("["):

@@ -1,0 +1,71 @@
+"""`MESH_NODE_BIND`, and the warning for a node that listens only on loopback."""
+
+from __future__ import annotations
+
+import socket
+
+import pytest
+
+from meshrt.node.bootstrap import bind_address
+from meshrt.node.wire.dialling import bind
+from meshrt.node.wire.names import InvalidName, parse
+from tests.cluster.mesh_programs import COOKIE, MEMBER, Member, Program, killing_programs
+
+NAME = parse("a@example.com:4370")
+
+
+@pytest.mark.parametrize(
+    ("text", "address"),
+    [
+        ("", ("example.com", 4370)),
+        ("0.0.0.0", ("0.0.0.0", 4370)),
+        (" 0.0.0.0:9000 ", ("0.0.0.0", 9000)),
+        ("::", ("::", 4370)),
+        ("[::1]:1", ("::1", 1)),
+    ],
+)
+def test_port_defaults_to_that_of_the_name(text: str, address: tuple[str, int]) -> None:
+    assert bind_address({"MESH_NODE_BIND": text}, NAME).address == address
+
+
+@pytest.mark.parametrize("text", [":1", "h:", "h:0", "h:65536", "h:x", "[::", "a@h", "a b"])
+def test_malformed_address_is_rejected(text: str) -> None:
+    with pytest.raises(InvalidName, match="expected HOST or HOST:PORT"):
+        bind_address({"MESH_NODE_BIND": text}, NAME)
+
+
+def test_ipv6_wildcard_also_accepts_ipv4() -> None:
+    listener = bind(parse("a@[::]:0", allow_port_zero=True))
+    try:
+        socket.create_connection(("127.0.0.1", listener.port)).close()
+        assert listener.loopback_warning("example.com") is None
+    finally:
+        for sock in listener._sockets:
+            sock.close()
+
+
+def test_loopback_warning_is_given_once_and_only_for_other_hosts() -> None:
+    listener = bind(parse("a@127.0.0.1:0", allow_port_zero=True))
+    try:
+        assert listener.loopback_warning("", "127.0.0.2", "::1", "localhost", "a.localhost") is None
+        assert "loopback address 127.0.0.1" in str(listener.loopback_warning("::1", "pod1"))
+        assert listener.loopback_warning("pod2") is None
+    finally:
+        for sock in listener._sockets:
+            sock.close()
+
+
+def test_node_keeps_its_name_and_listens_on_the_bind_address(port: int) -> None:
+    with killing_programs():
+        a = Program(MEMBER, MESH_NODE_BIND=f"127.0.0.1:{port}")
+        # The address is reserved for documentation (RFC 5737), so no machine has it.
+        a.write(f"main|start|a@192.0.2.1:1|{COOKIE}")
+        a.expect("main: start 0 a@192.0.2.1:1")
+        a.error("listening only on the loopback address 127.0.0.1")
+        socket.create_connection(("127.0.0.1", port)).close()
+
+
+def test_start_fails_with_a_malformed_bind_address(member: type[Member]) -> None:
+    a = member("a", MESH_NODE_BIND="0.0.0.0:http")
+    a.expect("main: start -2 ")
+    a.error(r"cannot listen on 0.0.0.0:http \(MESH_NODE_BIND\): expected HOST")
