@@ -129,7 +129,8 @@ def test_older_registration_wins_when_clusters_merge(member: type[Member]) -> No
     assert b.call("register", "svc", "y") == "0"
     assert a.call("connect", b.name) == "0"
     b.expect("y: conflict svc")
-    b.error("global name conflict: .* registered svc first")
+    for node in (a, b):
+        node.error(f"global name conflict: {a.name} registered svc first .* {b.name} loses it")
     assert b.call("whereis", "svc").startswith(f"<{a.name}.")
     assert a.call("whereis", "svc").startswith("<0.")
     b.tell("y", "say", "alive")

@@ -233,7 +233,7 @@ class GlobalNames:
         """Merge an entry from a peer.
 
         If a local process has the same name, the older registration wins. The home node of the
-        newer one withdraws it.
+        newer one withdraws it. Both home nodes log the conflict.
         """
         pid = entry.pid
         if entry.home != session.name or not is_global_name(entry.name):
@@ -242,10 +242,13 @@ class GlobalNames:
             return
         self.table.add(entry)
         own = self.table.own(entry.name)
-        if own is not None and conflict_order(entry) < conflict_order(own):
+        if own is None:
+            return
+        winner, loser = sorted((own, entry), key=conflict_order)
+        outcome = f"{winner.home} registered {own.name} first and retains it, {loser.home} loses it"
+        self._emit(Report(f"global name conflict: {outcome}"))
+        if loser is own:
             self._withdraw(own)
-            text = f"global name conflict: {entry.home} registered {own.name} first and retains it"
-            self._emit(Report(text))
             self._emit(Notify(own.pid.number, "global_conflict", own.name))
 
     # --------------------------------------------------------------------------- time
