@@ -65,6 +65,7 @@ def test_node_keeps_its_name_and_listens_on_the_bind_address(port: int) -> None:
         socket.create_connection(("127.0.0.1", port)).close()
 
 
+@pytest.mark.slow
 def test_start_fails_with_a_malformed_bind_address(member: type[Member]) -> None:
     a = member("a", MESH_NODE_BIND="0.0.0.0:http")
     a.expect("main: start -2 ")

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import signal
 from collections.abc import Callable
 from dataclasses import replace
+from datetime import timedelta
 from pathlib import Path
 
 import pytest
@@ -39,6 +41,25 @@ def test_both_sides_of_a_handshake_use_renewed_certificates(tmp_path: Path) -> N
             nursery.cancel_scope.cancel()
 
     run(scenario)
+
+
+SERVER = """
+fn main() do
+  HTTP.serve_tls(HTTP.router(), 0, List.get(Env.args(), 0), List.get(Env.args(), 1))
+end
+"""
+
+
+@pytest.mark.slow
+def test_nodes_and_servers_log_expiry_without_any_connection(
+    member: type[Member], program: Callable[..., Program], tmp_path: Path
+) -> None:
+    authority = TestAuthority(tmp_path, lifetime=timedelta(minutes=-1))
+    node = member("a", **authority.environment("a"))
+    server = program("server", SERVER, *authority.files("localhost"))
+    node.error("certificate CN=a expired at")
+    server.error("certificate CN=localhost expired at")
+    assert server.end(signal.SIGTERM)[0] == 128 + signal.SIGTERM
 
 
 def write_secret(path: Path, text: str) -> None:

@@ -14,13 +14,19 @@ VARIABLES = ("MESH_TLS_CA", "MESH_TLS_CERT", "MESH_TLS_KEY")
 
 
 class TestAuthority:
-    """A certificate authority that writes its files to `directory`."""
+    """A certificate authority that writes its files to `directory`.
+
+    Its certificates, including its own, expire `lifetime` after they are issued.
+    """
 
     __test__ = False
 
-    def __init__(self, directory: Path, name: str = "authority") -> None:
+    def __init__(
+        self, directory: Path, name: str = "authority", lifetime: timedelta = timedelta(days=1)
+    ) -> None:
         directory.mkdir(exist_ok=True)
         self._directory = directory
+        self._lifetime = lifetime
         self._key = ec.generate_private_key(ec.SECP256R1())
         self._name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
         self.path = directory / "ca.pem"
@@ -65,7 +71,7 @@ class TestAuthority:
             .public_key(key)
             .serial_number(x509.random_serial_number())
             .not_valid_before(now - timedelta(hours=1))
-            .not_valid_after(now + timedelta(days=1))
+            .not_valid_after(now + self._lifetime)
             .add_extension(x509.BasicConstraints(ca=authority, path_length=None), critical=True)
             .add_extension(x509.SubjectKeyIdentifier.from_public_key(key), critical=False)
             .add_extension(

@@ -116,7 +116,9 @@ class Renewable(Generic[T]):
             except (OSError, ValueError) as error:
                 why = getattr(error, "strerror", None) or str(error)
                 if why != self._failure:
-                    self._report(f"certificate renewal rejected, keeping the previous one: {why}")
+                    text = f"certificate renewal rejected, keeping the previous one: {why}"
+                    path = self._paths[0]
+                    self._report(text if path in why else f"{text} ({path})")
                 self._failure = why
 
     def _renew(self, fingerprint: list[object]) -> None:
