@@ -150,7 +150,8 @@ class Cores:
             while self.count and (batch := await self._next()) is not None:
                 try:
                     worker = fork_server.fork()
-                except WorkerExited:
+                except (WorkerExited, OSError):
+                    # A worker's sockets cannot be created without free file descriptors.
                     self._fail()
                     self._do_here(batch)
                     break

@@ -25,6 +25,7 @@ from meshrt.node.admin_server import AdminServer
 from meshrt.node.bootstrap import SEED, bind_address, describe_bind
 from meshrt.node.discovery_task import discovery_task_from, outcome_of
 from meshrt.node.pending_requests import Requests
+from meshrt.node.preload import preload
 from meshrt.node.receiving import receive
 from meshrt.node.remote_pid import (
     pid_to_triple,
@@ -146,6 +147,7 @@ class Node:
         from meshrt.node.wire.handshake import Identity
         from meshrt.node.wire.terms import TermCodec
 
+        preload()
         creation = secrets.randbits(32) or 1
         try:
             name = names.parse(text, allow_port_zero=True)

@@ -50,11 +50,13 @@ async def _open(url: str, seconds: float) -> Variant:
     try:
         # The import is slow enough to stall other processes.
         await to_thread.run_sync(_load)
+        from meshrt.sql.postgres.connecting import ConnectionFailed, connect
+        from meshrt.sql.postgres.session import PostgresSession
     except ImportError:
         return Err(_NOT_INSTALLED)
-    from meshrt.sql.postgres.connecting import ConnectionFailed, connect
-    from meshrt.sql.postgres.session import PostgresSession
-
+    except OSError as error:
+        # For example, no file descriptor is free.
+        return Err(f"cannot load the PostgreSQL driver: {error.strerror}")
     try:
         return Ok(PostgresSession(await connect(url, seconds)))
     except ConnectionFailed as error:

@@ -1,0 +1,71 @@
+"""A running node needs no new import, which would fail without a free file descriptor."""
+
+from __future__ import annotations
+
+import ast
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+ROOT = Path(__file__).parents[2]
+
+# These functions run before a node starts, or only in the compiler. The exception is `lazy_open`:
+# the PostgreSQL driver is optional and slow to import, so a failed import becomes an `Err`.
+EXEMPT = {
+    "meshrt.process.lifecycle": {"run"},
+    "meshrt.sql.postgres.lazy_open": {"_load", "_open"},
+    "meshrt.std": {"load"},
+    "meshrt.system.recursion_limit": {"_enlarge"},
+}
+
+# Preloads for a program that uses the whole standard library, except for tests and the debugger.
+SCRIPT = """
+import sys
+from importlib import import_module
+from pkgutil import iter_modules
+from types import ModuleType
+import meshrt.node.api, meshrt.process.lifecycle, meshrt.std
+from meshrt.node.preload import preload
+for found in iter_modules(meshrt.std.__path__):
+    if not found.name.startswith(("test", "debug")):
+        program = sys.modules["mesh." + found.name] = ModuleType(found.name)
+        library = vars(import_module("meshrt.std." + found.name))
+        vars(program).update({name: library[name] for name in library if name[0] != "_"})
+preload()
+print(*sys.modules)
+"""
+
+
+def lazy_imports(module: str) -> Iterator[tuple[str, str]]:
+    """Yield the function and the imported module for each function-level import in `module`."""
+    path = ROOT / module.replace(".", "/")
+    text = (path / "__init__.py" if path.is_dir() else path.with_suffix(".py")).read_text()
+    if "    import " not in text and "    from " not in text:
+        return
+    for function in ast.walk(ast.parse(text)):
+        if not isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef):
+            continue
+        for node in ast.walk(function):
+            if isinstance(node, ast.Import):
+                yield from ((function.name, alias.name) for alias in node.names)
+            elif isinstance(node, ast.ImportFrom):
+                for alias in node.names:
+                    name = f"{node.module}.{alias.name}"
+                    is_module = (ROOT / f"{name.replace('.', '/')}.py").is_file()
+                    yield function.name, name if is_module else str(node.module)
+
+
+def test_node_preloads_every_module_that_it_imports_lazily() -> None:
+    done = subprocess.run(
+        [sys.executable, "-c", SCRIPT], cwd=ROOT, capture_output=True, text=True, check=True
+    )
+    loaded = set(done.stdout.split())
+    missing = [
+        f"{module}.{function} imports {name}"
+        for module in sorted(loaded)
+        if module.startswith("meshrt.")
+        for function, name in lazy_imports(module)
+        if name not in loaded and function not in EXEMPT.get(module, ())
+    ]
+    assert not missing, "Add these modules to meshrt.node.preload:\n" + "\n".join(missing)
