@@ -80,11 +80,14 @@ class ContinuityDriver:
         return self.listening and len(self.work_state.synced_nodes) == len(self.work_state.nodes)
 
     def apply_effects(self, effects: Effects) -> None:
-        """Execute the state machine's effects. Backpressure may park the running process."""
+        """Execute the state machine's effects without blocking.
+
+        The effects involve several nodes, so waiting for one of them would delay the others.
+        """
         for effect in effects:
             match effect:
                 case SendToNode(node, message):
-                    self.api.whereis(_name_at(node)).send(message)
+                    self.api.post(_name_at(node), message)
                 case Run(record):
                     start_work(self, record)
                 case Deliver(ticket):
@@ -117,13 +120,20 @@ class ContinuityDriver:
                 finally:
                     scheduler.timers.cancel(timer)
                 if waiter.answer is None:
-                    self.apply_effects(self.work_state.again(ticket))
+                    self._resend(ticket)
             return waiter.answer
         finally:
             scheduler.operations -= 1
             del self._waiters[ticket]
             if me.awaiting is waiter:
                 me.awaiting = None
+
+    def _resend(self, ticket: str) -> None:
+        """Resend a pending query, unless that would only add to the backlog of its keeper."""
+        match effects := self.work_state.again(ticket):
+            case [SendToNode(node, ("ask", *_))] if self.api.is_congested(node):
+                return
+        self.apply_effects(effects)
 
     # Other nodes.
 

@@ -6,6 +6,7 @@ api                         the implementation of `Node` and `Global`
 driver                      the node, which carries out the effects of the state machine
 remote_pid                  pids of processes on other nodes
 sending, receiving          messages to and from remote processes
+responsiveness              early detection of a hung peer
 pending_requests            requests of local processes that wait for another node
 rpc_server                  spawns and calls on behalf of other nodes
 bootstrap                   node configuration from environment variables

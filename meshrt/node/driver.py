@@ -33,6 +33,7 @@ from meshrt.node.remote_pid import (
     reason_to_wire,
     triple_to_pid,
 )
+from meshrt.node.responsiveness import Responsiveness
 from meshrt.node.rpc_server import reject_call, serve, start_call, start_process
 from meshrt.node.sending import Sender, unsendable_message
 from meshrt.node.state import effects as do
@@ -88,7 +89,9 @@ class Node:
         self._all_closed = trio.Event()
         self._sender = Sender(self)
         self._admin_server = AdminServer(self)
+        self.responsiveness = Responsiveness(self)
         self.send = self._sender.send
+        self.post = self._sender.post
         self.check = self._sender.check
         self.cast = self._sender.cast
         self.wait_for_room = self._sender.wait_for_room

@@ -12,6 +12,7 @@ from collections.abc import Callable, Generator
 from itertools import count
 from math import inf
 from typing import TYPE_CHECKING, Any, Protocol
+from weakref import WeakKeyDictionary
 
 import trio
 
@@ -43,6 +44,9 @@ class Host(Protocol):
     def flush(self) -> None:
         """Execute the cluster's pending effects."""
 
+    def report(self, text: str, /) -> None:
+        """Write a line to the node's log."""
+
     def wait_for_room(self, connection: Connection, timeout: float = inf) -> bool:
         """Park the running process while the connection is full.
 
@@ -55,6 +59,8 @@ class Requests:
 
     def __init__(self, host: Host) -> None:
         self._host = host
+        # The time at which each peer last started a process for this node.
+        self._spawned_at: WeakKeyDictionary[Connection, float] = WeakKeyDictionary()
         self._waiting: dict[int, tuple[Process, object]] = {}
         self._keys = count(1)
 
@@ -102,19 +108,31 @@ class Requests:
         function: tuple[str, int, str],
         args: tuple[Any, ...],
     ) -> Generator[Any, Any, PidTriple | None]:
-        """Spawn a process on another node. Return its triple, or None on failure."""
+        """Spawn a process on another node. Return its triple, or None on failure.
+
+        The timeout restarts whenever that node starts a process. See `state.timeouts`.
+        """
         cluster = self._host.cluster
         self._host.watch_exit(me.number)
         session = cluster.sessions.find(node)
-        if session is not None:
-            self._host.wait_for_room(session.connection)
+        seconds, since = cluster.settings.spawn_time, trio.current_time()
+        while session is not None:
+            left = since + seconds - trio.current_time()
+            has_room = self._host.wait_for_room(session.connection, left)
+            before, since = since, max(since, self._spawned_at.get(session.connection, since))
+            if has_room:
+                break
+            if since == before:
+                self._host.report(f"spawn on {node} failed: timed out after {seconds:g} s")
+                return None
 
         def begin(key: int) -> None:
-            now = trio.current_time()
-            request = cluster.spawn(key, node, me.number, linked, function, args, now)
+            request = cluster.spawn(key, node, me.number, linked, function, args, since)
             self._send_request(request, cluster.withdraw_spawn)
 
         child: PidTriple | None = yield from self.call(me, begin)
+        if session is not None and child is not None:
+            self._spawned_at[session.connection] = trio.current_time()
         return child
 
     def call_function(

@@ -2,6 +2,9 @@
 
 Each called function runs in its own process. The reply is sent when the function returns, or when
 the process exits without returning. Like any other message, a result is subject to backpressure.
+
+The reply of a service is not, because the service has other callers. Each reply answers a request
+from the peer, so the replies to a hung peer cannot accumulate indefinitely.
 """
 
 from __future__ import annotations
@@ -131,12 +134,15 @@ class _Caller:
         self._request = request
         self._number = number
 
+    def wait_for_room(self) -> None:
+        """Park the running process while the connection to the caller is full."""
+        if self._connection is not None and self._connection.full:
+            self._host.wait_for_room(self._connection)
+
     def reply(self, value: Any) -> None:
         """Reply with `value`, or with an error if it cannot be sent. Runs in the replying
         process.
         """
-        if self._connection is not None:
-            self._host.wait_for_room(self._connection)
         why = self._answer(CallReply(self._request, True, value, ""))
         if why is not None:
             self.fail(f"refused: {why}")
@@ -161,7 +167,9 @@ class _CallTask:
 
     def returned(self, me: Process, value: object) -> None:
         """Reply with the function's return value."""
-        self._caller_of(me).reply(value)
+        caller = self._caller_of(me)
+        caller.wait_for_room()
+        caller.reply(value)
         self._answered = True
 
     def ended(self, process: Process) -> None:

@@ -3,7 +3,7 @@
 A room exists while it has members. Each node tracks its own members and runs a listener process for
 broadcasts from other nodes. The listener is in the global registry under a name that includes the
 node's name. For backpressure, a busy sender periodically waits until each listener acknowledges
-that its members have caught up.
+that its members have caught up. It does not wait for a hung node, whose messages stay queued.
 """
 
 from __future__ import annotations
@@ -15,9 +15,10 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.process.core.pid import Pid
-from meshrt.process.core.process import NULL_PID, Process
+from meshrt.process.core.process import Process
 from meshrt.process.core.reason import SHUTDOWN
 from meshrt.process.core.run_state import per_run
+from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.web.websocket.backpressure import (
     Backlog,
@@ -29,10 +30,14 @@ from meshrt.web.websocket.backpressure import (
 from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK, PEERS
 
 if TYPE_CHECKING:
+    from meshrt.process.core.timers import Timer
     from meshrt.web.websocket.backpressure import Peer
 
 # Each member gets its own copy of a message. After this many bytes, other processes may run.
 _COPIED_AT_ONCE: Final = 4 << 20
+
+# The interval in seconds at which a waiting sender checks that the other nodes are responsive.
+_CHECK_INTERVAL: Final = 0.25
 
 
 class _PendingAck:
@@ -40,7 +45,8 @@ class _PendingAck:
 
     behind = 0
 
-    def __init__(self) -> None:
+    def __init__(self, node: str) -> None:
+        self.node = node
         self.backlog = Backlog()
         self.backlog.since = monotonic()
 
@@ -128,7 +134,7 @@ def broadcast(room: str, message: str | bytes, *, but: int = 0) -> int:
     if _relay.known_as:
         api = sys.modules["meshrt.node.api"]
         for node in api.nodes():
-            api.whereis(_name_at(node)).send((room, message))
+            api.post(_name_at(node), (room, message))
         _relay.sent += len(message)
         if _relay.sent > HIGH_WATER_MARK:
             _relay.sent = 0
@@ -137,20 +143,36 @@ def broadcast(room: str, message: str | bytes, *, but: int = 0) -> int:
 
 
 def _wait_for_others(room: str) -> None:
+    """Wait until the members of `room` on all responsive nodes have caught up."""
     asked = {}
+    hung = []
     api = sys.modules["meshrt.node.api"]
     for node in api.nodes():
-        listener = api.whereis(_name_at(node))
+        number = next(_numbers)
+        if not api.is_responsive(node):
+            hung.append(node)
         # A node without a listener has no rooms and would never reply.
-        if listener is not NULL_PID:
-            number = next(_numbers)
-            asked[number] = _pending_acks[number] = _PendingAck()
-            listener.send((room, _relay.listener, number))
+        elif api.post(_name_at(node), (room, _relay.listener, number)):
+            asked[number] = _pending_acks[number] = _PendingAck(node)
+
+    timer: Timer
+
+    def check(_timer: Timer) -> None:
+        nonlocal timer
+        timer = scheduler.timers.start(monotonic() + _CHECK_INTERVAL, check)
+        for ack in asked.values():
+            if ack.backlog.since and not api.is_responsive(ack.node):
+                ack.give_up()
+
+    timer = scheduler.timers.start(monotonic() + _CHECK_INTERVAL, check)
     try:
         wait_for_all([*asked.values()])
     finally:
+        scheduler.timers.cancel(timer)
         for number in asked:
             del _pending_acks[number]
+    for node in hung:
+        api.limit_backlog(node)
 
 
 def _answer(me: Process, room: str, asking: Pid, number: int) -> Generator[Any, Any, None]:

@@ -1,0 +1,176 @@
+"""A peer whose send buffer stays full must not delay the traffic with another peer."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from dataclasses import replace
+from itertools import count
+from time import monotonic
+from typing import Any
+
+import pytest
+import trio
+
+from meshrt.continuity.driver import current_driver
+from meshrt.continuity.placement import ranked
+from meshrt.node import api, responsiveness
+from meshrt.node.driver import Node
+from meshrt.node.wire.connection import PeerInfo
+from meshrt.node.wire.messages import CallReply, Message, PidTriple, Request, Send
+from meshrt.node.wire.outbox import NO_OUTBOX
+from meshrt.process import run
+from meshrt.process.behaviours.service import Service
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
+from meshrt.web.websocket import backpressure, rooms
+from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK
+
+Steps = Generator[Any, Any, None]
+
+
+class Line:
+    """A fake connection that records messages. A hung one is always full and receives nothing."""
+
+    queued_bytes = received_bytes = sent_bytes = 0
+    closed = False
+    outbox = NO_OUTBOX
+
+    def __init__(self, name: str, *, hung: bool) -> None:
+        self.peer = PeerInfo(name, 7)
+        self.full = hung
+        self.last_sent = trio.current_time()
+        self.last_received = self.last_sent - 1
+        self.sent: list[Message] = []
+
+    def send(self, message: Message, sender: int | None = None) -> None:
+        self.sent.append(message)
+
+    def messages(self) -> list[Any]:
+        """Return the messages that were sent to processes."""
+        return [one.message for one in self.sent if isinstance(one, Send)]
+
+    async def drained(self) -> None:
+        await trio.sleep_forever()
+
+    def push(self) -> None:
+        return
+
+    def close(self, reason: str = "") -> None:
+        self.closed = True
+
+    abort = close
+
+
+def with_peers(test: Callable[[Process, Node, Line, Line], Steps]) -> None:
+    """Run `test(me, node, hung, healthy)` as the main process of a node with two peers."""
+    finished = []
+
+    def main(me: Process) -> Steps:
+        node = api.program_node()
+        cluster: Any = node.cluster
+        cluster.start("own@h:1", 1, node.now)
+        lines = Line("a@h:1", hung=True), Line("b@h:1", hung=False)
+        for line in lines:
+            cluster.connection_up(line, node.now)
+        node.flush()
+        # The peers are ready, and each has registered every name that ends with its own.
+        cluster.nodes = lambda: [line.peer.name for line in lines]
+        cluster.whereis = lambda name: PidTriple(name.rpartition(" ")[2], 7, 5)
+        yield from test(me, node, *lines)
+        finished.append(True)
+
+    def guarded(me: Process) -> Steps:
+        process = spawn(main)
+        me.watch(process)
+        # A blocked process fails the test instead of hanging it.
+        scheduler.timers.start(monotonic() + 30, lambda _timer: me.send(None))
+        yield from me.receive()
+        raise SystemExit(0)
+
+    run(guarded)
+    assert finished
+
+
+def test_service_replies_to_a_hung_peer_without_blocking() -> None:
+    def test(me: Process, node: Node, hung: Any, healthy: Any) -> Steps:
+        service = Service("Main.Store")
+        get = service.call("get", lambda _me, state: (state, state))
+        store = service.start(42)
+        for line in (hung, healthy):
+            node.serve(line, Request(1, 5, store.number, 1, "Main.Store", "get", "", ()))
+        assert (yield from get(me, store)) == 42
+        assert hung.sent[-1] == healthy.sent[-1] == CallReply(1, True, 42, "")
+
+    with_peers(test)
+
+
+def test_spawn_times_out_while_the_send_buffer_is_full(capfd: pytest.CaptureFixture[str]) -> None:
+    def test(me: Process, node: Node, hung: Line, healthy: Line) -> Steps:
+        node.cluster.settings = replace(node.cluster.settings, spawn_time=0.01)
+        assert (yield from node.spawn(me, hung.peer.name, False, ("f", 0, "()"), ())) is None
+
+    with_peers(test)
+    assert "spawn on a@h:1 failed: timed out after 0.01 s" in capfd.readouterr().err
+
+
+def test_clustered_work_reaches_the_healthy_peer() -> None:
+    def test(me: Process, node: Node, hung: Line, healthy: Line) -> Steps:
+        driver = current_driver()
+        assert driver is not None
+        for line in (hung, healthy):
+            driver.meet(line.peer.name)
+            assert [message[0] for message in line.messages()] == ["hello", "told"]
+        yield from ()
+
+    with_peers(test)
+
+
+def test_query_is_not_resent_into_a_full_send_buffer(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MESH_CLUSTER_ANSWER_MS", "5")
+
+    def test(me: Process, node: Node, hung: Line, healthy: Line) -> Steps:
+        driver = current_driver()
+        assert driver is not None
+        driver.meet(hung.peer.name)
+        state = driver.work_state
+        key = next(k for k in map(str, count()) if ranked(k, state.nodes)[0] == hung.peer.name)
+        assert (yield from driver.outcome(me, state.status(key))) is None
+        assert [message[0] for message in hung.messages()].count("ask") == 1
+
+    with_peers(test)
+
+
+def test_broadcasts_continue_and_the_backlog_is_bounded(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(responsiveness, "PING_TIMEOUT", 0)
+    monkeypatch.setattr(responsiveness, "MAX_SILENCE", 0)
+    monkeypatch.setattr(rooms, "_CHECK_INTERVAL", 0.001)
+    monkeypatch.setattr(backpressure, "PEER_TIMEOUT", 3600)
+    text = "x" * (HIGH_WATER_MARK + 1)
+
+    def test(me: Process, node: Node, hung: Line, healthy: Line) -> Steps:
+        # Neither peer answers the ping, so the sender stops waiting for their acknowledgements.
+        for _ in range(3):
+            rooms.broadcast("hall", text)
+        assert hung.messages().count(("hall", text)) == 3
+        assert healthy.messages().count(("hall", text)) == 3
+        assert not hung.closed
+        hung.queued_bytes = responsiveness.MAX_BACKLOG + 1
+        rooms.broadcast("hall", text)
+        assert hung.closed and not healthy.closed
+        yield from ()
+
+    with_peers(test)
+
+
+def test_peer_is_responsive_again_once_it_sends_anything(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(responsiveness, "PING_TIMEOUT", 0)
+
+    def test(me: Process, node: Node, hung: Line, healthy: Line) -> Steps:
+        assert [api.is_responsive(hung.peer.name) for _ in range(2)] == [True, False]
+        hung.last_received = node.now
+        assert api.is_responsive(hung.peer.name)
+        assert not api.is_responsive("unknown@h:1")
+        yield from ()
+
+    with_peers(test)
