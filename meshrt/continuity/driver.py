@@ -36,7 +36,7 @@ _RESEND_INTERVAL: Final = 1.0
 # The time in seconds that a membership change is assumed to need to reach all nodes.
 _SETTLED: Final = 1.0
 
-_UP, _DOWN, _REVIEW = Atom("nodeup"), Atom("nodedown"), Atom("review")
+_UP, _DOWN, _REVIEW, _OFFER = Atom("nodeup"), Atom("nodedown"), Atom("review"), Atom("offer")
 
 # The delay in milliseconds before name registration is retried.
 _PAUSE: Final = 100
@@ -56,16 +56,17 @@ class ContinuityDriver:
     """The driver for one incarnation (`creation`) of the node `node`."""
 
     def __init__(self, node: str, creation: int) -> None:
-        works = {*DECLARED.works, *DECLARED.routes}
         self.node = node
         self.creation = creation
-        self.work_state = WorkState(f"{node}#{creation}", works)
+        self.work_state = WorkState(f"{node}#{creation}", DECLARED.works, DECLARED.routes)
         self.api: Any = sys.modules["meshrt.node.api"]
         self._limit = _limit(os.environ.get("MESH_CLUSTER_ANSWER_MS", "")) / 1000
         self._waiters: dict[str, _Waiter] = {}
         self._review: Timer | None = None
         self.listening = False
         self.process = spawn(_serve, self)
+        DECLARED.served_changed = _offer_routes
+        self.process.send(_OFFER)
         QUERY_HANDLERS["continuity"] = partial(records_as_json, self.work_state)
         QUERY_HANDLERS["diagnostics"] = partial(events_as_json, self.work_state)
 
@@ -151,6 +152,8 @@ class ContinuityDriver:
                     self.meet(node)
                 elif kind is _DOWN:
                     self.apply_effects(self.work_state.left(node))
+            case Atom() if message is _OFFER:
+                self.apply_effects(self.work_state.offer(DECLARED.served))
             case Atom():
                 self.apply_effects(self.work_state.review())
             case _:
@@ -187,6 +190,13 @@ def _serve(me: Process, driver: ContinuityDriver) -> Generator[Any, Any, None]:
 
 
 _driver: RunLocal[ContinuityDriver] = RunLocal()
+
+
+def _offer_routes() -> None:
+    """Make the driver announce the served routes. Its process keeps the announcements in order."""
+    if _driver.value is not None:
+        _driver.value.process.send(_OFFER)
+        scheduler.wake()
 
 
 def current_driver() -> ContinuityDriver | None:

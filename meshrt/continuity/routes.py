@@ -37,6 +37,7 @@ def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..
             return (yield from _ask(me, driver, name, count, request))
         return (yield from call(me, handler, request))
 
+    answer.clustered_name = name  # type: ignore[attr-defined]
     return Suspending(answer)
 
 

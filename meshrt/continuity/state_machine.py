@@ -91,17 +91,20 @@ class WorkState:
     Args:
         member: The node's name and incarnation, as `node#creation`.
         works: The names of the functions that this node can run.
+        routes: The names of the route handlers that this node can run. It runs them for other nodes
+            only after `offer`.
     """
 
-    def __init__(self, member: str, works: Iterable[str]) -> None:
+    def __init__(self, member: str, works: Iterable[str], routes: Iterable[str] = ()) -> None:
         self.member = member
         self.node = node_of(member)
         self.works = frozenset(works)
+        self._routes = frozenset(routes)
         self.event_log = EventLog()
         self.records: dict[tuple[str, str], Record] = {}
         self.takeovers = 0
-        # All participating nodes, including this one, each with its member identifier and its
-        # functions. Both are empty until the node's `hello` arrives.
+        # All participating nodes, including this one, each with its member identifier and the
+        # functions that it offers. Both are empty until the node's `hello` arrives.
         self.nodes: dict[str, tuple[str, frozenset[str]]] = {self.node: (member, self.works)}
         # The nodes that have finished sending their records.
         self.synced_nodes = {self.node}
@@ -161,6 +164,18 @@ class WorkState:
             *(SUBMITTED, "", ""),
         )
         return ticket, self._assign(record)
+
+    def offer(self, routes: Iterable[str]) -> Effects:
+        """Set the route handlers that other nodes may run on this node, and announce them."""
+        offered = self.member, self.works.union(routes)
+        if offered == self.nodes[self.node]:
+            return []
+        self.nodes[self.node] = offered
+        return [self._hello(node) for node in self.nodes if node != self.node]
+
+    def _hello(self, node: str) -> SendToNode:
+        _, works = self.nodes[self.node]
+        return SendToNode(node, ("hello", self.member, tuple(sorted(works))))
 
     def again(self, ticket: str) -> Effects:
         """Resend the query of `ticket` if it is still pending. Call this periodically.
@@ -224,8 +239,7 @@ class WorkState:
             return []
         before = list(self.nodes)
         self.nodes[node] = ("", frozenset())
-        hello = SendToNode(node, ("hello", self.member, tuple(sorted(self.works))))
-        return [hello, *self._regroup(before), SendToNode(node, ("told", self.node))]
+        return [self._hello(node), *self._regroup(before), SendToNode(node, ("told", self.node))]
 
     def left(self, node: str) -> Effects:
         """Remove a node that was lost or has stopped, and fail over its work."""
@@ -297,11 +311,15 @@ class WorkState:
     def _met(self, member: str, works: tuple[Any, ...]) -> Effects:
         node = node_of(member)
         known, _ = self.nodes.get(node, ("", frozenset()))
-        if node == self.node or known == member:
+        if node == self.node:
+            return []
+        offered = member, frozenset(work for work in works if isinstance(work, str))
+        if known == member:
+            self.nodes[node] = offered
             return []
         effects = self.left(node) if known else []
         effects += self.joined(node)
-        self.nodes[node] = (member, frozenset(work for work in works if isinstance(work, str)))
+        self.nodes[node] = offered
         self._gone.pop(member, None)
         for record in list(self.records.values()):
             # The executor may have been an earlier incarnation of that node.
@@ -467,7 +485,7 @@ class WorkState:
     def _assign(self, record: Record) -> Effects:
         """Choose the executor for a new attempt, and start the attempt."""
         if record.work:
-            able = [node for node, (_, works) in self.nodes.items() if record.work in works]
+            able = [node for node in self.nodes if self._can_run(node, record)]
             if not able:
                 error = f"no node defines {record.work}"
                 record = replace(record, phase=REJECTED, error=error, payload=())
@@ -481,6 +499,11 @@ class WorkState:
         elif record.home:
             effects += self._deliver(record.origin, "rejected", record)
         return effects + self._fail_over(record)
+
+    def _can_run(self, node: str, record: Record) -> bool:
+        """Return whether `node` offers the work, or has accepted the request itself."""
+        _, offered = self.nodes[node]
+        return record.work in offered or (node == record.home and record.work in self._routes)
 
     def _order(self, record: Record) -> Effects:
         """Send the executor a `run` message, which it ignores if the attempt is already running.
@@ -498,8 +521,13 @@ class WorkState:
 
     def _start(self, record: Record) -> Effects:
         attempt = record.attempt_id
-        if record.executor != self.member or record.work not in self.works:
+        if record.executor != self.member:
             return []
+        if not self._can_run(self.node, record):
+            # The request has crossed the withdrawal of its route. It has not run, so the attempt
+            # does not count towards the limit.
+            declined = replace(record, phase=LOST, left=record.left + 1)
+            return self._copies(declined, [record.home]) if record.home else []
         if attempt in self._attempts:
             done = self._attempts[attempt]
             return [] if done is None else self._report(done)

@@ -5,7 +5,8 @@ Other nodes request them by name.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
 from typing import Final
 
 
@@ -15,22 +16,26 @@ class DeclaredWork:
     Attributes:
         works: The arity and replication count of each `@cluster` function, by name.
         routes: The names of the clustered route handlers.
+        served: The clustered route handlers of the listening servers, once for each route.
+        served_changed: The callback that announces a change of `served` to other nodes.
         wanted: Whether the program takes part in clustered work when it runs as a node.
         begin: The callback that starts the work when a server begins to listen, because `main` does
             not return in that case.
     """
 
-    __slots__ = ("begin", "routes", "wanted", "works")
+    __slots__ = ("begin", "routes", "served", "served_changed", "wanted", "works")
 
     def __init__(self) -> None:
         self.works: dict[str, tuple[int, int]] = {}
         self.routes: set[str] = set()
+        self.served: list[str] = []
+        self.served_changed: Callable[[], object] = _nothing
         self.wanted = False
         self.begin: Callable[[], object] = _nothing
 
 
 def _nothing() -> None:
-    """Do nothing. This is the default for `DeclaredWork.begin`."""
+    """Do nothing. This is the default for the callbacks of `DeclaredWork`."""
 
 
 DECLARED: Final = DeclaredWork()
@@ -41,3 +46,16 @@ def declare_works(works: Mapping[str, tuple[int, int]], routes: tuple[str, ...])
     DECLARED.works.update(works)
     DECLARED.routes.update(routes)
     DECLARED.wanted = True
+
+
+@contextmanager
+def offering(routes: list[str]) -> Iterator[None]:
+    """Let other nodes run the clustered route handlers `routes` here, until the context exits."""
+    DECLARED.served += routes
+    DECLARED.served_changed()
+    try:
+        yield
+    finally:
+        for route in routes:
+            DECLARED.served.remove(route)
+        DECLARED.served_changed()

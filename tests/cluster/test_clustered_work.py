@@ -6,6 +6,7 @@ import json
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
+from itertools import count
 from pathlib import Path
 from typing import Any
 
@@ -48,6 +49,7 @@ def workers(tmp_path: Path) -> Iterator[list[Worker]]:
         for name in names:
             worker = Worker(name, names[: len(found)], tmp_path)
             worker.expect(f"started {name}")
+            worker.write("serve||")
             found.append(worker)
         for worker in found:
             met: set[str] = set()
@@ -84,6 +86,26 @@ def test_clustered_route_handles_text_binary_and_panics(workers: list[Worker]) -
         assert a.match("binary (.*)")[1] == "200 ff"
         a.write("binary|text|")
         assert a.match(r"binary (\d+) .*")[1] == "400"
+
+
+@pytest.mark.slow
+def test_node_receives_requests_only_while_its_server_listens(tmp_path: Path) -> None:
+    with reserved_ports(2) as ports, killing_programs():
+        a = Worker(f"a@127.0.0.1:{ports[0]}", [], tmp_path)
+        a.expect(f"started {a.name}")
+        b = Worker(f"b@127.0.0.1:{ports[1]}", [a.name], tmp_path)
+        b.expect(f"started {b.name}")
+        # Once work is placed on `b`, `a` knows which functions `b` offers.
+        keys = map(str, count())
+        while a.tell("do", next(keys), "7")[2] != b.name:
+            pass
+        assert {a.who("x") for _ in range(20)} == {f"x at {a.name}: "}
+        b.write("serve||")
+        while a.who("x") != f"x at {b.name}: ":
+            pass
+        b.write("close||")
+        b.expect("closed")
+        assert {a.who("x") for _ in range(20)} == {f"x at {a.name}: "}
 
 
 def block_remote_worker(workers: list[Worker], name: str) -> Worker:

@@ -47,6 +47,11 @@ class Router:
         """Return a copy with `middleware` as the innermost layer."""
         return Router(self.routes, (*self.middleware, middleware))
 
+    def clustered_names(self) -> list[str]:
+        """Return the names under which other nodes know the handlers of the clustered routes."""
+        steps = (each.generator for _, _, each, _ in self.routes if isinstance(each, Suspending))
+        return [each.clustered_name for each in steps if hasattr(each, "clustered_name")]
+
     def idle(self) -> list[str]:
         """Return a warning for each route that can never match."""
         found = []

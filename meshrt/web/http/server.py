@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import ssl
 from collections.abc import Generator
+from contextlib import ExitStack
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from meshrt.process.cluster_functions import DECLARED
+from meshrt.process.cluster_functions import DECLARED, offering
 from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.listener import announce
 from meshrt.sockets.reactor import current_reactor
@@ -39,10 +40,13 @@ def serve(
     for route in router.idle():
         write_error(f"[mesh-rt] HTTP route that never matches: {route}\n", report=True)
     scheduler.hold("HTTP server")
+    listening = ExitStack()
+    listening.callback(listener.close)
+    listening.enter_context(offering(router.clustered_names()))
     DECLARED.begin()
 
     async def finish() -> None:
-        listener.close()
+        listening.close()
         await server.finish()
 
     scheduler.before_shutdown(finish)
@@ -50,5 +54,5 @@ def serve(
     try:
         yield
     finally:
-        listener.close()
+        listening.close()
         scheduler.release("HTTP server")

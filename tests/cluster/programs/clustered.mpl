@@ -73,6 +73,18 @@ fn obey(verb :: String, key :: String, text :: String) do
       let response = HTTP.dispatch_bytes(router(), "POST", "/hello/${key}", Bytes.from_list([255]))
       println("binary ${response.status} ${Hex.encode(response.body)}")
     end
+    "serve" -> do
+      Process.register("server", spawn(server))
+      ()
+    end
+    "close" -> do
+      let serving = Process.whereis("server")
+      Process.exit(serving, "kill")
+      while Process.whereis("server") == serving do
+        Timer.sleep(5)
+      end
+      println("closed")
+    end
     "state" -> println("state ${Continuity.authority_status()}")
     _ -> println("cannot ${verb}")
   end
@@ -98,6 +110,10 @@ fn router() -> Router do
   HTTP.router()
     |> HTTP.use(stamp)
     |> HTTP.route("/hello/:name", HTTP.clustered(hello))
+end
+
+actor server() do
+  HTTP.serve(router(), 0, "127.0.0.1")
 end
 
 fn listen() do

@@ -40,10 +40,10 @@ class Lab:
 
     # ----------------------------------------------------------------------------- events
 
-    def start(self, name: str, works: Iterable[str] = WORKS) -> None:
+    def start(self, name: str, works: Iterable[str] = WORKS, routes: Iterable[str] = ()) -> None:
         """Start a node, and connect it to the nodes on its side of any partition."""
         self._runs += 1
-        self.ledgers[name] = WorkState(f"{name}#{self._runs}", works)
+        self.ledgers[name] = WorkState(f"{name}#{self._runs}", works, routes)
         for other in list(self.ledgers):
             if other != name and (other in self.cut_off) is (name in self.cut_off):
                 self.connect(name, other)

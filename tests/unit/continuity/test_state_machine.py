@@ -181,3 +181,20 @@ def test_stale_record_does_not_replace_a_newer_one(lab: Lab) -> None:
     lab.deliver_all()
     assert keeper._learn(early, ()) == []
     assert keeper.records["", "key"].phase == COMPLETED
+
+
+def test_request_that_crosses_the_withdrawal_of_its_route_runs_elsewhere() -> None:
+    lab = Lab([])
+    for name in "ab":
+        lab.start(name, works=(), routes=["answer"])
+    lab.deliver_all()
+    lab.apply_effects("b", lab.ledgers["b"].offer(["answer"]))
+    lab.deliver_all()
+    key = next(key for key in "0123456789" if ranked(key, "ab")[0] == "b")
+    # The request allows a single attempt, and the declined one does not count.
+    ticket = lab.request("a", key, copies=1)
+    assert not lab.running["a"]
+    lab.apply_effects("b", lab.ledgers["b"].offer([]))
+    lab.rest()
+    assert lab.outcome(ticket) == "completed"
+    assert [member for _, member in lab.started] == [lab.ledgers["a"].member]
