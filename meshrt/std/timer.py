@@ -21,8 +21,12 @@ _BEGAN = monotonic_ns()
 # The source of timer IDs.
 _numbers = count(1)
 
-# For each timer with a remote receiver, the process that monitors the receiver.
-_watchers: dict[int, Process] = {}
+# For each remote receiver of timers, the process that monitors it.
+_watchers: dict[Pid, Process] = {}
+
+# A remote receiver is not monitored for a one-shot timer of up to this many milliseconds. The
+# monitor would cost more than the memory that it could free.
+_SHORT = 1000
 
 
 @mesh("Timer.sleep", "(Int) -> ()", suspends=True)
@@ -41,17 +45,12 @@ def sleep(me: Process, ms: int) -> Generator[Any, Any, None]:
 def send_after(pid: Pid, ms: int, message: object) -> None:
     """Send a message after `ms` milliseconds.
 
-    A negative delay counts as 0. The timer cannot be cancelled; use `Timer.start` for that.
+    A negative delay counts as 0. The timer is freed if the receiver exits. It cannot be cancelled;
+    use `Timer.start` for that.
 
     Example: Timer.send_after(Process.self(), 1, "tea is ready") == ()
     """
-    from meshrt.process import scheduler
-
-    pid.check(message)
-    scheduler.timers.start(
-        monotonic() + max(ms, 0) / 1000, lambda _timer: pid.send(message), pid=pid
-    )
-    scheduler.wake()
+    _start(pid, ms, message, 0)
 
 
 @mesh("Timer.start", "(Pid<T>, Int, T) -> Int", process=True)
@@ -60,14 +59,7 @@ def start(pid: Pid, ms: int, message: object) -> int:
 
     Example: Timer.cancel(Timer.start(Process.self(), 1000, "tea is ready"))
     """
-    from meshrt.process import scheduler
-
-    pid.check(message)
-    number = next(_numbers)
-    due = monotonic() + max(ms, 0) / 1000
-    scheduler.timers.start(due, lambda _timer: pid.send(message), pid=pid, number=number)
-    scheduler.wake()
-    return number
+    return _start(pid, ms, message, next(_numbers))
 
 
 @mesh("Timer.send_every", "(Pid<T>, Int, T) -> Int", process=True)
@@ -79,54 +71,94 @@ def send_every(pid: Pid, ms: int, message: object) -> int:
 
     Example: Timer.cancel(Timer.send_every(Process.self(), 1000, "tick"))
     """
-    from meshrt.process import Process, scheduler, spawn
+    return _start(pid, max(ms, 1), message, next(_numbers), repeats=True)
+
+
+class _Delivery:
+    """The action of a timer that sends `message`. `interval` is in seconds, or 0 to send once."""
+
+    __slots__ = ("interval", "message")
+
+    def __init__(self, message: object, interval: float) -> None:
+        self.message = message
+        self.interval = interval
+
+    def __call__(self, timer: Timer) -> None:
+        pid, interval = timer.pid, self.interval
+        assert pid is not None
+        pid.send(self.message)
+        if interval and pid.maybe_alive:
+            from meshrt.process import scheduler
+
+            # After a stall, skip the missed ticks instead of sending them in a burst.
+            due = max(timer.due, monotonic() - interval) + interval
+            scheduler.timers.start(due, self, pid=pid, number=timer.number)
+        else:
+            _unwatch_if_unused(pid)
+
+
+def _start(pid: Pid, ms: int, message: object, number: int, *, repeats: bool = False) -> int:
+    """Start a timer with the ID `number` unless the receiver has exited, and return the ID."""
+    # Imported here so that a program without processes does not load the process runtime.
+    from meshrt.process import Process, scheduler
 
     pid.check(message)
-    number = next(_numbers)
-    seconds = max(ms, 1) / 1000
-
-    def tick(timer: Timer) -> None:
-        if pid.maybe_alive:
-            pid.send(message)
-            # After a stall, skip the missed ticks instead of sending them in a burst.
-            due = max(timer.due, monotonic() - seconds) + seconds
-            scheduler.timers.start(due, tick, pid=pid, number=number)
-
-    scheduler.timers.start(monotonic() + seconds, tick, pid=pid, number=number)
-    if pid.__class__ is not Process:
+    if pid.__class__ is Process:
+        if not pid.maybe_alive:
+            return number
+    elif (repeats or ms > _SHORT) and pid not in _watchers:
+        from meshrt.process import spawn
         from meshrt.process.core.run_state import per_run
 
-        # Imported here so that a program without processes does not load the process runtime.
-        per_run(_watchers)[number] = spawn(_end_with, pid, number)
+        per_run(_watchers)[pid] = spawn(_watch, pid)
+    seconds = max(ms, 0) / 1000
+    action = _Delivery(message, seconds if repeats else 0)
+    scheduler.timers.start(monotonic() + seconds, action, pid=pid, number=number)
     scheduler.wake()
     return number
 
 
-def _end_with(me: Process, pid: Pid, number: int) -> Generator[Any, Any, None]:
-    """Cancel the timer when the remote process `pid` exits."""
+def _watch(me: Process, pid: Pid) -> Generator[Any, Any, None]:
+    """Cancel the timers of the remote process `pid` when it exits."""
+    from meshrt.process import scheduler
+    from meshrt.process.core.reason import NOCONNECTION
+
     me.watch(pid)
-    yield from me.receive()
-    del _watchers[number]
-    cancel(number)
+    *_, reason = yield from me.receive()
+    del _watchers[pid]
+    for timer in [*scheduler.timers.by_receiver.get(pid, ())]:
+        assert isinstance(timer.action, _Delivery)
+        # A lost node may reconnect before a one-shot timer is due.
+        if timer.action.interval or reason != NOCONNECTION.text:
+            scheduler.timers.cancel(timer)
+
+
+def _unwatch_if_unused(pid: Pid | None) -> None:
+    """Stop monitoring a remote receiver if it has no timers left."""
+    if _watchers and pid in _watchers:
+        from meshrt.process import scheduler
+        from meshrt.process.core.reason import SHUTDOWN
+
+        if pid not in scheduler.timers.by_receiver:
+            _watchers.pop(pid).interrupt(SHUTDOWN)
 
 
 @mesh("Timer.cancel", "(Int) -> Bool", process=True)
 def cancel(number: int) -> bool:
     """Cancel a timer from `Timer.start` or `Timer.send_every`.
 
-    Returns `false` if the ID is unknown or a one-shot timer has already fired.
+    Returns `false` if the ID is unknown, a one-shot timer has already fired, or the receiver has
+    exited.
 
     Example: not Timer.cancel(0)
     """
     from meshrt.process import scheduler
-    from meshrt.process.core.reason import SHUTDOWN
 
     timer = scheduler.timers.numbered.get(number)
     if timer is None:
         return False
     scheduler.timers.cancel(timer)
-    if number in _watchers:
-        _watchers.pop(number).interrupt(SHUTDOWN)
+    _unwatch_if_unused(timer.pid)
     return True
 
 

@@ -569,7 +569,13 @@ class Process(Pid):
         assert reason is not None
         self.mailbox = CLOSED
         self.waiting = False
-        self.pending = None
+        # The object lives as long as any copy of the pid, so it must not retain the program's data.
+        self.pending = self.out = self.on_terminate = self.request = None
+        self.passed = ()
+        if self._timer is not None:
+            self.stop_timer()
+        if scheduler.timers.by_receiver:
+            scheduler.timers.cancel_for(self)
         PROCESSES.pop(self.number, None)
         if NAMES.held:
             NAMES.release(self)

@@ -5,7 +5,7 @@ are the majority and the heap is rebuilt. Starting and cancelling therefore take
 time for any delay, and memory is proportional to the number of active timers.
 
 After `main` has returned, a timer keeps the program alive if an actor is waiting for it, or if it
-delivers a message to a live process.
+delivers a message to a live process. The timers of a receiver are cancelled when it exits.
 """
 
 from __future__ import annotations
@@ -56,16 +56,21 @@ class Timer:
 
 
 class Timers:
-    """A heap of timers. `numbered` maps references to the active timers that have one."""
+    """A heap of timers.
 
-    __slots__ = ("_awaited", "_heap", "_messages", "_order", "_running", "numbered")
+    Attributes:
+        numbered: The active timers that have a reference, by reference.
+        by_receiver: The active timers that send a message, by receiver. No set is empty.
+    """
+
+    __slots__ = ("_awaited", "_heap", "_order", "_running", "by_receiver", "numbered")
 
     def __init__(self) -> None:
         self._heap: list[tuple[float, int, Timer]] = []
         self._order = count()
         self._running = 0
         self._awaited = 0
-        self._messages: set[Timer] = set()
+        self.by_receiver: dict[Pid, set[Timer]] = {}
         self.numbered: dict[int, Timer] = {}
 
     def __len__(self) -> int:
@@ -87,7 +92,7 @@ class Timers:
         if awaited:
             self._awaited += 1
         if pid is not None:
-            self._messages.add(timer)
+            self.by_receiver.setdefault(pid, set()).add(timer)
         if number:
             self.numbered[number] = timer
         return timer
@@ -101,6 +106,11 @@ class Timers:
         if len(heap) > _SMALL and len(heap) > 2 * self._running:
             heap[:] = [entry for entry in heap if entry[2].action is not None]
             heapify(heap)
+
+    def cancel_for(self, pid: Pid) -> None:
+        """Cancel all timers that send a message to `pid`."""
+        for timer in [*self.by_receiver.get(pid, ())]:
+            self.cancel(timer)
 
     def next_due(self) -> float | None:
         """Return the earliest deadline, or None if no timer is active."""
@@ -127,19 +137,19 @@ class Timers:
             return True
         lost = []
         found = False
-        for timer in self._messages:
-            if timer.pid is not None and timer.pid.maybe_alive:
+        for pid in self.by_receiver:
+            if pid.maybe_alive:
                 found = True
                 break
-            lost.append(timer)
-        for timer in lost:
-            self.cancel(timer)
+            lost.append(pid)
+        for pid in lost:
+            self.cancel_for(pid)
         return found
 
     def clear(self) -> None:
         """Remove all timers."""
         self._heap.clear()
-        self._messages.clear()
+        self.by_receiver.clear()
         self.numbered.clear()
         self._running = self._awaited = 0
 
@@ -149,6 +159,9 @@ class Timers:
         if timer.awaited:
             self._awaited -= 1
         if timer.pid is not None:
-            self._messages.discard(timer)
+            timers = self.by_receiver[timer.pid]
+            timers.remove(timer)
+            if not timers:
+                del self.by_receiver[timer.pid]
         if timer.number:
             del self.numbered[timer.number]
