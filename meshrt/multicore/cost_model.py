@@ -12,6 +12,7 @@ from types import CodeType
 from typing import Any, Final
 
 from meshrt.multicore.driver import Cores
+from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
 
 MIN_SECONDS: Final = 0.001
@@ -40,16 +41,18 @@ class CostEstimate:
         here: The CPU time of one job when it runs locally, in seconds.
         sending: The local CPU time needed to offload one job, in seconds.
         began: The thread CPU time at which a running local call started, or None.
+        timed: The process that makes that call, or None.
         stays: Whether offloading has failed, so that the function must run locally.
     """
 
-    __slots__ = ("began", "calls", "code", "here", "sending", "stays")
+    __slots__ = ("began", "calls", "code", "here", "sending", "stays", "timed")
 
     def __init__(self, code: CodeType) -> None:
         self.code = code
         self.here = 0.0
         self.sending = 0.0
         self.began: float | None = None
+        self.timed: Process | None = None
         self.stays = False
         self.calls = 0
 
@@ -75,6 +78,13 @@ class CostEstimate:
             return self.here
         return max(self.here, thread_time() - self.began)
 
+    @property
+    def is_growing(self) -> bool:
+        """Whether a running job may yet show that the function is worth offloading."""
+        if self.timed is None or self.stays or 0 < self.here < MIN_SECONDS:
+            return False
+        return not is_blocked(self.timed)
+
     def note(self, seconds: float) -> None:
         """Record the duration of a local job.
 
@@ -95,6 +105,11 @@ class CostEstimate:
         if self.stays or seconds < 2 * self.sending or together < MIN_SECONDS:
             return False
         return cores.pool.workers > 0 or together + cores.missed > _STARTUP_THRESHOLD
+
+
+def is_blocked(job: Process) -> bool:
+    """Return whether a job is waiting for I/O, so that its CPU time is not growing."""
+    return job.awaiting is not None or job.operation is not None
 
 
 # Keyed by the identity of the code object, which is faster than comparing by equality.

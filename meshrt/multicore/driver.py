@@ -63,13 +63,18 @@ class Cores:
         if not self.jobs:
             self._is_probed = False
 
+    @property
+    def has_burst(self) -> bool:
+        """Whether hundreds of jobs are unfinished."""
+        return self.jobs >= _BURST
+
     def wants_probe(self) -> bool:
         """Return whether this job should run locally to measure the cost of a burst.
 
         This is true once per burst. Without the measurement, every job would be serialized or given
         a waiting task before the first worker could reply.
         """
-        if self._is_probed or self.jobs < _BURST:
+        if self._is_probed or not self.has_burst:
             return False
         self._is_probed = True
         return True

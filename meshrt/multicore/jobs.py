@@ -22,6 +22,9 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.values.preemption_marks import preemptible_in_callback
 
+# The interval at which a job that has not started checks the cost estimate, in milliseconds.
+_POLL_MS: Final = 5
+
 
 def start(owner: Process, function: Callable[..., Any]) -> Process:
     """Start a job for `owner` that calls `function`, and return its pid."""
@@ -43,11 +46,11 @@ def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[A
     if known.is_brief():
         # Measurements since the job was started show that it is short.
         return (yield from call(me, function))
-    asked = (
-        known.seconds > MIN_SECONDS
-        and known.should_offload(cores, cores.jobs)
-        and not cores.wants_probe()
-    )
+    # A job cannot move once it has started, so wait until the cost is known. One time slice of the
+    # running job says little, especially on a busy machine.
+    while known.is_growing and not cores.has_burst and not _pays(cores, known):
+        yield from me.sleep(_POLL_MS)
+    asked = _pays(cores, known) and not cores.wants_probe()
     if asked:
         outcome = yield from _ask(me, cores, known, function)
         if outcome is not None:
@@ -55,12 +58,13 @@ def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[A
                 return outcome[0]
             raise WorkerPanic(*outcome)
     known.began = began = thread_time()
+    known.timed = me
     try:
         return (yield from call(me, function))
     finally:
         seconds = thread_time() - began
         known.note(seconds)
-        known.began = None
+        known.began = known.timed = None
         if seconds > MIN_SECONDS:
             cores.missed += seconds
         if asked:
@@ -68,6 +72,11 @@ def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[A
 
 
 _ONE: Final = Suspending(_run)
+
+
+def _pays(cores: Cores, known: CostEstimate) -> bool:
+    """Return whether it pays to offload a single job."""
+    return known.seconds > MIN_SECONDS and known.should_offload(cores, cores.jobs)
 
 
 class _Reply:

@@ -11,7 +11,7 @@ from time import monotonic, thread_time
 from typing import Any, Final
 
 from meshrt.crash_report import WorkerPanic, report
-from meshrt.multicore.cost_model import BRIEF, MIN_SECONDS, cost_estimate_of
+from meshrt.multicore.cost_model import BRIEF, MIN_SECONDS, cost_estimate_of, is_blocked
 from meshrt.multicore.driver import program_cores
 from meshrt.multicore.pool import Batch, new_key
 from meshrt.multicore.portable_functions import is_portable
@@ -95,22 +95,37 @@ class _Mapping:
         return self.known.should_offload(self.cores, len(self.items) - self.next)
 
     def do_some(self) -> Generator[Any, Any, None]:
-        """Run about one batch's worth of items locally, and update the cost estimate."""
+        """Run at most one batch's worth of items locally, and update the cost estimate.
+
+        The estimate uses only CPU time. On a busy machine, a job may have made no progress when a
+        timeout expires, and must not be mistaken for a short one.
+        """
         known = self.known
         size = min(int(_BATCH / known.here), job.MAX_CONCURRENT) if known.here else 1
         first = self.next
-        last = self.next = min(first + max(1, size), len(self.items))
-        began, due = thread_time(), monotonic() + _BATCH
+        # The size at most doubles, because the first items may be cheaper than the rest.
+        last = self.next = min(first + max(1, min(size, first)), len(self.items))
+        began = thread_time()
+
+        def measure() -> float:
+            seconds = thread_time() - began
+            known.here = seconds / (last - first)
+            return seconds
+
         jobs = [job.start(self.me, self.function, item) for item in self.items[first:last]]
+        due = monotonic() + _BATCH
         for at, pid in enumerate(jobs, first):
-            outcome = yield from job.wait(self.me, pid, int((due - monotonic()) * 1000))
-            if pid.role is None:
-                self.outcomes[at] = outcome
-            else:
-                # Let the job continue concurrently with the workers.
-                self.late.append((at, pid))
-        seconds = thread_time() - began
-        known.here = seconds / (last - first)
+            while True:
+                outcome = yield from job.wait(self.me, pid, int((due - monotonic()) * 1000))
+                if pid.role is None:
+                    self.outcomes[at] = outcome
+                    break
+                if is_blocked(pid) or (measure() >= _BATCH and self.should_parallelize()):
+                    # Let the job continue concurrently with the next items.
+                    self.late.append((at, pid))
+                    break
+                due = monotonic() + _BATCH
+        seconds = measure()
         if seconds > MIN_SECONDS:
             self.cores.missed += seconds
 
