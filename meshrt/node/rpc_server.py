@@ -17,6 +17,7 @@ from meshrt.node.remote_pid import text_to_wire
 from meshrt.node.state.effects import StartCall, StartProcess
 from meshrt.node.state.spawns import find_function
 from meshrt.node.wire.messages import Call, CallReply, PidTriple, Request
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.service import accept
 from meshrt.process.core.process import Process, local
@@ -117,7 +118,7 @@ def serve(host: Host, connection: Connection, request: Request) -> None:
         client.fail(why)
     elif process is not None:
         # A cast has no reply, so log the error.
-        host.report(f"cast from {connection.peer.name} dropped: {why}")
+        host.report(f"cast from {connection.peer.name} dropped: {CallFailed(why).text}")
 
 
 class _Caller:

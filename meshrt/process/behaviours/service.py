@@ -34,6 +34,7 @@ from collections.abc import Callable, Generator
 from time import monotonic
 from typing import Any, ClassVar, Final, Protocol
 
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import FAST_SEND, Process
 from meshrt.process.core.reason import NOPROC, Reason
@@ -60,7 +61,7 @@ class Request:
 
     Attributes:
         caller: The process that waits for the reply, or None for a cast.
-        failure: The reason why the call failed, or None.
+        failure: The reason why the call failed (see `call_failure`), or None.
         limited: Whether the default timeout applies.
     """
 
@@ -182,7 +183,7 @@ class Server:
         process.role = None
         requests, self.handed, self.requests = self.unanswered, None, set()
         for request in requests:
-            request.fail(reason.text)
+            request.fail(f"exit: {reason.text}")
 
 
 class Handler:
@@ -483,12 +484,14 @@ def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
 
 
 def _failed(reason: str) -> Panic:
-    return Panic(f"service call failed: {reason}")
+    return CallFailed(reason)
 
 
 def _not_served(process: Process, service: str) -> str:
     """Return the reason why `process` cannot handle a request for `service`."""
-    return f"the process is not an instance of {_shown(service)}" if process.alive else NOPROC.text
+    if not process.alive:
+        return NOPROC.text
+    return f"noproc: the process is not an instance of {_shown(service)}"
 
 
 def _shown(service: str) -> str:
@@ -557,7 +560,7 @@ scheduler.add_wait_check(_has_timed_calls)
 def timeout_message(handler: tuple[str, str, str], ms: int) -> str:
     """Return the error of a call that timed out. `handler` is a `Handler.full_name`."""
     service, name, _ = handler
-    return f"{_shown(service)}.{name} timed out after {ms} ms"
+    return f"timeout: {_shown(service)}.{name} timed out after {ms} ms"
 
 
 # ---------------------------------------------------------------- other nodes

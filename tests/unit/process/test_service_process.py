@@ -350,16 +350,17 @@ def main(process):
     assert accept(pid, ("Main.Till", "fail", ""), ("empty",), client) is None
     here = "does not match the remote signature"
     unknown = "refused: unknown call handler"
+    foreign = "noproc: the process is not an instance of"
     for process, name, arguments, asks, why in (
         (pid, ("Main.Till", "unknown", "()"), (), client, f"{unknown} unknown()"),
-        (pid, ("Main.Nil", "peek", ""), (), client, "the process is not an instance of Nil"),
+        (pid, ("Main.Nil", "peek", ""), (), client, f"{foreign} Nil"),
         (pid, ("Main.Till", "peek", ""), (1,), client, f"refused: peek {here} peek"),
         (pid, ("Main.Till", "peek", ""), (), None, "refused: unknown cast handler peek"),
         (pid, ("Main.Till", "set", "(Int)"), (8,), client, f"{unknown} set(Int)"),
         (pid, ("Main.Till", "set", "(String)"), ("8",), None,
             f"refused: set(String) {here} set(Int)"),
-        (other, ("Main.Till", "peek", ""), (), client, "the process is not an instance of Till"),
-        (other, ("Main.Till", "set", ""), (8,), None, "the process is not an instance of Till"),
+        (other, ("Main.Till", "peek", ""), (), client, f"{foreign} Till"),
+        (other, ("Main.Till", "set", ""), (8,), None, f"{foreign} Till"),
     ):
         assert accept(process, name, arguments, asks) == why
     while len(log) < 2:
@@ -367,7 +368,7 @@ def main(process):
     log.append(len(other.mailbox))
 """)
     assert ran.log[0] == 8
-    assert [text for _, text in ran.log[1:-1]] == ["empty"]
+    assert [text for _, text in ran.log[1:-1]] == ["exit: empty"]
     assert ran.log[-1] == 0
 
 

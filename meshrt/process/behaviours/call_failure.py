@@ -1,0 +1,40 @@
+"""Classification of failed service calls.
+
+The reason of a failure is a string, which has the same form locally and between nodes:
+
+    timeout: TEXT    No reply arrived in time. The handler may still run.
+    noproc           The process does not exist.
+    noproc: TEXT     The process is not an instance of the service.
+    noconnection     The node is unreachable or was lost. The handler may have run.
+    overloaded       The mailbox is full. The handler did not run.
+    exit: TEXT       The service exited with the reason TEXT before it replied.
+
+The prefix `exit: ` keeps a program's own exit reason, such as `noproc`, from being mistaken for one
+of the other failures. Any other reason, such as a signature mismatch, is classified as `exit`.
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from meshrt.values.panic import Panic
+
+OVERLOADED: Final = "overloaded"
+"""The reason of a call that a full mailbox rejected."""
+
+_KINDS: Final = ("timeout", "noproc", "noconnection", OVERLOADED, "exit")
+
+
+class CallFailed(Panic):
+    """The panic of a process whose service call failed with `reason`.
+
+    Attributes:
+        kind: `timeout`, `noproc`, `noconnection`, `overloaded` or `exit`.
+        text: The reason without its prefix.
+    """
+
+    def __init__(self, reason: str) -> None:
+        kind, colon, text = reason.partition(": ")
+        self.kind = kind if kind in _KINDS else "exit"
+        self.text = text if colon and kind in _KINDS else reason
+        super().__init__(f"service call failed: {self.text}")
