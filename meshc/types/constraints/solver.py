@@ -56,6 +56,7 @@ class Context:
         local_runs: Runs of adjacent functions in a block, each function as a tuple of clauses,
             keyed by the first clause of the run.
         defining: The names that the enclosing `let` statements will bind to closures.
+        mailbox_uses: Provisional errors (`meshc.types.resolution.process_callbacks`).
         typo_lines: Lines with an already reported misspelled keyword. Unknown names on these
             lines are not reported.
     """
@@ -65,6 +66,7 @@ class Context:
         self.origins = Origins(scope.tree, typed.types, typed.refs, world)
         self.diagnostics: list[Diagnostic] = []
         self.errors = 0
+        self.mailbox_uses: list[Diagnostic] = []
         self.typo_lines: set[int] = set()
         self._reported: set[tuple[str, str, Span | None]] = set()
         self.scope = scope

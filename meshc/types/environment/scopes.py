@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Literal, NamedTuple
 
 from meshc.syntax import tree
@@ -97,6 +97,10 @@ class Env:
                 return found
             env = env.parent
         return None
+
+    def in_new_process(self) -> Env:
+        """Return the scope for a closure that runs in another process, with an untyped mailbox."""
+        return Env(self, replace(self.frame, receives=True, message=None, actor=None))
 
     def child(self) -> Env:
         return Env(self, self.frame, self.in_loop)

@@ -8,7 +8,6 @@ that type.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
@@ -21,6 +20,7 @@ from meshc.types.environment.functions import Functions
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.arguments import Argument, check_arguments, infer_all, note_arguments
 from meshc.types.resolution.names import use
+from meshc.types.resolution.process_callbacks import report_outside_actor
 from meshc.types.resolution.sendable import note_captured, note_sent
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
@@ -86,21 +86,12 @@ def notification_help(pattern: tree.Pattern) -> list[str]:
 def _self_pid(cx: Context, env: Env, node: tree.SelfPid, hint: Type | None) -> Type:
     frame = env.frame
     if not (frame.receives or frame.knows_self):
-        helps = [
-            (
-                "call `Process.self()`, or pass the pid as an argument from an `actor` block or "
-                "`main`"
-            )
-        ]
-        if frame.kind == "init":
-            helps = ["`self()` is available in `init` only if the service has a `receive`"]
-        cx.error(
-            "E0015",
-            "`self()` used outside actor",
-            node.span,
-            label="not inside an actor",
-            helps=helps,
+        help_ = (
+            "call `Process.self()`, or pass the pid as an argument from an `actor` block or `main`"
         )
+        if frame.kind == "init":
+            help_ = "`self()` is available in `init` only if the service has a `receive`"
+        report_outside_actor(cx, "E0015", "self()", node.span, help_)
         return PID
     return PID if frame.message is None else pid_of(frame.message)
 
@@ -251,8 +242,7 @@ def _target_type(cx: Context, env: Env, target: tree.Expr, arity: int) -> Type:
             cx.types[target] = type_
             return type_
     if isinstance(target, tree.Closure):
-        # The closure runs in a new process, which has its own untyped mailbox.
-        env = Env(env, replace(env.frame, receives=True, message=None, actor=None))
+        env = env.in_new_process()
     return infer(cx, env, target)
 
 

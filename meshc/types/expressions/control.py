@@ -28,6 +28,7 @@ from meshc.types.expressions.patterns import check_pattern
 from meshc.types.expressions.try_operator import settle_exits
 from meshc.types.expressions.unused_values import RETURNED, UNUSED, check_effect, drop_lists
 from meshc.types.matching.exhaustiveness import check_arms, check_no_arms
+from meshc.types.resolution.process_callbacks import report_outside_actor
 from meshc.types.terms.term import (
     ERROR,
     INT,
@@ -157,21 +158,14 @@ def _guard(cx: Context, env: Env, arm: tree.Arm) -> None:
 def _receive(cx: Context, env: Env, node: tree.Receive, hint: Type | None) -> Type:
     frame = env.frame
     if not frame.receives:
-        helps = ["move it into an `actor` block"]
+        help_ = "move it into an `actor` block"
         if frame.kind == "handler":
-            helps = [
-                (
-                    "in a service, put `receive` next to the `call` and `cast` handlers, not "
-                    "inside them"
-                )
-            ]
-        cx.error(
-            "E0017",
-            "`receive` used outside actor",
-            Span(node.span.start, node.span.start + len("receive")),
-            label="not inside an actor",
-            helps=helps,
-        )
+            help_ = (
+                "in a service, put `receive` next to the `call` and `cast` handlers, not "
+                "inside them"
+            )
+        span = Span(node.span.start, node.span.start + len("receive"))
+        report_outside_actor(cx, "E0017", "receive", span, help_)
     # Each `receive` on an untyped mailbox can produce a different type, but a received message has
     # a single type. Use the frame's level so that `let` does not generalize it.
     message = frame.message if frame.message is not None else TVar(frame.level)

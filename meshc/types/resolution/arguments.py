@@ -29,6 +29,7 @@ from meshc.types.environment.refs import (
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.conversions import coerce_to_body
 from meshc.types.resolution.duplicate_keys import check_keys
+from meshc.types.resolution.process_callbacks import runs_callbacks_in_process
 from meshc.types.resolution.sendable import note_captured, note_sent
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
@@ -192,8 +193,10 @@ def _are_swapped(
         return False
     first, second = arguments[:2]
     wanted = [_head(parameter) for parameter in parameters[:2]]
+    if None in wanted or wanted[0] == wanted[1]:
+        return False
     found = infer_argument(cx, env, first, parameters[0])
-    if None in wanted or _head(found) != wanted[1] or wanted[0] == wanted[1]:
+    if _head(found) != wanted[1]:
         return False
     other = infer_argument(cx, env, second, parameters[1])
     if _head(other) != wanted[0]:
@@ -291,6 +294,8 @@ def check_argument(
     cx: Context, env: Env, callee: tree.Expr, at: int, argument: Argument, parameter: Type
 ) -> None:
     """Check the argument at index `at` against the type of its parameter."""
+    if isinstance(argument.node, tree.Closure) and runs_callbacks_in_process(cx, callee):
+        env = env.in_new_process()
     found = infer_argument(cx, env, argument, parameter)
     failure = cx.unify(parameter, found, argument.span)
     if (

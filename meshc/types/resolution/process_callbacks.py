@@ -1,0 +1,112 @@
+"""Process callbacks: functions that the library runs in another process.
+
+Such a function has that process's untyped mailbox, so it may use `receive` and `self()`. A closure
+in the argument list always qualifies. A named function or a closure that is bound with `let`
+qualifies if the module uses it only as such an argument, apart from its own recursive calls.
+
+The uses of a function are known only after inference. E0015 and E0017 are therefore provisional
+until `settle_mailbox_uses` runs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from meshc.syntax import tree
+from meshc.syntax.tree import Span
+from meshc.syntax.walk import children, descendants
+from meshc.types.constraints.solver import Context
+from meshc.types.environment.refs import FunctionRef, LibraryRef, LocalRef, MethodRef
+
+# The library modules whose callbacks all run in the process of a connection, a stream or a job.
+_MODULES: Final = frozenset({"HTTP", "Http", "Job", "Ws"})
+
+
+def runs_callbacks_in_process(cx: Context, callee: tree.Expr) -> bool:
+    """Return whether `callee` runs its function arguments in another process."""
+    target = _target(cx, callee)
+    return isinstance(target, LibraryRef) and target.function.name.partition(".")[0] in _MODULES
+
+
+def report_outside_actor(cx: Context, code: str, what: str, span: Span, help_: str) -> None:
+    """Report a use of `receive` or `self()` that is an error unless it is in a process callback."""
+    reported, errors = len(cx.diagnostics), cx.errors
+    cx.error(code, f"`{what}` used outside actor", span, label="not inside an actor", helps=[help_])
+    cx.errors = errors
+    cx.mailbox_uses += cx.diagnostics[reported:]
+
+
+def settle_mailbox_uses(cx: Context) -> None:
+    """Withdraw the provisional errors inside process callbacks, and count the others."""
+    if not cx.mailbox_uses:
+        return
+    callbacks = [*_callbacks(cx)]
+    allowed = {id(found) for found in cx.mailbox_uses if _is_within(found.span, callbacks)}
+    cx.diagnostics = [found for found in cx.diagnostics if id(found) not in allowed]
+    cx.errors += len(cx.mailbox_uses) - len(allowed)
+
+
+def _callbacks(cx: Context) -> Iterator[tree.Node]:
+    """Yield the closures and function clauses of the module that are process callbacks."""
+    module = cx.scope.tree
+    nodes = [*descendants(module)]
+    passed = {argument for node in nodes for argument in _passed(cx, node)}
+    yield from (node for node in passed if isinstance(node, tree.Closure))
+    names = {node.name for node in passed if isinstance(node, tree.Name)}
+    for scope in nodes:
+        if scope is not module and not isinstance(scope, tree.Block):
+            continue
+        for name, definitions in _functions(scope).items():
+            if name not in names:
+                continue
+            uses = [
+                node
+                for node in descendants(scope)
+                if _refers_to(cx, node, name, is_local=scope is not module)
+                and not _is_within(node.span, definitions)
+            ]
+            if uses and passed.issuperset(uses):
+                yield from definitions
+
+
+def _passed(cx: Context, node: tree.Node) -> Sequence[tree.Node]:
+    """Return the arguments that a call or pipe passes to a function with process callbacks."""
+    if isinstance(node, tree.Call) and runs_callbacks_in_process(cx, node.callee):
+        return node.args
+    if isinstance(node, tree.Pipe):
+        callee = node.right.callee if isinstance(node.right, tree.Call) else node.right
+        if runs_callbacks_in_process(cx, callee):
+            return [node.left]
+    return ()
+
+
+def _functions(scope: tree.Node) -> dict[str, list[tree.Node]]:
+    """Return the function clauses and closures that a block or module defines, by name."""
+    found: dict[str, list[tree.Node]] = {}
+    for node in children(scope):
+        match node:
+            case tree.FunctionDef(name=name):
+                found.setdefault(name, []).append(node)
+            case tree.Let(pattern=tree.PName(name=name), value=tree.Closure() as closure):
+                found.setdefault(name, []).append(closure)
+    return found
+
+
+def _refers_to(cx: Context, node: tree.Node, name: str, *, is_local: bool) -> bool:
+    """Return whether `node` uses a local or module-level definition called `name`."""
+    if not isinstance(node, tree.Name | tree.Field) or node.name != name:
+        return False
+    target = _target(cx, node)
+    if isinstance(node, tree.Name):
+        return isinstance(target, LocalRef) == is_local
+    return not is_local and isinstance(target, FunctionRef) and target.module == cx.scope.name
+
+
+def _target(cx: Context, node: tree.Node) -> object:
+    ref = cx.refs.get(node)
+    return ref.target if isinstance(ref, MethodRef) else ref
+
+
+def _is_within(span: Span, nodes: Sequence[tree.Node]) -> bool:
+    return any(node.span.start <= span.start < node.span.end for node in nodes)
