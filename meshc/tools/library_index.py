@@ -52,7 +52,7 @@ SUMMARIES: Final = {
     "Path": "file path manipulation",
     "Pg": "PostgreSQL connections, notifications, expressions and schema helpers",
     "Pool": "database connection pools",
-    "Process": "process names, links, monitors and exit signals",
+    "Process": "process names, links, monitors, exit signals and mailbox limits",
     "Query": "a builder for SELECT statements",
     "Queue": "immutable first-in, first-out queues",
     "Random": "pseudorandom numbers, not for cryptography",

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from collections import deque
-from collections.abc import Iterable
 from contextvars import ContextVar
 from typing import Any, Final
 
 import trio
 from trio.lowlevel import Abort, current_task, reschedule, wait_task_rescheduled
 
+from meshrt.process.behaviours.bounded_mailbox import BoundedMailbox
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -19,20 +18,13 @@ from meshrt.python.pid_handle import PidHandle, to_pid
 PROCESS: Final[ContextVar[Process]] = ContextVar("mesh process")
 
 
-class _Inbox(deque[Any]):
+class _Inbox(BoundedMailbox):
     """A mailbox that wakes the Trio task that is waiting for a message."""
 
     task: trio.lowlevel.Task | None = None
 
     def append(self, message: Any) -> None:
         super().append(message)
-        self._wake()
-
-    def extend(self, messages: Iterable[Any]) -> None:
-        super().extend(messages)
-        self._wake()
-
-    def _wake(self) -> None:
         task, self.task = self.task, None
         if task is not None:
             # The task did not count as a pending operation while it only waited for messages.
@@ -48,7 +40,7 @@ async def receive() -> Any:
     process = PROCESS.get()
     inbox = process.mailbox
     if inbox.__class__ is not _Inbox:
-        inbox = process.mailbox = _Inbox(inbox)
+        inbox = process.mailbox = _Inbox(process)
     while not inbox:
         inbox.task = current_task()
         scheduler.operations -= 1

@@ -1,4 +1,4 @@
-"""`Process`: process names, links, monitors and exit signals.
+"""`Process`: process names, links, monitors, exit signals and mailbox limits.
 
 A program may call these functions in a loop, so they are preemptible. The parts that must be atomic
 are in `meshrt.process`.
@@ -180,14 +180,37 @@ def alive(pid: Pid) -> bool:
     return pid.maybe_alive
 
 
+@mesh("Process.limit", "(Pid, Int) -> ()", process=True)
+def limit(pid: Pid, messages: int) -> None:
+    """Limit the number of unread messages in the mailbox of a process on this node.
+
+    While the mailbox is full, a service call fails with `overloaded`. A message or cast is dropped,
+    counted in `Process.info`, and logged at most once a second. Senders never block, and system
+    messages such as `:down` and `:exit` are always delivered. Messages that are already queued are
+    kept. Does nothing if the process has exited. Panics if it is on another node, or if `messages`
+    is less than 1.
+
+    Example: Process.limit(Process.self(), 1000) == ()
+    """
+    from meshrt.process.behaviours.bounded_mailbox import set_limit
+    from meshrt.process.core.process import Process
+    from meshrt.values.panic import Panic
+
+    if messages < 1:
+        raise Panic(f"Process.limit: the limit must be at least 1, but is {messages}")
+    if not isinstance(pid, Process):
+        raise Panic(f"Process.limit: {pid} is on another node; set the limit on that node")
+    set_limit(pid, messages)
+
+
 @mesh("Process.info", "(Pid) -> Map<String, String>", process=True, reads=True)
 def info(pid: Pid) -> Map:
     """Return diagnostic information about a process.
 
-    The keys are `status`, `mailbox` (the number of queued messages), `links`, `monitors` (the
-    processes that it monitors), `watchers` (those that monitor it), `names`, `function`, `file` and
-    `line`. Only `status` is present for a process that has exited (`ended`) or is on another node
-    (`remote`).
+    The keys are `status`, `mailbox` (the number of queued messages), `limit` and `dropped` (see
+    `Process.limit`), `links`, `monitors` (the processes that it monitors), `watchers` (those that
+    monitor it), `names`, `function`, `file` and `line`. Only `status` is present for a process that
+    has exited (`ended`) or is on another node (`remote`).
 
     Example: Map.get(Process.info(Process.self()), "status") == "running"
     """

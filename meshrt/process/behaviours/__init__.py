@@ -5,6 +5,7 @@ service_init     services that create their initial state in their own process
 service_receive  services that also receive ordinary messages
 supervisor       the supervisor process
 restart_policy   restart strategies and restart intensity, without processes
+bounded_mailbox  mailbox limits, and the rejection of messages and calls
 job              jobs and their results
 call_worker      the role of a process that runs one call for another process
 """

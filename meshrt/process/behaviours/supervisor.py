@@ -26,6 +26,7 @@ from meshrt.crash_report import report
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.restart_policy import Child, Plan, RestartIntensity, Supervision
 from meshrt.process.behaviours.service import Server, Service, serve
+from meshrt.process.core.mailbox import Signal
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.reason import KILLED, NOPROC, SHUTDOWN, ExitSignal, Reason, error
@@ -38,7 +39,7 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 __all__ = ["Child", "start_supervisor", "supervise", "supervisor_state"]
 
 
-class _Exit:
+class _Exit(Signal):
     """An exit signal that the supervisor has trapped."""
 
     __slots__ = ("linked", "reason", "sender")

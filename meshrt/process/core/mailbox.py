@@ -2,8 +2,8 @@
 
 Most messages are handed directly to a waiting process. A process therefore starts with `EMPTY`, a
 shared empty tuple, and allocates a deque (600 bytes) only when a message must be queued. The deque
-is not subclassed, because that would slow down its method calls. A process that has exited has the
-mailbox `CLOSED`, which discards messages.
+is not subclassed by default, because that would slow down its method calls. A process that has
+exited has the mailbox `CLOSED`, which discards messages.
 
 A selective receive pops messages until one matches, and then restores the others in order. It does
 not scan the deque in place, because indexing into a deque takes linear time.
@@ -18,6 +18,29 @@ from meshrt.values import Atom
 
 DOWN: Final = Atom("down")
 EXIT: Final = Atom("exit")
+
+
+class Signal:
+    """The base of a behaviour's control messages, which even a full mailbox accepts."""
+
+    __slots__ = ()
+
+
+class Skipped(list[Any]):
+    """The messages that a selective `receive` has set aside.
+
+    Generated code holds the list in a local variable. A mailbox that must see later additions
+    therefore changes the class of the list, which a plain `list` does not allow.
+    """
+
+    __slots__ = ()
+
+
+class CustomMailbox(deque[Any]):
+    """A mailbox that keeps track of skipped messages."""
+
+    def on_skip(self, skipped: Skipped) -> None:
+        """Handle the message that a selective `receive` has just added to `skipped`."""
 
 
 def flush_down(mailbox: deque[Any], ref: int) -> None:

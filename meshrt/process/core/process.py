@@ -33,7 +33,15 @@ from greenlet import getcurrent
 from meshrt.process.core.exit_signals import send_exit_signals
 from meshrt.process.core.greenlet_guard import may_switch
 from meshrt.process.core.links import Effect, by_request, from_link
-from meshrt.process.core.mailbox import CLOSED, DOWN, EMPTY, EXIT, flush_down
+from meshrt.process.core.mailbox import (
+    CLOSED,
+    DOWN,
+    EMPTY,
+    EXIT,
+    CustomMailbox,
+    Skipped,
+    flush_down,
+)
 from meshrt.process.core.monitors import Monitors
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.reason import NOPROC, ExitSignal, Reason
@@ -225,7 +233,9 @@ class Process(Pid):
 
         Returns the list to which further skipped messages are appended.
         """
-        self.passed = passed = [message]
+        self.passed = passed = Skipped((message,))
+        if isinstance(self.mailbox, CustomMailbox):
+            self.mailbox.on_skip(passed)
         return passed
 
     def restore_skipped(self, passed: list[object]) -> None:

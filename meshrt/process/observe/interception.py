@@ -64,7 +64,7 @@ def disable_fast_send() -> None:
 def _apply() -> None:
     tapped = _interceptors.tap is not None
     send: Any = _tapped_send if tapped else _interceptors.deliver
-    send_all: Any = _send_each if tapped else _PLAIN_SEND_ALL
+    send_all: Any = _PLAIN_SEND_ALL if send is _PLAIN_SEND else _send_each
     Process.send = send  # type: ignore[method-assign]
     Process.send_all = send_all  # type: ignore[method-assign]
     FAST_SEND[:] = [None] if send is _PLAIN_SEND and not _debugging else []

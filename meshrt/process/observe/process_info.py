@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterator
+from math import inf
 from types import CodeType, FrameType, GeneratorType
 from typing import Any, Final
 
@@ -25,10 +26,13 @@ def information(pid: Pid) -> list[tuple[str, str]]:
     if not pid.alive:
         return [("pid", str(pid)), ("status", "ended")]
     function, file, line = position(pid)
+    limit = getattr(pid.mailbox, "limit", inf)
     return [
         ("pid", str(pid)),
         ("status", status(pid)),
         ("mailbox", str(pid.unread)),
+        ("limit", "none" if limit == inf else str(limit)),
+        ("dropped", str(getattr(pid.mailbox, "dropped", 0))),
         ("links", _listing(pid.links)),
         ("monitors", _listing(pid.watched)),
         ("watchers", _listing(pid.watchers)),

@@ -1,0 +1,146 @@
+"""Bounded mailboxes, which implement `Process.limit`.
+
+Only a process with a limit gets this mailbox class, so sending to any other process costs nothing
+extra. Local sends, inlined sends and messages from other nodes all end in `append`.
+
+A message to a waiting process bypasses the mailbox. If a selective `receive` skips that message, it
+counts towards the limit from then on, and `_BoundedSkipped` enforces the limit.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable
+from math import inf
+from time import monotonic
+from typing import Any, Final
+
+from meshrt import log
+from meshrt.process.behaviours.call_failure import OVERLOADED
+from meshrt.process.behaviours.service import Request, Server
+from meshrt.process.core.mailbox import DOWN, EXIT, CustomMailbox, Signal, Skipped
+from meshrt.process.core.process import Process, current
+from meshrt.process.core.scheduler import scheduler
+from meshrt.values import Atom
+
+# The minimum time between two warnings about one mailbox, in seconds.
+_LOG_INTERVAL: Final = 1.0
+
+# The tag and the length of each system message.
+_SYSTEM: Final = {
+    DOWN: 4,
+    EXIT: 3,
+    Atom("nodedown"): 2,
+    Atom("nodeup"): 2,
+    Atom("global_conflict"): 2,
+}
+
+
+class BoundedMailbox(CustomMailbox):
+    """A mailbox that rejects all but system messages while `limit` messages are unread.
+
+    It takes over the messages of the current mailbox of `process`, and has no limit at first.
+
+    Attributes:
+        dropped: The number of messages and casts that were dropped.
+        last, warned: The same as in `mailbox_watch.WatchedMailbox`.
+    """
+
+    last: Any
+
+    def __init__(self, process: Process) -> None:
+        previous = process.mailbox
+        super().__init__(previous)
+        self.process = process
+        self.limit: float = getattr(previous, "limit", inf)
+        self.dropped: int = getattr(previous, "dropped", 0)
+        self.warned: bool = getattr(previous, "warned", False)
+        if hasattr(previous, "last"):
+            self.last = previous.last
+        self._records_last = os.environ.get("MESH_CRASH") == "full"
+        self._next_warning = -inf
+        # Whether the message that `receive` is examining came from this queue.
+        self._popped = False
+
+    def append(self, message: Any) -> None:
+        if len(self) + len(self.process.passed) >= self.limit and not _is_system(message):
+            self._reject(message)
+            return
+        if not self:
+            self._popped = False
+        super().append(message)
+
+    def extend(self, messages: Iterable[Any]) -> None:
+        for message in messages:
+            self.append(message)
+
+    def popleft(self) -> Any:
+        message = super().popleft()
+        self._popped = True
+        if self._records_last:
+            self.last = message
+        return message
+
+    def on_skip(self, skipped: Skipped) -> None:
+        """Drop the newest message if the one that was just skipped exceeds the limit."""
+        skipped.__class__ = _BoundedSkipped
+        was_queued, self._popped = self._popped, False
+        if was_queued or len(self) + len(skipped) <= self.limit or _is_system(skipped[-1]):
+            return
+        for at, message in enumerate(reversed(self), 1):
+            if not _is_system(message):
+                del self[-at]
+                self._reject(message)
+                return
+        if len(skipped) > self.limit:
+            self._reject(skipped.pop())
+
+    def _reject(self, message: object) -> None:
+        """Fail a call, or count and log a dropped message."""
+        process = self.process
+        if isinstance(message, Request) and message.handler.replies:
+            assert isinstance(process.role, Server)
+            process.role.forget(message)
+            # A local caller starts to wait only after it has sent the request.
+            scheduler.post(lambda: message.fail(OVERLOADED))
+            return
+        self.dropped += 1
+        now = monotonic()
+        if now >= self._next_warning:
+            self._next_warning = now + _LOG_INTERVAL
+            log.write(
+                "warning",
+                f"the mailbox of {process} is full (limit {self.limit}); "
+                f"messages dropped so far: {self.dropped}",
+            )
+
+
+class _BoundedSkipped(Skipped):
+    """The skipped messages of a process with a limit. Only that process appends to the list."""
+
+    __slots__ = ()
+
+    def append(self, message: Any) -> None:
+        super().append(message)
+        current().mailbox.on_skip(self)
+
+
+def _is_system(message: Any) -> bool:
+    """Return whether `message` reports an exit or a node event, which must never be lost."""
+    if message.__class__ is not tuple:
+        return isinstance(message, Signal)
+    return (
+        bool(message) and message[0].__class__ is Atom and _SYSTEM.get(message[0]) == len(message)
+    )
+
+
+def set_limit(process: Process, limit: int) -> None:
+    """Limit the unread messages of `process`, if it is alive. Queued messages are kept."""
+    if not process.alive:
+        return
+    if not isinstance(process.mailbox, BoundedMailbox):
+        process.mailbox = BoundedMailbox(process)
+        if isinstance(process.passed, Skipped):
+            # The process is in a selective `receive`, which holds on to this list.
+            process.passed.__class__ = _BoundedSkipped
+    process.mailbox.limit = limit
