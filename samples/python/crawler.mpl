@@ -108,6 +108,12 @@ actor printer() do
 end
 
 fn main() do
-  Frontier.start(Env.args().head(), spawn(printer))
-  spawn(Workers)
+  let output = spawn(printer)
+  Frontier.start(Env.args().head(), output)
+  spawn_link(Workers)
+  # While `main` waits, the link exits the program with status 1 if the supervisor gives up.
+  Process.monitor(output)
+  receive do
+    (:down, _, _, reason) -> panic(reason)
+  end
 end

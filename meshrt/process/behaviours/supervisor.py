@@ -22,6 +22,7 @@ from collections.abc import Callable, Generator, Iterable
 from time import monotonic
 from typing import Any, Final
 
+from meshrt import log
 from meshrt.crash_report import report
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.restart_policy import Child, Plan, RestartIntensity, Supervision
@@ -33,7 +34,7 @@ from meshrt.process.core.reason import KILLED, NOPROC, SHUTDOWN, ExitSignal, Rea
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import STARTED, spawn
 from meshrt.process.core.suspending import Suspending
-from meshrt.system.stdio import write_error
+from meshrt.system.terminal import safe_line
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 __all__ = ["Child", "start_supervisor", "supervise", "supervisor_state"]
@@ -345,12 +346,8 @@ def _ends(me: Process, pid: Process, reason: Reason, ms: int | None) -> Generato
 
 
 def _escalate(state: SupervisorState, reason: Reason) -> None:
-    """Exit with `reason`, after the children have been stopped.
-
-    The failure escalates to the parent supervisor. A top-level supervisor logs it to stderr.
-    """
-    if supervisor_state(state.owner) is None:
-        write_error(f"Mesh supervisor {state.name}: {reason.text}\n", report=True)
+    """Log an error and exit with `reason`, after the children have been stopped."""
+    log.write("error", safe_line(f"supervisor {state.name} gave up: {reason.text}"))
     raise ExitSignal(reason)
 
 

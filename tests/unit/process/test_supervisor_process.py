@@ -137,7 +137,8 @@ def main(me):
     log.append(len(PROCESSES))
 """)
     assert ran.log == [(False, "child b did not start: not today"), 1]
-    assert ran.error.splitlines()[1:] == ["Mesh supervisor Sup: child b did not start: not today"]
+    _, logged = ran.error.splitlines()
+    assert logged.endswith("[error] supervisor Sup gave up: child b did not start: not today")
 
 
 def test_failed_restart_terminates_the_supervisor(tree: Program) -> None:
