@@ -52,6 +52,7 @@ from meshc.types.environment.refs import (
     PartialRef,
     StaticRef,
     StructRef,
+    SupervisorRef,
     TraitRef,
     VariantRef,
 )
@@ -319,11 +320,13 @@ def _registration(module: ModuleContext) -> list[ast.stmt]:
     """Return code that registers the actors and functions that other nodes may start."""
     typed, py = module.typed, module.python
     f = Lowerer(module, Locals(module.names, None), None, False)
-    wanted: dict[ActorRef | FunctionRef, tuple[str, str]] = {}
+    wanted: dict[ActorRef | SupervisorRef | FunctionRef, tuple[str, str]] = {}
     for actor_ in typed.actors:
         node = actor_.definition
         signature = show_signature(actor_.scheme)
         wanted[ActorRef(typed.name, node.name, len(node.params))] = (signature, "")
+    for info in typed.interface.supervisors.values():
+        wanted[info.ref] = (show_signature(info.type), "")
     started = {
         remote.target
         for other in module.effects.modules.values()

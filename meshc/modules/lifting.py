@@ -367,11 +367,13 @@ class _Lifter:
         )
 
     def supervisor(self, node: tree.SupervisorDef, frame: Frame) -> tree.SupervisorDef:
+        inner = Frame(frame)
+        params = self.each(node.params, inner)
         # Only `start` is an expression. The other settings do not refer to definitions.
         children_ = tuple(
-            self.changed(child, start=self.visit(child.start, frame)) for child in node.children
+            self.changed(child, start=self.visit(child.start, inner)) for child in node.children
         )
-        return replace(node, children=children_)
+        return replace(node, params=params, children=children_)
 
     def impl(self, node: tree.ImplDef, frame: Frame) -> tree.ImplDef:
         inner = Frame(frame, barrier=True)

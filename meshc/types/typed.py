@@ -23,6 +23,7 @@ from meshc.types.environment.refs import (
     Passed,
     Ref,
     StructRef,
+    SupervisorRef,
     VariantRef,
 )
 from meshc.types.terms.term import Scheme, TCon, TFun, TVar, Type
@@ -199,7 +200,7 @@ class RemoteStart:
     agree on them.
     """
 
-    target: ActorRef | FunctionRef
+    target: ActorRef | SupervisorRef | FunctionRef
     signature: str
     result: str
     operation: RemoteOperation

@@ -25,7 +25,7 @@ from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, current
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.core.spawning import spawn as spawn_here
+from meshrt.process.core.spawning import spawn_entry
 from meshrt.values import Err, Ok
 from meshrt.values.structs.bootstrap_status import BootstrapStatus
 
@@ -153,7 +153,7 @@ def spawn(
     """
     node = program_node()
     if where == self_name() and where:
-        process = spawn_here(entry, *args)
+        process = spawn_entry(entry, *args)
         if linked:
             me.link(process)
         return process

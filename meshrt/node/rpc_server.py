@@ -22,7 +22,7 @@ from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.service import accept
 from meshrt.process.core.process import Process, local
 from meshrt.process.core.reason import NOPROC
-from meshrt.process.core.spawning import FUNCTIONS, spawn
+from meshrt.process.core.spawning import FUNCTIONS, spawn, spawn_entry
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
@@ -66,7 +66,7 @@ def start_process(host: Host, effect: StartProcess) -> None:
         text = found if isinstance(found, str) else "wrong number of arguments"
         cluster.process_started(effect.connection, request, None, text)
         return
-    process = spawn(found, *request.args)
+    process = spawn_entry(found, *request.args)
     if request.linked:
         process.add_link(host.pid(request.requester))
         cluster.link_before_start(effect.connection, request, process.number)

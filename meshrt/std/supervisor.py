@@ -6,7 +6,7 @@ from meshrt.library import mesh
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Generator
+    from collections.abc import Callable, Generator
     from typing import Any
 
     from meshrt.process import Pid, Process
@@ -38,13 +38,31 @@ def child(me: Process, supervisor: Pid, name: str) -> Generator[Any, Any, Any]:
 def start_child(me: Process, supervisor: Pid) -> Generator[Any, Any, Any]:
     """Start a new child of a `simple_one_for_one` supervisor and return its pid.
 
-    Returns the null pid if the child fails to start, or if the supervisor has another strategy.
+    Returns the null pid if the child fails to start, if its template has no `start`, or if the
+    supervisor has another strategy.
 
     Example: Process.alive(Supervisor.start_child(spawn(Taxis))) == true
     """
     from meshrt.process.behaviours.supervisor import start_child
 
     return (yield from start_child(me, supervisor))
+
+
+@mesh("Supervisor.start_child/2", "(Pid, () -> Pid) -> Pid", suspends=True)
+def start_child_with(
+    me: Process, supervisor: Pid, start: Callable[..., Any]
+) -> Generator[Any, Any, Any]:
+    """Start a new child of a local `simple_one_for_one` supervisor by calling `start`.
+
+    The supervisor calls `start` in its own process, and again for each restart, so the child keeps
+    its arguments. The other settings come from the template. Returns the child's pid, or the null
+    pid if the child fails to start or the supervisor has another strategy.
+
+    Example: Process.alive(Supervisor.start_child(spawn(Taxis), fn -> spawn(idle) end)) == true
+    """
+    from meshrt.process.behaviours.supervisor import start_child
+
+    return (yield from start_child(me, supervisor, start))
 
 
 @mesh("Supervisor.stop_child", "(Pid, Pid) -> Int", suspends=True)

@@ -33,11 +33,13 @@ def test_linked_supervisor_stops_when_the_node_that_started_it_is_lost(run: Run)
     owner = run("remote_fleets", name)
     owner.expect("1 child")
     owner.expect("1 free child")
-    for worker in ("linked", "linked later", "free"):
+    owner.expect("1 named child")
+    for worker in ("linked", "linked later", "free", "named"):
         host.expect(f"{worker} runs")
     owner.process.kill()
     host.expect("linked stops")
     host.expect("linked later stops")
+    host.expect("named stops")
     # The third supervisor is not linked, so it survives.
     host.write("")
     host.expect("free: true")

@@ -1,6 +1,7 @@
 """Lowering of supervisor definitions to actors.
 
-def Fleet(me):
+@supervising
+def Fleet(me, depot):
     yield from supervise(me, "Fleet", "rest_for_one", 4, 30, [Child("radio", …), …])
 """
 
@@ -9,6 +10,7 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
+from meshc.lower.expressions.functions import name_params
 from meshc.lower.pyast.names import Locals
 from meshc.syntax import tree
 
@@ -25,6 +27,7 @@ def supervisor(module: ModuleContext, node: tree.SupervisorDef) -> ast.stmt:
     py = module.python
     f = Lowerer(module, Locals(module.names, None), (module.typed.name, node.name), True)
     before = py.at(node.span)
+    params = name_params(f, [tree.Clause(node.span, node.params, None, tree.Block(node.span, ()))])
     body: Statements = []
     children = [_child(f, child, body) for child in node.children]
     strategy = node.strategy.name if node.strategy is not None else _STRATEGY
@@ -35,16 +38,19 @@ def supervisor(module: ModuleContext, node: tree.SupervisorDef) -> ast.stmt:
     started = py.call(supervise, [py.name("me"), *settings, py.list_(children)])
     body.append(py.expression(py.yield_from(started)))
     name = module.own.names[("supervisor", node.name)]
-    result = py.function(name, py.arguments(["me"]), body)
+    result = py.function(name, py.arguments(["me", *params]), body)
+    mark = f.runtime("meshrt.process.behaviours.supervisor", "supervising")
+    result.decorator_list.append(py.name(mark))
     py.back(before)
     return result
 
 
 def _child(f: Lowerer, node: tree.ChildSpec, out: Statements) -> ast.expr:
     py = f.py
-    assert node.start is not None
     before = py.at(node.span)
-    start = f.saved(f.value(node.start, out), out, "start")
+    start: ast.expr = py.constant(None)
+    if node.start is not None:
+        start = f.saved(f.value(node.start, out), out, "start")
     restart = node.restart.name if node.restart is not None else _RESTART
     shutdown: int | None = _SHUTDOWN
     if node.shutdown is not None:

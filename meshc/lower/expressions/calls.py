@@ -436,7 +436,8 @@ def _start(f: Lowerer, node: tree.Spawn, out: Statements, *, link: bool) -> ast.
     ending = "_link" if link else ""
     if isinstance(ref, SupervisorRef):
         start = f.py.name(f.runtime("meshrt.process.behaviours.supervisor", "start_supervisor"))
-        return apply(f, start, [target(f, ref), f.py.constant(link)], True, takes_me=True)
+        values = [target(f, ref), f.py.constant(link), *f.values(node.args, out)]
+        return apply(f, start, values, True, takes_me=True)
     if isinstance(ref, ActorRef) or (isinstance(ref, FunctionRef) and suspends(f, ref)):
         values = f.values(node.args, out)
         values += dictionaries_of(f, node.target)

@@ -304,7 +304,7 @@ def _lambda(
     if len(statements) != 1 or not is_simple_expression(statements[0]):
         return None
     own = _take_bound(child, bound)
-    params = _name_params(child, [clause])
+    params = name_params(child, [clause])
     body: Statements = []
     value = child.value(statements[0], body)  # type: ignore[arg-type]
     if body:
@@ -338,7 +338,7 @@ def _defaults(f: Lowerer, captured: set[str]) -> tuple[list[ast.arg], list[ast.e
 # ---------------------------------------------------------------- bodies
 
 
-def _name_params(f: Lowerer, clauses: Sequence[tree.Clause]) -> list[str]:
+def name_params(f: Lowerer, clauses: Sequence[tree.Clause]) -> list[str]:
     """Allocate a Python name for every parameter. For a single clause, also bind its variables."""
     names = []
     for i, first in enumerate(clauses[0].params):
@@ -361,7 +361,7 @@ def _define(
 ) -> ast.FunctionDef:
     """Lower clauses to a Python function, using the scope of `f`."""
     py = f.py
-    params = _name_params(f, clauses)
+    params = name_params(f, clauses)
     if ref is not None:
         f.tail = _tail(f, clauses, ref, params, observed=terminate is not None)
         f.rebinds |= f.tail is not None

@@ -6,10 +6,10 @@ import ast
 
 from meshc.lower.core import Lowerer
 from meshc.lower.dictionaries.references import suspends, target
-from meshc.types.environment.refs import ActorRef, FunctionRef
+from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef
 
 
-def wire_name(ref: ActorRef | FunctionRef) -> str:
+def wire_name(ref: ActorRef | SupervisorRef | FunctionRef) -> str:
     """Return the name that other nodes use for a function or actor.
 
     Names from the entry module are unqualified, so that programs with different entry files can
@@ -18,7 +18,7 @@ def wire_name(ref: ActorRef | FunctionRef) -> str:
     return ref.name if ref.module == "Main" else f"{ref.module}.{ref.name}"
 
 
-def entry_of(f: Lowerer, ref: ActorRef | FunctionRef) -> ast.expr:
+def entry_of(f: Lowerer, ref: ActorRef | SupervisorRef | FunctionRef) -> ast.expr:
     """Return the Python callable that runs `ref` as a process. Its first parameter is `me`."""
     function = target(f, ref)
     if isinstance(ref, ActorRef) or suspends(f, ref):

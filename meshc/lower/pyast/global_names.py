@@ -96,7 +96,9 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     "meshrt.process.behaviours.service": ("Service", "call_within"),
     "meshrt.process.behaviours.service_receive": ("ReceivingService",),
     "meshrt.process.behaviours.service_init": ("begin",),
-    "meshrt.process.behaviours.supervisor": ("Child", "start_supervisor", "supervise"),
+    "meshrt.process.behaviours.supervisor": (
+        "Child", "start_supervisor", "supervise", "supervising",
+    ),
     "meshrt.std.node": (
         "node_call", "node_call_within", "node_spawn", "node_spawn_link",
     ),

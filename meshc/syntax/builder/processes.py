@@ -135,7 +135,7 @@ def _handler(cx: TreeBuilder, n: Node) -> Handler:
 
 @rule("supervisor")
 def _supervisor(cx: TreeBuilder, n: Node) -> SupervisorDef:
-    public, _, name, _, lines, _ = n.children
+    public, _, name, params, _, lines, _ = n.children
     settings: dict[str, Any] = {}
     children = []
     for line in lines.children:
@@ -148,6 +148,7 @@ def _supervisor(cx: TreeBuilder, n: Node) -> SupervisorDef:
         cx.word(name.start),
         cx.token_span(name.start),
         bool(public.children),
+        build_plain_params(cx, params, "a supervisor"),
         settings.get("strategy"),
         settings.get("max_restarts"),
         settings.get("max_seconds"),

@@ -291,8 +291,11 @@ class _Walk:
 
     def supervisor(self, node: tree.SupervisorDef, scope: Scope) -> None:
         self.header(node, "supervisor")
+        inner = dict(scope)
+        self.each(node.params, inner)
+        self.scopes.append((node.span, inner))
         for child in node.children:
-            self.visit(child.start, dict(scope))
+            self.visit(child.start, dict(inner))
 
     def top_let(self, node: tree.Let) -> None:
         """Record a top-level `let`, whose bindings are global."""

@@ -23,9 +23,16 @@ def child_summary(child: tree.ChildSpec, text: str) -> str:
 def render_tree(workspace: Workspace, symbol: Symbol) -> str:
     """Render a supervisor and its children as a tree, including nested supervisors."""
     modules = {a.scope.name: a.typed for a in workspace.analyses().values()}
-    lines = [f"supervisor {symbol.name}"]
+    found = _definition(modules.get(symbol.module), symbol.name)
+    text = modules[symbol.module].source.text if found is not None else ""
+    params = ", ".join(text[slice(*param.span)] for param in found.params) if found else ""
+    lines = [f"supervisor {symbol.name}({params})" if params else f"supervisor {symbol.name}"]
     _draw(modules, (symbol.module, symbol.name), "", lines, set())
     return "\n".join(lines)
+
+
+def _definition(typed: TypedModule | None, name: str) -> tree.SupervisorDef | None:
+    return next((s for s in typed.supervisors if s.name == name), None) if typed else None
 
 
 def _draw(
@@ -36,7 +43,7 @@ def _draw(
     seen: set[tuple[str, str]],
 ) -> None:
     typed = modules.get(at[0])
-    found = next((s for s in typed.supervisors if s.name == at[1]), None) if typed else None
+    found = _definition(typed, at[1])
     if found is None or typed is None or at in seen:
         return
     seen.add(at)

@@ -1,4 +1,4 @@
-"""Validation of supervisor definitions and their child specifications.
+"""Type inference and validation of supervisor definitions and their child specifications.
 
 Reports E0018 (start function does not return a pid), E0019 (unknown strategy or duplicate child
 name), E0020 (invalid restart type) and E0021 (invalid shutdown value).
@@ -12,15 +12,55 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
+from meshc.types.dictionaries.type_evidence import keep_monomorphic
+from meshc.types.environment.declarations import SupervisorInfo
 from meshc.types.environment.scopes import Env, Frame
+from meshc.types.expressions.duplicate_bindings import check_bound_once
+from meshc.types.expressions.functions import parameter_types
+from meshc.types.expressions.patterns import check_pattern
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ANYTHING, PID, UNIT, TCon, TFun, Type, prune
+from meshc.types.terms.term import ANYTHING, PID, UNIT, TCon, TFun, Type, pid_of, prune
 
 STRATEGIES = ("one_for_one", "one_for_all", "rest_for_one", "simple_one_for_one")
 RESTARTS = ("permanent", "transient", "temporary")
+_DYNAMIC_ARGUMENTS = (
+    "a start function has no parameters; to start a dynamic child with arguments, call "
+    "`Supervisor.start_child(pid, fn -> spawn(actor, arguments…) end)`"
+)
 
 
-def check_supervisor(cx: Context, definition: tree.SupervisorDef) -> None:
+class SupervisorChecking:
+    """Inference state of one supervisor in a binding group."""
+
+    def __init__(self, cx: Context, supervisor: SupervisorInfo) -> None:
+        self._supervisor = supervisor
+        self._frame = Frame("module", UNIT, knows_self=True, level=cx.level)
+        params = supervisor.definition.params
+        self._type = supervisor.type = TFun(tuple(cx.fresh() for _ in params), pid_of(UNIT))
+        parameter_types(cx, self._frame, params, self._type.params, params)
+
+    def require_bounds(self, cx: Context) -> None:
+        """Do nothing, because a supervisor has no `where` clause."""
+
+    def infer_body(self, cx: Context) -> None:
+        """Check the settings and the children, with the parameters in scope."""
+        definition = self._supervisor.definition
+        env = Env(None, self._frame)
+        check_bound_once(cx, [param.pattern for param in definition.params])
+        for param, type_ in zip(definition.params, self._type.params, strict=True):
+            check_pattern(cx, env, param.pattern, type_)
+        _check_supervisor(cx, env, definition)
+
+    def keep_monomorphic(self, cx: Context) -> None:
+        """Prevent generalization of type variables that need type evidence, which is not passed."""
+        keep_monomorphic(self._type, cx.level)
+
+    def generalise(self, cx: Context) -> None:
+        """Generalize the types of the parameters."""
+        self._supervisor.type = cx.generalise(self._type)
+
+
+def _check_supervisor(cx: Context, env: Env, definition: tree.SupervisorDef) -> None:
     """Check the settings and the children of a supervisor."""
     strategy = definition.strategy
     if strategy is not None and strategy.name not in STRATEGIES:
@@ -35,6 +75,7 @@ def check_supervisor(cx: Context, definition: tree.SupervisorDef) -> None:
                 f"valid strategies are {', '.join(STRATEGIES)}",
             ],
         )
+    is_dynamic = strategy is not None and strategy.name == "simple_one_for_one"
     names: dict[str, Span] = {}
     for child in definition.children:
         first = names.setdefault(child.name, child.name_span)
@@ -47,10 +88,10 @@ def check_supervisor(cx: Context, definition: tree.SupervisorDef) -> None:
                 labels=[Label(first, "first definition")],
                 helps=["use a unique name for each child"],
             )
-        _check_child(cx, child)
+        _check_child(cx, env, child, is_template=is_dynamic)
 
 
-def _check_child(cx: Context, child: tree.ChildSpec) -> None:
+def _check_child(cx: Context, env: Env, child: tree.ChildSpec, *, is_template: bool) -> None:
     restart, shutdown = child.restart, child.shutdown
     if restart is not None and restart.name not in RESTARTS:
         near = suggest(restart.name, RESTARTS)
@@ -75,7 +116,9 @@ def _check_child(cx: Context, child: tree.ChildSpec) -> None:
             label="not a valid timeout",
             helps=["write a positive number of milliseconds, or `brutal_kill`"],
         )
-    if child.start is None:
+    if child.start is not None:
+        _check_start(cx, env, child.name, child.start)
+    elif not is_template:
         cx.error(
             "E0018",
             f"start function of child `{child.name}` must return Pid, but `start` is missing",
@@ -83,20 +126,15 @@ def _check_child(cx: Context, child: tree.ChildSpec) -> None:
             label="this child has no `start`",
             helps=["add `start: fn -> spawn(actor, arguments…) end`"],
         )
-    else:
-        _check_start(cx, child.name, child.start)
 
 
-def _check_start(cx: Context, name: str, start: tree.Expr) -> None:
-    env = Env(None, Frame("module", UNIT, knows_self=True, level=cx.level))
-    cx.level += 1
+def _check_start(cx: Context, env: Env, name: str, start: tree.Expr) -> None:
     errors = cx.errors
     wanted = TFun((), cx.fresh())
     found = infer(cx, env, start, wanted)
     cx.settle_open()
     failure = cx.unify(wanted, found, start.span)
     result = prune(wanted.result)
-    cx.level -= 1
     if cx.errors > errors:
         return
     if failure is not None or not _is_pid(cx, result, start.span):
@@ -110,7 +148,8 @@ def _check_start(cx: Context, name: str, start: tree.Expr) -> None:
                 (
                     "spawn the child in the start function: `start: fn -> spawn(actor, arguments…) "
                     "end`"
-                )
+                ),
+                *([_DYNAMIC_ARGUMENTS] if failure is not None and failure.kind == "arity" else []),
             ],
         )
 

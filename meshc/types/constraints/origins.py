@@ -123,7 +123,7 @@ class Origins:
             return self._bound_by(outer.statements[:at], name)
         if isinstance(outer, tree.Arm):
             return self._bound_by_pattern(outer.pattern, name)
-        if isinstance(outer, tree.Clause | tree.ActorDef | tree.Handler):
+        if isinstance(outer, tree.Clause | tree.ActorDef | tree.SupervisorDef | tree.Handler):
             for param in outer.params:
                 label = self._bound_by_pattern(param.pattern, name)
                 if label is not None and param.annotation is not None:

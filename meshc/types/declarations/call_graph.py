@@ -95,7 +95,9 @@ class _Mentions:
             self._stack.append((node.guard, inner))
 
     def _with_params(
-        self, node: tree.Clause | tree.ActorDef | tree.Handler, local: frozenset[str]
+        self,
+        node: tree.Clause | tree.ActorDef | tree.SupervisorDef | tree.Handler,
+        local: frozenset[str],
     ) -> None:
         local = local.union(*(pattern_names(param.pattern) for param in node.params))
         if isinstance(node, tree.Handler) and node.state is not None:
@@ -116,6 +118,7 @@ _RULES: dict[type, Any] = {
     tree.For: _Mentions._for,
     tree.Clause: _Mentions._with_params,
     tree.ActorDef: _Mentions._with_params,
+    tree.SupervisorDef: _Mentions._with_params,
     tree.Handler: _Mentions._with_params,
 }
 

@@ -40,7 +40,7 @@ from meshc.types.environment.declarations import (
 from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import ActorRef, FunctionRef, GlobalRef, StructRef, SupervisorRef
 from meshc.types.foreign.declarations import check_class
-from meshc.types.terms.term import ERROR, UNIT, TFun, pid_of
+from meshc.types.terms.term import ERROR
 from meshc.types.typed import Struct, Sum
 from meshrt.library_types import LIBRARY_TYPES
 
@@ -221,8 +221,9 @@ def _declare_values(cx: Context) -> None:
             actor = ActorInfo(ref, cx.fresh(), item, cx.source)
             own.actors[item.name] = values[item.name] = actor
         elif isinstance(item, tree.SupervisorDef):
-            supervisor = SupervisorRef(own.name, item.name)
-            values[item.name] = SupervisorInfo(supervisor, TFun((), pid_of(UNIT)))
+            started = SupervisorRef(own.name, item.name, len(item.params))
+            supervisor = SupervisorInfo(started, cx.fresh(), item)
+            own.supervisors[item.name] = values[item.name] = supervisor
             cx.typed.supervisors.append(item)
         elif isinstance(item, tree.Let):
             for name in pattern_names(item.pattern):

@@ -173,6 +173,7 @@ class ServiceInfo:
 class SupervisorInfo:
     ref: SupervisorRef
     type: Scheme | Type
+    definition: tree.SupervisorDef
 
 
 @dataclass(slots=True, eq=False)
@@ -241,6 +242,7 @@ class Interface:
     name: str
     functions: dict[str, Functions] = field(default_factory=dict)
     actors: dict[str, ActorInfo] = field(default_factory=dict)
+    supervisors: dict[str, SupervisorInfo] = field(default_factory=dict)
     services: dict[str, ServiceInfo] = field(default_factory=dict)
     types: dict[str, TypeInfo] = field(default_factory=dict)
     traits: dict[str, TraitInfo] = field(default_factory=dict)

@@ -67,6 +67,7 @@ class ClientRef:
 class SupervisorRef:
     module: str
     name: str
+    arity: int
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,9 +13,9 @@ from meshc.syntax import tree
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.dictionaries.type_evidence import decides
-from meshc.types.environment.declarations import ActorInfo, Value
+from meshc.types.environment.declarations import ActorInfo, SupervisorInfo, Value
 from meshc.types.environment.functions import Functions
-from meshc.types.environment.refs import ActorRef, FunctionRef, TypeEvidence
+from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef, TypeEvidence
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.arguments import (
     Argument,
@@ -133,27 +133,30 @@ def _report_too_few(cx: Context, env: Env, node: tree.Call, operation: RemoteOpe
 
 def _target(
     cx: Context, env: Env, target: tree.Expr, operation: RemoteOperation, arguments: list[Argument]
-) -> ActorRef | FunctionRef | None:
+) -> ActorRef | SupervisorRef | FunctionRef | None:
     """Resolve the remote target and record its type. Return None after an error."""
     value: Value | None = functions_of_module(cx, env, target)
     if isinstance(target, tree.Name) and env.lookup(target.name) is None:
         value = cx.values.get(target.name)
-    if not isinstance(value, ActorInfo | Functions) or not isinstance(target, _NAMES):
+    if not isinstance(value, ActorInfo | SupervisorInfo | Functions) or not isinstance(
+        target, _NAMES
+    ):
         infer_all(cx, env, arguments)
         _report_target(cx, env, target, operation)
         return None
-    if operation in _CALLS and isinstance(value, ActorInfo):
+    if operation in _CALLS and not isinstance(value, Functions):
         infer_all(cx, env, arguments)
+        what = "an actor" if isinstance(value, ActorInfo) else "a supervisor"
         cx.error(
             "E0016",
             f"`Node.{operation}` needs the name of a top-level function",
             target.span,
-            label="an actor does not return a result",
+            label=f"{what} does not return a result",
             helps=[f"start it with `Node.spawn(…, {target.name})`"],
         )
         return None
     cx.types[target] = use(cx, target, value, None, len(arguments))
-    if isinstance(value, ActorInfo):
+    if not isinstance(value, Functions):
         return value.ref
     chosen = value.overloads.get(len(arguments))
     if chosen is None:
@@ -182,7 +185,10 @@ def _report_target(cx: Context, env: Env, target: tree.Expr, operation: RemoteOp
 
 
 def _finish(
-    cx: Context, node: tree.Call, ref: ActorRef | FunctionRef, operation: RemoteOperation
+    cx: Context,
+    node: tree.Call,
+    ref: ActorRef | SupervisorRef | FunctionRef,
+    operation: RemoteOperation,
 ) -> None:
     """Record the signature that both nodes must share, and report unserializable types.
 
@@ -204,9 +210,11 @@ def _finish(
             _report_unsendable(cx, node.args[skipped - 1], found, f"its result is {found}")
 
 
-def _type_of(cx: Context, ref: ActorRef | FunctionRef) -> Scheme | Type:
+def _type_of(cx: Context, ref: ActorRef | SupervisorRef | FunctionRef) -> Scheme | Type:
     own = cx.world.own
     interface = own if ref.module == own.name else cx.world.others[ref.module]
+    if isinstance(ref, SupervisorRef):
+        return interface.supervisors[ref.name].type
     if isinstance(ref, ActorRef):
         return interface.actors[ref.name].type
     return interface.functions[ref.name].overloads[ref.arity].type

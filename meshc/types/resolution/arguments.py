@@ -46,8 +46,10 @@ from meshc.types.terms.term import (
     prune,
 )
 
-# Library functions whose last argument is a message.
-_SENDING = frozenset({"Timer.send_after", "Timer.start", "Timer.send_every"})
+# Library functions that send their last argument to another process.
+_SENDING = frozenset(
+    {"Supervisor.start_child/2", "Timer.send_after", "Timer.start", "Timer.send_every"}
+)
 
 # Library functions that run their last argument in another process and send back its result.
 _WORKING = frozenset({"Job.async", "Job.map", "Job.map_chunks"})

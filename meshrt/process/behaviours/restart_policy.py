@@ -23,7 +23,8 @@ class Child:
     """A child specification and its current process.
 
     Attributes:
-        start: The function that starts a process for the child and returns its pid.
+        start: The function that starts a process for the child and returns its pid. Only a
+            template can have None.
         restart: The restart type: `permanent`, `transient` or `temporary`.
         shutdown: The milliseconds that the child has to exit before it is killed, or None to kill
             it immediately.
@@ -37,7 +38,7 @@ class Child:
     starts: int
 
     def __init__(
-        self, name: str, start: Callable[..., Any], restart: str, shutdown: int | None
+        self, name: str, start: Callable[..., Any] | None, restart: str, shutdown: int | None
     ) -> None:
         self.name = name
         self.start = start
@@ -128,11 +129,16 @@ class Supervision:
         """All children, including those that are not running."""
         return list(self._children)
 
-    def add(self) -> Child | None:
-        """Add a child from the template and return it. Return None if there is no template."""
-        if self.template is None:
+    def add(self, start: Callable[..., Any] | None = None) -> Child | None:
+        """Add a child from the template and return it. `start` replaces the template's function.
+
+        Return None if there is no template or no start function.
+        """
+        if self.template is None or (start is None and self.template.start is None):
             return None
         child = self.template.copy()
+        if start is not None:
+            child.start = start
         self._children[child] = None
         return child
 

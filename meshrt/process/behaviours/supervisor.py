@@ -37,7 +37,7 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.system.terminal import safe_line
 from meshrt.values.preemption_marks import preemptible_in_callback
 
-__all__ = ["Child", "start_supervisor", "supervise", "supervisor_state"]
+__all__ = ["Child", "start_supervisor", "supervise", "supervising", "supervisor_state"]
 
 
 class _Exit(Signal):
@@ -105,17 +105,30 @@ def supervisor_state(pid: Pid | None) -> SupervisorState | None:
     return None
 
 
+def supervising(entry: Callable[..., Any]) -> Callable[..., Any]:
+    """Mark a supervisor's entry point, so that its process accepts calls before it first runs."""
+    entry.mesh_prepare = _prepare  # type: ignore[attr-defined]
+    return entry
+
+
+def _prepare(process: Process) -> Server:
+    """Give `process` the role of a supervisor that has no owner yet."""
+    process.role = server = Server(_SERVICE, SupervisorState(None, None))
+    process.at_exit(server.ended)
+    return server
+
+
 def start_supervisor(
-    me: Process, entry: Callable[..., Any], link: bool
+    me: Process, entry: Callable[..., Any], link: bool, *arguments: Any
 ) -> Generator[Any, Any, Process]:
-    """Start the supervisor `entry`, wait for its children to start, and return its pid.
+    """Start the supervisor `entry` with `arguments`, wait for its children, and return its pid.
 
     The supervisor is linked to its owner if `link` is set or the caller is a supervisor. If a child
     fails to start, the returned process has already exited.
     """
     owner = me.role.caller if me.role.__class__ is CallWorker else me
     state = SupervisorState(owner, me)
-    process = spawn(entry)
+    process = spawn(entry, *arguments)
     process.role = server = Server(_SERVICE, state)
     process.at_exit(server.ended)
     process.at_exit(state.ready)
@@ -136,13 +149,12 @@ def supervise(
 ) -> Generator[Any, Any, None]:
     """Start the children and run the supervisor's message loop."""
     me.trap_exit = True
-    server = me.role
-    if not isinstance(server, Server):
-        # The supervisor was spawned as a function value, so it has no starter. A link that exists
-        # this early must come from `spawn_link`.
-        me.role = server = Server(_SERVICE, SupervisorState(next(iter(me.links), None), None))
-        me.at_exit(server.ended)
+    server = me.role if isinstance(me.role, Server) else _prepare(me)
     state: SupervisorState = server.state
+    if state.owner is None:
+        # The supervisor was spawned as a function value or by `Node.spawn`. A link that exists this
+        # early must come from `spawn_link`.
+        state.owner = next(iter(me.links), None)
     state.name = name
     supervision = Supervision(strategy, RestartIntensity(max_restarts, max_seconds), children)
     state.supervision = supervision
@@ -188,10 +200,12 @@ def _child(me: Process, state: SupervisorState, name: str) -> tuple[SupervisorSt
 
 
 def _start_child(
-    me: Process, state: SupervisorState
+    me: Process, state: SupervisorState, start: Callable[..., Any] | None = None
 ) -> Generator[Any, Any, tuple[SupervisorState, Pid]]:
-    child = state.supervision.add()
+    child = state.supervision.add(start)
     if child is None:
+        why = "it needs the strategy simple_one_for_one, a `child` and a start function"
+        log.write("error", f"supervisor {state.name} cannot start a dynamic child: {why}")
         return state, NULL_PID
     failure = yield from _start(me, state, child)
     pid = child.pid
@@ -256,6 +270,7 @@ def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, 
     running unsupervised.
     """
     start = child.start
+    assert start is not None
     started = STARTED[me] = []
     try:
         if start.__class__ is Suspending:

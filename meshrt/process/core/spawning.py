@@ -80,10 +80,22 @@ def spawn_link(entry: Callable[..., Any], *arguments: Any) -> Process:
     return process
 
 
+def spawn_entry(entry: Callable[..., Any], *arguments: Any) -> Process:
+    """Spawn an entry point that is known only at run time.
+
+    If it has a `mesh_prepare` function, call that on the new process before any request can arrive.
+    """
+    process = spawn(entry, *arguments)
+    prepare = getattr(entry, "mesh_prepare", None)
+    if prepare is not None:
+        prepare(process)
+    return process
+
+
 def spawn_value(function: Callable[..., Any], *arguments: Any) -> Process:
     """Start a process that calls a function value, which need not be an actor."""
     if function.__class__ is Suspending:
-        return spawn(function.generator, *arguments)
+        return spawn_entry(function.generator, *arguments)
     return spawn(call_plain, function, *arguments)
 
 

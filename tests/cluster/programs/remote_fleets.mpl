@@ -1,4 +1,4 @@
-# Supervisors that are started on another node through `Node.call`.
+# Supervisors that are started on another node through `Node.call` or `Node.spawn_link`.
 # Without arguments, this program hosts the supervisors.
 actor worker(name :: String) do
   Process.register(name, self())
@@ -30,6 +30,12 @@ supervisor Free do
   end
 end
 
+supervisor Named(name :: String) do
+  child worker do
+    start: fn -> spawn(worker, name) end
+  end
+end
+
 fn start_linked() -> Pid = Process.spawn_link(Linked)
 
 fn start_later() -> Pid = spawn(Later)
@@ -50,6 +56,7 @@ actor owner(host :: String) do
     Ok(fleet) -> println("${Supervisor.count(fleet)} free child")
     Err(why) -> println(why)
   end
+  println("${Supervisor.count(Node.spawn_link(host, Named, "named"))} named child")
   receive do
     :never -> ()
   end

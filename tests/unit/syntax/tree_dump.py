@@ -503,7 +503,8 @@ def _(n: tree.SupervisorDef) -> str:
     settings = ("strategy", "max_restarts", "max_seconds")
     shown = [f"{s}: {dump(getattr(n, s))}" for s in settings if getattr(n, s) is not None]
     shown += [dump(child) for child in n.children]
-    return f"{_doc(n)}{_pub(n)}supervisor {n.name} {{{', '.join(shown)}}}"
+    params = f"({_list(n.params)})" if n.params else ""
+    return f"{_doc(n)}{_pub(n)}supervisor {n.name}{params} {{{', '.join(shown)}}}"
 
 
 @dump.register
