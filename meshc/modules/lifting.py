@@ -392,7 +392,21 @@ class _Lifter:
 
     def type_name(self, node: tree.TypeName, frame: Frame) -> tree.TypeName:
         path = self.type_path(node.path, node.span, frame)
-        return self.changed(node, path=path, args=self.each(node.args, frame))
+        args = self.each(node.args, frame)
+        if path == ("Pid",) and len(args) == 1 and isinstance(args[0], tree.TypeName):
+            args = (self.changed(args[0], path=self.service_path(args[0].path, frame)),)
+        return self.changed(node, path=path, args=args)
+
+    def service_path(self, path: tuple[str, ...], frame: Frame) -> tuple[str, ...]:
+        """Return the lifted name of the service in `Pid<path>`, or `path` if it is not one."""
+        if len(path) == 1:
+            found = lookup(frame, path[0], "type", "value")
+            member = found[1] if isinstance(found, tuple) and found[0] == "value" else None
+        else:
+            outermost = lookup_module(frame, path[0])
+            module = outermost.find(path[1:-1]) if outermost is not None else None
+            member = module.values.get(path[-1]) if module is not None else None
+        return path if member is None else (member.name,)
 
     def bound(self, node: tree.Bound, frame: Frame) -> tree.Bound:
         return self.changed(node, trait=self.type_path(node.trait, node.span, frame))

@@ -266,7 +266,8 @@ def _shown(subject: Subject) -> object:
             return object()
         bounds = type_.bounds if isinstance(type_, Scheme) else ()
         kinds = [type(bound).__name__ for _, bound in bounds]
-        texts.append(f"{show_signature(type_)}{show_result(type_)}{show_scheme(type_)}{kinds}")
+        shown = show_signature(type_), show_result(type_), show_scheme(type_, qualified=True)
+        texts.append(f"{shown}{kinds}")
     dictionaries = len(subject.dictionaries) if isinstance(subject, Overload) else 0
     names = list(subject.clients) if isinstance(subject, ServiceInfo) else _roots(subject)[0].name  # type: ignore[attr-defined]
     return f"{names}{texts}{dictionaries}"

@@ -65,4 +65,5 @@ def _functions(functions: Functions) -> str:
 def _type(type_: Scheme | Type) -> str:
     bounds = type_.bounds if isinstance(type_, Scheme) else ()
     kinds = [type(bound).__name__ for _, bound in bounds]
-    return f"{show_signature(type_)}{show_result(type_)}{show_scheme(type_)}{kinds}"
+    shown = show_signature(type_), show_result(type_), show_scheme(type_, qualified=True)
+    return f"{shown}{kinds}"

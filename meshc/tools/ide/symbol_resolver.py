@@ -86,6 +86,8 @@ class SymbolResolver:
         if len(path) > 1:
             module = scope.qualifiers.get(path[-2])
             interface = self.modules.get(module) if module is not None else None
+            if interface is not None and name in interface.services:
+                return _declared(interface, name) or Symbol("service", interface.name, name)
             return _declared(interface, name) if interface is not None else None
         own = _declared(self.modules[scope.name], name)
         if own is not None:
@@ -104,7 +106,7 @@ class SymbolResolver:
             return Symbol("sum", "", name)
         if name in BUILT_IN_STRUCTS or name in LIBRARY_TYPES:
             return Symbol("struct", "", name)
-        return None
+        return self.service(name)
 
     def imported(self, module: str, name: str) -> Symbol | None:
         """Resolve `from module import name` for a module of the project."""

@@ -5,8 +5,8 @@ state has a single type for the whole service. It does not occur in the types of
 functions, so it must not be generalized with them, and its type variables are created at level 0.
 
 A service with a `receive` block has a message type, which is inferred as for an actor. Other
-services accept only calls and casts. Their pids have type `Pid<()>`, and `self()` is untyped inside
-them.
+services accept only calls and casts. Their message type is `()`, and `self()` is untyped inside
+them. The pid type of the client functions also names the service (`TCon.services`).
 """
 
 from __future__ import annotations
@@ -42,8 +42,8 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
-    pid_of,
     prune,
+    service_pid,
 )
 from meshc.types.typed import Handler, Service
 
@@ -55,7 +55,8 @@ class ServiceChecking:
         self.service = service
         self.state: Type = TVar(0) if service.init else INT
         self.message = None if service.definition.messages is None else cx.fresh()
-        self._pid = pid_of(UNIT if self.message is None else self.message)
+        message = UNIT if self.message is None else self.message
+        self._pid = service_pid(cx.scope.name, service.name, message)
         self._frames: dict[str, Frame] = {}
         self._results: dict[str, Type] = {}
         for name, client in service.clients.items():

@@ -66,6 +66,18 @@ def _listed(source: Source, nodes: Sequence[tree.Node]) -> str:
     return ", ".join(source.text[node.span.start : node.span.end] for node in nodes)
 
 
+def service_help(expected: Type, found: Type) -> list[str]:
+    """Return help if the two types are pids of different services."""
+    if not (isinstance(expected, TCon) and isinstance(found, TCon)):
+        return []
+    if not expected.services or not found.services:
+        return []
+    return [
+        "these pids belong to different services; pass the pid that this service's `start` "
+        "returned, or annotate a value that can belong to any service as `Pid`"
+    ]
+
+
 def number_help(expected: Type, text: str) -> list[str]:
     """Return help on rewriting the number literal `text` as a literal of the `expected` type."""
     whole, dot, fraction = text.removeprefix("-").replace("_", "").partition(".")

@@ -20,7 +20,13 @@ from meshc.modules.scope import ModuleScope
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.errors import arity_help, conversion_help, count, number_help
+from meshc.types.constraints.errors import (
+    arity_help,
+    conversion_help,
+    count,
+    number_help,
+    service_help,
+)
 from meshc.types.constraints.origins import Origins
 from meshc.types.constraints.to_string_hints import to_string_help
 from meshc.types.environment.declarations import ActorInfo, GlobalInfo, ServiceInfo, Value
@@ -31,7 +37,7 @@ from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms import unify as unification
 from meshc.types.terms.print import show_inside, show_pair
 from meshc.types.terms.schemes import generalise, instantiate
-from meshc.types.terms.term import Bound, Scheme, TCon, TFun, TVar, Type, prune
+from meshc.types.terms.term import Bound, Mixed, Scheme, TCon, TFun, TVar, Type, prune, widen
 from meshc.types.terms.unify import Failure, Triggered, lower_level
 from meshc.types.typed import TypedModule
 
@@ -179,6 +185,7 @@ class Context:
             )
             return
         suggestions = list(helps) if helps is not None else self.suggestions(expected, found, span)
+        suggestions = service_help(failure.left, failure.right) or suggestions
         if _LOADED in (prune(failure.left), prune(failure.right)):
             suggestions = [
                 "a row with preloaded associations has values of several types; declare such a "
@@ -224,16 +231,28 @@ class Context:
     def generalise(self, type_: Type) -> Scheme | Type:
         return generalise(type_, self.level, self.source)
 
-    def unify(self, expected: Type, found: Type, span: Span) -> Failure | None:
+    def unify(
+        self, expected: Type, found: Type, span: Span, mixed: Mixed | None = None
+    ) -> Failure | None:
         """Unify two types, and solve the constraints on the variables that become bound.
 
-        Errors from constraints without their own span are reported at `span`.
+        Errors from constraints without their own span are reported at `span`. If `mixed` is given,
+        it collects the pids of different services, which are otherwise a failure.
         """
         triggered: Triggered = []
-        failure = unification.unify(expected, found, triggered, span)
+        failure = unification.unify(expected, found, triggered, span, mixed)
         if triggered:
             self._settle(triggered, span)
         return failure
+
+    def join(self, first: Type, second: Type, span: Span) -> tuple[Failure | None, Type]:
+        """Unify two types that may contain pids of different services.
+
+        Return the failure or None, and a type that covers the values of both.
+        """
+        mixed: Mixed = []
+        failure = self.unify(first, second, span, mixed)
+        return failure, widen(first, mixed) if failure is None else first
 
     def _settle(self, triggered: Triggered, span: Span) -> None:
         for bounds, type_ in triggered:

@@ -35,6 +35,7 @@ from meshc.types.terms.term import (
     free_variables,
     option_of,
     result_of,
+    service_pid,
     substitute,
 )
 from meshrt.library_types import LIBRARY_TYPES
@@ -73,6 +74,10 @@ def written_type(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]) -
 
 def _named(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type:
     name = expr.path[-1]
+    if expr.path == ("Pid",) and len(expr.args) == 1 and find_type(cx, expr.path) is None:
+        pid = _pid_of_service(cx, expr.args[0], params)
+        if pid is not None:
+            return pid
     args = tuple(written_type(cx, arg, params) for arg in expr.args)
     if not name:
         # The parser has already reported a syntax error.
@@ -97,6 +102,32 @@ def _named(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type
         return ERROR
     _report_unknown(cx, expr, params)
     return ERROR
+
+
+def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]) -> Type | None:
+    """Return the type `Pid<expr>` if `expr` names a service and not a type, or None."""
+    if not isinstance(expr, tree.TypeName) or expr.args:
+        return None
+    name = expr.path[-1]
+    if len(expr.path) > 1:
+        module = cx.scope.qualifiers.get(expr.path[-2])
+        places = [] if module is None or find_type(cx, expr.path) else [(module, name)]
+    elif _is_unknown_name(cx, expr, params):
+        # The order is the precedence of `declare_services`, which runs after types are declared.
+        places = [(cx.scope.name, name), cx.scope.names.get(name, (cx.scope.name, name))]
+        places += [(module, name) for module in reversed(cx.scope.qualifiers.values())]
+    else:
+        return None
+    for module, name in places:
+        if module == cx.scope.name:
+            definitions = [i for i in cx.scope.tree.items if isinstance(i, tree.ServiceDef)]
+        else:
+            definitions = [each.definition for each in cx.world.others[module].services.values()]
+        for definition in definitions:
+            if definition.name == name:
+                # The message type of a `receive` is not inferred yet.
+                return service_pid(module, name, UNIT if definition.messages is None else None)
+    return None
 
 
 def _no_associated(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type:

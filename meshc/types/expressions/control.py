@@ -37,6 +37,7 @@ from meshc.types.terms.term import (
     TFun,
     TVar,
     Type,
+    has_service_pid,
     prune,
 )
 
@@ -90,7 +91,7 @@ class _Join:
             return
         if prune(type_) == UNIT and drop_lists(self._cx, self._first):
             self.type = UNIT
-        failure = self._cx.unify(self.type, type_, span)
+        failure, self.type = self._cx.join(self.type, type_, span)
         if failure is not None:
             first = tail_span(self._first)
             self._cx.mismatch(
@@ -214,7 +215,11 @@ def _closure(cx: Context, env: Env, node: tree.Closure, hint: Type | None) -> Ty
     arity = len(node.clauses[0].params)
     expected = prune(hint) if hint is not None else None
     if isinstance(expected, TFun) and len(expected.params) == arity:
-        params: tuple[Type, ...] = expected.params
+        # An annotation such as `Pid` takes precedence over the service in the expected type.
+        params: tuple[Type, ...] = tuple(
+            cx.fresh() if param.annotation is not None and has_service_pid(type_) else type_
+            for param, type_ in zip(node.clauses[0].params, expected.params, strict=True)
+        )
         result_hint: Type | None = expected.result
     else:
         params = tuple(cx.fresh() for _ in range(arity))

@@ -156,7 +156,7 @@ def _unify_items(cx: Context, items: list[tuple[tree.Expr, Type]], what: str) ->
         return cx.fresh()
     first, type_ = items[0]
     for item, found in items[1:]:
-        failure = cx.unify(type_, found, item.span)
+        failure, type_ = cx.join(type_, found, item.span)
         if failure is not None:
             cx.mismatch(
                 failure,

@@ -71,7 +71,7 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     known = prune(left)
     if isinstance(known, TCon) and known.name == "Never":
         left, right = right, left
-    failure = cx.unify(left, right, node.right.span)
+    failure, left = cx.join(left, right, node.right.span)
     if (
         failure is not None
         and op == "<>"
@@ -104,8 +104,7 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
 
 def _prepended(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     """Return the type of `x :: xs`, which prepends `x` to a list."""
-    wanted = list_of(left)
-    failure = cx.unify(wanted, right, node.right.span)
+    failure, wanted = cx.join(list_of(left), right, node.right.span)
     if failure is None:
         return wanted
     first, rest = (cx.source.text[n.span.start : n.span.end] for n in (node.left, node.right))

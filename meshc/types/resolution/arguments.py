@@ -38,12 +38,14 @@ from meshc.types.terms.term import (
     ERROR,
     INT,
     STRING,
+    Mixed,
     TCon,
     TFun,
     TVar,
     Type,
     map_of,
     prune,
+    widen,
 )
 
 # Library functions that send their last argument to another process.
@@ -131,11 +133,16 @@ def check_arguments(
             infer_all(cx, env, arguments)
             return known.result
         ref = cx.refs.get(callee)
+        mixed: Mixed = []
+        is_library = isinstance(ref.target if isinstance(ref, MethodRef) else ref, LibraryRef)
         if not (
             isinstance(ref, LibraryRef) and _are_swapped(cx, env, ref, arguments, known.params)
         ):
             for at, (argument, parameter) in enumerate(zip(arguments, known.params, strict=True)):
-                check_argument(cx, env, callee, at, argument, parameter)
+                # A library function can store pids of different services together. It must not
+                # pass them to a callback that needs one service.
+                may_mix = is_library and not isinstance(prune(parameter), TFun)
+                check_argument(cx, env, callee, at, argument, parameter, mixed if may_mix else None)
         _check_choices(cx, ref, arguments, known.params)
         _check_literals(cx, ref, arguments)
         library = ref.function.name if isinstance(ref, LibraryRef) else ""
@@ -149,7 +156,7 @@ def check_arguments(
             _take_component(cx, arguments, known)
         if _is_map_get(ref):
             return column_type(cx, known.result, callee.span)
-        return known.result
+        return widen(known.result, mixed)
     types = infer_all(cx, env, arguments)
     if isinstance(known, TVar):
         result = cx.fresh()
@@ -293,13 +300,19 @@ def _take_component(cx: Context, arguments: Sequence[Argument], function: TFun) 
 
 
 def check_argument(
-    cx: Context, env: Env, callee: tree.Expr, at: int, argument: Argument, parameter: Type
+    cx: Context,
+    env: Env,
+    callee: tree.Expr,
+    at: int,
+    argument: Argument,
+    parameter: Type,
+    mixed: Mixed | None = None,
 ) -> None:
-    """Check the argument at index `at` against the type of its parameter."""
+    """Check the argument at index `at` against its parameter. See `Context.unify` for `mixed`."""
     if isinstance(argument.node, tree.Closure) and runs_callbacks_in_process(cx, callee):
         env = env.in_new_process()
     found = infer_argument(cx, env, argument, parameter)
-    failure = cx.unify(parameter, found, argument.span)
+    failure = cx.unify(parameter, found, argument.span, mixed)
     if (
         failure is not None
         and not _is_process_number(cx, callee, found)

@@ -2,7 +2,7 @@
 
 Examples: `Int`, `Option<Int>`, `Map<String, Int>`, `(Int, String)`, `(Int, Int) -> Bool`, `()`. An
 unknown type prints as `?`. A struct type that comes from a literal or from another module is
-qualified (`Main.Rgb`).
+qualified (`Main.Rgb`). A service's pid prints as `Pid<Till>`, except in signatures for other nodes.
 """
 
 from __future__ import annotations
@@ -47,12 +47,16 @@ def show_inside(part: Type, whole: Type) -> tuple[str, str]:
     return printer.text(part), printer.text(whole)
 
 
-def show_scheme(scheme: Scheme | Type) -> str:
-    """Format a type scheme, with letters for its variables: `(A, A) -> Bool where A: Eq`."""
+def show_scheme(scheme: Scheme | Type, *, qualified: bool = False) -> str:
+    """Format a type scheme, with letters for its variables: `(A, A) -> Bool where A: Eq`.
+
+    If `qualified` is true, every project type and service includes its module.
+    """
+    name = _full_name if qualified else _display_name
     if not isinstance(scheme, Scheme):
-        return show(scheme)
+        return _Printer(name, {}).text(scheme)
     names = _letters(scheme.type, scheme.variables)
-    printer = _Printer(_display_name, names)
+    printer = _Printer(name, names)
     text = printer.text(scheme.type)
     required = [
         bound.text(printer.text(variable), printer.text) for variable, bound in scheme.bounds
@@ -88,7 +92,7 @@ def show_signature(scheme: Scheme | Type) -> str:
     if not isinstance(type_, TFun):
         return "()"
     names = _letters(TTuple(type_.params), ())
-    printer = _Printer(_full_name, names, limit=_MAX_SIGNATURE_LENGTH)
+    printer = _Printer(_full_name, names, is_signature=True)
     return "(" + ", ".join(printer.text(parameter) for parameter in type_.params) + ")"
 
 
@@ -98,7 +102,7 @@ def show_result(scheme: Scheme | Type) -> str:
     if not isinstance(type_, TFun):
         return ""
     names = _letters(TTuple((*type_.params, type_.result)), ())
-    return _Printer(_full_name, names, limit=_MAX_SIGNATURE_LENGTH).text(type_.result)
+    return _Printer(_full_name, names, is_signature=True).text(type_.result)
 
 
 def show_handler(client: Scheme | Type, *, replies: bool) -> str:
@@ -120,7 +124,7 @@ def show_parts(variables: tuple[TVar, ...], parts: Mapping[str, Type]) -> str:
     """
     names = sorted(parts)
     letters = _letters(TTuple((*variables, *(parts[name] for name in names))), ())
-    printer = _Printer(_full_name, letters, limit=_MAX_SIGNATURE_LENGTH)
+    printer = _Printer(_full_name, letters, is_signature=True)
     return ", ".join(f"{name}: {printer.text(parts[name])}" for name in names)
 
 
@@ -141,10 +145,13 @@ def _full_name(con: TCon) -> str:
 
 
 class _Printer:
-    def __init__(self, name: _Name, letters: dict[TVar, str], limit: int = _MAX_LENGTH) -> None:
+    def __init__(
+        self, name: _Name, letters: dict[TVar, str], *, is_signature: bool = False
+    ) -> None:
         self._name = name
         self._letters = letters
-        self._limit = limit
+        self._is_signature = is_signature
+        self._limit = _MAX_SIGNATURE_LENGTH if is_signature else _MAX_LENGTH
 
     def text(self, type_: Type) -> str:
         pieces: list[str] = []
@@ -169,6 +176,8 @@ class _Printer:
         if isinstance(type_, TCon):
             if type_ is ERROR:
                 return ["?"]
+            if type_.services and not self._is_signature:
+                return [f"Pid<{' | '.join(sorted(map(self._name, type_.services)))}>"]
             name = self._name(type_)
             return [name, "<", *_commas(type_.args), ">"] if type_.args else [name]
         if isinstance(type_, TTuple):

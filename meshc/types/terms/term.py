@@ -15,7 +15,7 @@ part of the scheme.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import count
 
 from meshc.source import Source
@@ -52,12 +52,17 @@ class TCon:
 
     `module` is the Mesh name of the defining project module, or None for a built-in type.
     `qualified` only controls whether diagnostics print the module name.
+
+    `services` is set on a `Pid` that is known to belong to one of these services. It exists only
+    for the type checker, so it is not part of the type's equality or of its signature for other
+    nodes.
     """
 
     name: str
     args: tuple[Type, ...] = ()
     module: str | None = None
     qualified: bool = field(default=False, compare=False)
+    services: frozenset[TCon] = field(default=frozenset(), compare=False)
 
 
 @dataclass(slots=True, unsafe_hash=True)
@@ -155,6 +160,12 @@ def pid_of(message: Type) -> TCon:
     return TCon("Pid", (message,))
 
 
+def service_pid(module: str, name: str, message: Type | None) -> TCon:
+    """Return the type of a service's pid. If `message` is None, it accepts every message."""
+    args = () if message is None else (message,)
+    return TCon("Pid", args, services=frozenset({TCon(name, (), module)}))
+
+
 def prune(type_: Type) -> Type:
     """Follow variable bindings to the representative of `type_`, with path halving."""
     if type_.__class__ is not TVar:
@@ -235,10 +246,48 @@ def _rebuilt(type_: Type, parts: tuple[Type, ...]) -> Type:
     if all(new is old for new, old in zip(parts, children(type_), strict=True)):
         return type_
     if type_.__class__ is TCon:
-        return TCon(type_.name, parts, type_.module, type_.qualified)
+        return TCon(type_.name, parts, type_.module, type_.qualified, type_.services)
     if type_.__class__ is TTuple:
         return TTuple(parts)
     return TFun(parts[:-1], parts[-1])
+
+
+def has_service_pid(type_: Type) -> bool:
+    """Return whether `type_` contains the pid of a known service."""
+    seen: set[int] = set()
+    stack = [type_]
+    while stack:
+        part = prune(stack.pop())
+        if isinstance(part, TCon) and part.services:
+            return True
+        if id(part) not in seen:
+            seen.add(id(part))
+            stack.extend(children(part))
+    return False
+
+
+Mixed = list[tuple[TCon, TCon]]
+"""Pairs of pid types that belong to different services and occur in the same position."""
+
+
+def widen(type_: Type, mixed: Mixed) -> Type:
+    """Return `type_` with each pid of a pair in `mixed` belonging to the services of both."""
+    if not mixed:
+        return type_
+    done: dict[int, Type] = {}
+
+    def visit(part: Type) -> Type:
+        part = prune(part)
+        if id(part) not in done:
+            new = _rebuilt(part, tuple(map(visit, children(part))))
+            for left, right in mixed:
+                both = left.services | right.services
+                if isinstance(new, TCon) and not both.isdisjoint(new.services):
+                    new = replace(new, services=new.services | both)
+            done[id(part)] = new
+        return done[id(part)]
+
+    return visit(type_)
 
 
 class TypeTooLarge(Exception):

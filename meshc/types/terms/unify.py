@@ -8,6 +8,8 @@ Two constructors unify if they have the same name and defining module. These pai
 - a database pool and its connections
 - the standard library's `Tuple` and any tuple
 
+Pids that belong to different services do not unify. A pid of no known service unifies with both.
+
 The traversal uses an explicit stack, so deep types cannot overflow the Python stack. Subterms that
 both sides share are recognized by identity and skipped.
 """
@@ -18,7 +20,7 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from meshc.syntax.tree import Span
-from meshc.types.terms.term import ANYTHING, TCon, TFun, TTuple, TVar, Type, children, prune
+from meshc.types.terms.term import ANYTHING, Mixed, TCon, TFun, TTuple, TVar, Type, children, prune
 
 Triggered = list[tuple[list[Any], Type]]
 """The constraints of newly bound variables, each list with the type that it now applies to."""
@@ -40,12 +42,17 @@ class Failure:
 
 
 def unify(
-    left: Type, right: Type, triggered: Triggered, span: Span | None = None
+    left: Type,
+    right: Type,
+    triggered: Triggered,
+    span: Span | None = None,
+    mixed: Mixed | None = None,
 ) -> Failure | None:
     """Unify `left` and `right`. Return None on success, or else a `Failure`.
 
     Each newly bound variable records `span`. Its constraints are appended to `triggered` for the
-    caller to solve. Bindings are not undone after a failure.
+    caller to solve. Bindings are not undone after a failure. If `mixed` is given, pids of different
+    services are appended to it instead of causing a failure.
     """
     if prune(left) is prune(right):
         return None
@@ -69,7 +76,7 @@ def unify(
         elif right.__class__ is TVar:
             failure = _bind(right, left, triggered, span)
         else:
-            failure = _unify_heads(left, right, stack)
+            failure = _unify_heads(left, right, stack, mixed)
         if failure is not None:
             because = [reason(part) for part in written]
             return Failure(failure.kind, failure.left, failure.right, *because)
@@ -89,9 +96,15 @@ def reason(type_: Type | None) -> Span | None:
 _MEMO_THRESHOLD = 1000
 
 
-def _unify_heads(left: Type, right: Type, stack: list[tuple[Type, Type]]) -> Failure | None:
+def _unify_heads(
+    left: Type, right: Type, stack: list[tuple[Type, Type]], mixed: Mixed | None
+) -> Failure | None:
     """Compare two known head constructors, and push their argument pairs onto `stack`."""
     if left.__class__ is TCon and right.__class__ is TCon:
+        if left.services and right.services and left.services != right.services:
+            if mixed is None:
+                return Failure("mismatch", left, right)
+            mixed.append((left, right))
         if left.name == right.name and same_module(left, right):
             if len(left.args) == len(right.args):
                 stack.extend(zip(reversed(left.args), reversed(right.args), strict=True))

@@ -119,7 +119,7 @@ apply(fn x -> receive do y -> x + y after 1 -> 0 end end, 1)
         "No messages.",
         "No links.",
         "Defined: Counter",
-        "Defined: c :: Pid<()>",
+        "Defined: c :: Pid<Counter>",
         "4 :: Int",
         "5 :: Int",
         "Defined: apply :: ((A) -> B, A) -> B",

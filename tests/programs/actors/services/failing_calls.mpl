@@ -50,7 +50,7 @@ fn main() do
   report("null", fn -> Frail.get(Process.whereis("nobody")) end)
   let plain = spawn(fn -> Timer.sleep(1000000) end)
   report("no service", fn -> Frail.get(plain) end)
-  let other = Other.start()
+  let other :: Pid = Other.start()
   report("wrong service", fn -> Frail.get(other) end)
   println("${Other.me(other) == other}")
   report("itself", fn -> Other.myself(other) end)

@@ -33,7 +33,7 @@ fn main() do
   send(untyped, 1)
   send(untyped, (:set, 5))
   send(untyped, [1, 2, 3])
-  Right.set(left, "text")
+  Right.set(untyped, "text")
   Left.set(Process.whereis("nobody"), 2)
   println("${Left.get(left)}")
   Left.set(left, 2)
