@@ -1,13 +1,12 @@
 from Api.Router import build_router
 from Config import database_path, port, write_limit, window_ms
 from Runtime.Registry import start_runtime
-from Services.RateLimiter import start_rate_limiter
 from Storage.Tables import create_tables
 
 fn start() -> () ! String do
   let db = Pool.open("sqlite:${database_path()}", 1, 5, 5000)?
   create_tables(db)?
-  start_runtime(db, start_rate_limiter(write_limit(), window_ms()))
+  start_runtime(db, write_limit(), window_ms())
   Ok(())
 end
 

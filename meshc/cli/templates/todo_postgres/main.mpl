@@ -1,12 +1,11 @@
 from Api.Router import build_router
 from Config import database_url, port, write_limit, window_ms
 from Runtime.Registry import start_runtime
-from Services.RateLimiter import start_rate_limiter
 
 fn start() -> String ! String do
   let status = Node.start_from_env()?
   let pool = Pool.open(database_url(), 1, 10, 5000)?
-  start_runtime(pool, start_rate_limiter(write_limit(), window_ms()))
+  start_runtime(pool, write_limit(), window_ms())
   Ok(status.mode)
 end
 

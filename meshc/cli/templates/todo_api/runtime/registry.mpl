@@ -1,27 +1,33 @@
-struct Parts do
-  db :: PoolHandle
-  limiter :: Pid
-end
+##! The supervision tree, and access to the parts that request handlers share.
+
+from Services.RateLimiter import start_rate_limiter
 
 service Registry do
-  fn init(db :: PoolHandle, limiter :: Pid) -> Parts do
-    Parts {
-      db: db,
-      limiter: limiter
-    }
-  end
+  fn init(db :: PoolHandle) = db
 
-  call Database() :: PoolHandle do |parts|
-    (parts, parts.db)
-  end
-
-  call Limiter() :: Pid do |parts|
-    (parts, parts.limiter)
+  call Database() :: PoolHandle do |db|
+    (db, db)
   end
 end
 
-pub fn start_runtime(db :: PoolHandle, limiter :: Pid) do
-  Process.register("todos", Registry.start(db, limiter))
+fn named(name :: String, pid :: Pid) -> Pid do
+  Process.register(name, pid)
+  pid
+end
+
+supervisor Top(db :: PoolHandle, limit :: Int, window_ms :: Int) do
+  child registry do
+    start: fn -> named("todos", Registry.start(db)) end
+  end
+
+  child limiter do
+    start: fn -> named("limiter", start_rate_limiter(limit, window_ms)) end
+  end
+end
+
+## Starts the services. If their supervisor gives up, the link exits the program with status 1.
+pub fn start_runtime(db :: PoolHandle, limit :: Int, window_ms :: Int) -> Pid do
+  spawn_link(Top, db, limit, window_ms)
 end
 
 pub fn database() -> PoolHandle do
@@ -29,5 +35,5 @@ pub fn database() -> PoolHandle do
 end
 
 pub fn limiter() -> Pid do
-  Registry.limiter(Process.whereis("todos"))
+  Process.whereis("limiter")
 end

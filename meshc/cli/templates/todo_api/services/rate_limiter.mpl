@@ -28,14 +28,16 @@ service RateLimiter do
   end
 end
 
-# Resets the counts every `ms` milliseconds.
-actor window_ticker(limiter :: Pid, ms :: Int) do
+# Resets the counts every `ms` milliseconds, until the limiter exits.
+actor window_ticker(limiter :: Pid<RateLimiter>, ms :: Int) do
   Timer.sleep(ms)
-  RateLimiter.reset(limiter)
-  window_ticker(limiter, ms)
+  if Process.alive(limiter) do
+    RateLimiter.reset(limiter)
+    window_ticker(limiter, ms)
+  end
 end
 
-pub fn start_rate_limiter(limit :: Int, ms :: Int) -> Pid do
+pub fn start_rate_limiter(limit :: Int, ms :: Int) -> Pid<RateLimiter> do
   let limiter = RateLimiter.start(limit)
   spawn(window_ticker, limiter, ms)
   limiter
