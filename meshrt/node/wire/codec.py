@@ -5,6 +5,9 @@ fields, or None if it is optional and absent. Encoding extracts the fields with 
 handles records through the packer's hook for unknown types. Decoding validates every field with a
 function derived from its annotation, so the state machine can rely on the declared types for any
 input from a peer.
+
+Sends, calls and replies are almost all of the traffic, so they have handwritten fast paths. A
+message that fails the checks of a fast path takes the general path, which reports the error.
 """
 
 from __future__ import annotations
@@ -22,11 +25,14 @@ from meshrt.node.wire.messages import (
     MESSAGES,
     U32,
     U64,
+    Call,
+    CallReply,
     Entry,
     Message,
     NameStatus,
     PidTriple,
     ProtocolError,
+    Request,
     Send,
     SendMany,
     SessionStatus,
@@ -41,6 +47,9 @@ Check = Callable[[Any], Any]
 RECORDS = (PidTriple, WireReason, Entry, SessionStatus, NameStatus)
 _SEND_TAG = Send.tag
 _SEND_MANY_TAG = SendMany.tag
+_REQUEST_TAG = Request.tag
+_CALL_TAG = Call.tag
+_REPLY_TAG = CallReply.tag
 _HEAD_OF_MANY = bytes((0x94, SendMany.tag))
 
 
@@ -54,9 +63,22 @@ class MessageCodec:
 
     def encode(self, message: Message) -> bytes:
         """Serialize a message. Raises `Unsendable` or `TooLarge`."""
+        fields: object
+        # The packer handles a list in C, but calls its hook for each tuple.
         if message.__class__ is Send:
-            # Fast path: almost every message is a `Send`.
-            fields = (_SEND_TAG, message.number, message.creation, message.message)
+            fields = [_SEND_TAG, message.number, message.creation, message.message]
+        elif message.__class__ is CallReply:
+            fields = [_REPLY_TAG, message.request, message.ok, message.value, message.text]
+        elif message.__class__ is Request:
+            fields = [
+                _REQUEST_TAG, message.request, message.requester, message.number, message.creation,
+                message.service, message.handler, message.types, [*message.args],
+            ]  # fmt: skip
+        elif message.__class__ is Call:
+            fields = [
+                _CALL_TAG, message.request, message.requester, message.name, message.arity,
+                message.signature, message.result, [*message.args],
+            ]  # fmt: skip
         else:
             fields = _GETTERS[message.__class__](message)
         data = self.terms.pack(fields)
@@ -74,8 +96,9 @@ def message_of(fields: Any) -> Message:
     if fields.__class__ is not tuple or not fields:
         raise ProtocolError("not a message")
     tag = fields[0]
+    if tag.__class__ is not int:
+        raise ProtocolError("unknown kind of message")
     if tag == _SEND_TAG and len(fields) == 4:
-        # Fast path: almost every message is a `Send`, and the general path costs 0.5 µs more.
         _, number, creation, value = fields
         if (
             number.__class__ is int
@@ -84,9 +107,44 @@ def message_of(fields: Any) -> Message:
             and 0 <= creation <= 0xFFFFFFFF
         ):
             return Send(number, creation, value)
-    if tag == _SEND_MANY_TAG:
+    elif tag == _REPLY_TAG and len(fields) == 5:
+        _, request, ok, value, text = fields
+        if (
+            request.__class__ is int
+            and ok.__class__ is bool
+            and text.__class__ is str
+            and request >= 0
+        ):
+            return CallReply(request, ok, value, text)
+    elif tag == _REQUEST_TAG and len(fields) == 9:
+        _, request, requester, number, creation, service, handler, signature, args = fields
+        if (
+            request.__class__ is requester.__class__ is number.__class__ is int
+            and creation.__class__ is int
+            and service.__class__ is handler.__class__ is signature.__class__ is str
+            and args.__class__ is tuple
+            and request | requester | number >= 0
+            and 0 <= creation <= 0xFFFFFFFF
+        ):
+            return Request(request, requester, number, creation, service, handler, signature, args)
+    elif tag == _CALL_TAG and len(fields) == 8:
+        _, request, requester, name, arity, signature, result, args = fields
+        if (
+            request.__class__ is requester.__class__ is arity.__class__ is int
+            and name.__class__ is signature.__class__ is result.__class__ is str
+            and args.__class__ is tuple
+            and request | requester >= 0
+            and 0 <= arity <= 0xFFFFFFFF
+        ):
+            return Call(request, requester, name, arity, signature, result, args)
+    elif tag == _SEND_MANY_TAG:
         return _many_of(fields)
-    checks = _CHECKS.get(tag) if tag.__class__ is int else None
+    return _checked(fields)
+
+
+def _checked(fields: tuple[Any, ...]) -> Message:
+    """Validate each field against its annotation, and return the message."""
+    checks = _CHECKS.get(fields[0])
     if checks is None:
         raise ProtocolError("unknown kind of message")
     cls, per_field = checks

@@ -234,17 +234,19 @@ class FrameWriter:
         size = count = 0
         while queue and count < MAX_ARRAY:
             data = queue[0]
-            if isinstance(data, Batch):
-                data = self._take_batches(queue, room - size)
-                if not data:
+            if isinstance(data, bytes):
+                length = len(data)
+                if length >= SMALL or size + length > room:
                     break
-            elif len(data) >= SMALL or size + len(data) > room:
-                break
-            else:
-                self.queued_bytes -= len(data)
+                self.queued_bytes -= length
                 queue.popleft()
+            else:
+                data = self._take_batches(queue, room - size)
+                length = len(data)
+                if not length:
+                    break
             due.append(data)
-            size += len(data)
+            size += length
             count += 1
         if count == 0:
             return b""

@@ -17,6 +17,8 @@ from meshrt.node.wire.framing import LAST, MANY, MAX_PAYLOAD, ONE, PIECE, FrameR
 from meshrt.node.wire.messages import (
     MAX_MESSAGE,
     MESSAGES,
+    Call,
+    CallReply,
     Entry,
     Exit,
     Message,
@@ -28,6 +30,7 @@ from meshrt.node.wire.messages import (
     ProtocolError,
     RegisterVote,
     RegistrySync,
+    Request,
     Send,
     SendMany,
     SessionStatus,
@@ -457,3 +460,31 @@ def test_unknown_type_drops_only_its_message_from_a_frame() -> None:
         ("Other.Thing", Send(1, 7, (3, None))),
         ("Other.Thing", Spawn(1, A, True, "worker", 1, "(Other.Thing)", (None,))),
     ]
+
+
+@pytest.mark.parametrize(
+    "message",
+    [
+        Send(1, 2, "text"),
+        Call(1, 2, "twice", 3, "(Int)", "Int", (4,)),
+        CallReply(1, True, 2, "text"),
+        Request(1, 2, 3, 4, "Main.Till", "take", "(Int) -> Int", (5,)),
+    ],
+    ids=lambda message: type(message).__name__,
+)
+def test_fast_paths_agree_with_the_annotations(message: Message) -> None:
+    def outcome(decode: Any, fields: tuple[Any, ...]) -> str:
+        try:
+            return repr(decode(fields))
+        except ProtocolError as error:
+            return str(error)
+
+    codec = make_codec()
+    fields = codec_module._GETTERS[type(message)](message)
+    assert codec.encode(message) == codec.terms.pack(fields)
+    changed = [fields, fields[:-1], (*fields, 0)]
+    for at in range(1, len(fields)):
+        for value in (-1, 0, 2**32 - 1, 2**32, 2**63 - 1, True, 1.0, None, "", b"", (), (1,)):
+            changed.append((*fields[:at], value, *fields[at + 1 :]))
+    for case in changed:
+        assert outcome(message_of, case) == outcome(codec_module._checked, case), case
