@@ -20,6 +20,7 @@ from meshrt.node.wire.handshake import Rejection
 from meshrt.node.wire.messages import (
     MAX_MESSAGE,
     PROTOCOL_VERSION,
+    CallReply,
     Entry,
     PidTriple,
     Ping,
@@ -31,7 +32,7 @@ from meshrt.node.wire.messages import (
 from meshrt.node.wire.names import NodeName, parse
 from meshrt.node.wire.self_signed import client_context, make_credentials
 from meshrt.node.wire.terms import Unsendable
-from meshrt.node.wire.transport import HIGH_WATER, LOW_WATER, TlsConnection
+from meshrt.node.wire.transport import HIGH_WATER, LOW_WATER, PIPELINE_DEPTH, TlsConnection
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Some
 from tests.cluster.connected_nodes import TWO, Node, connect, nodes, run, run_with_mock_clock
@@ -49,6 +50,40 @@ def test_handshake_exchanges_peer_info() -> None:
             )
             assert b.asked == [b.connections[0].peer]
             assert b.listener.unauthenticated_count == 0
+
+    run(test)
+
+
+def test_burst_of_replies_is_written_before_the_writer_runs() -> None:
+    async def test() -> None:
+        async with nodes(*TWO) as ((a, b), nursery):
+            connection = await connect(a, b, nursery)
+            connection.send(Ping(0))
+            await b.owner.until(lambda: bool(b.owner.messages))
+            await trio.testing.wait_all_tasks_blocked()
+            replies = [CallReply(n, True, "x" * 100, "") for n in range(3 * PIPELINE_DEPTH)]
+            before = connection.sent_bytes
+            for reply in replies:
+                connection.send(reply, 1)
+            assert connection.sent_bytes - before > 100 * PIPELINE_DEPTH
+            await b.owner.until(lambda: len(b.owner.messages) > len(replies))
+            assert b.owner.messages[1:] == replies
+
+    run(test)
+
+
+def test_push_that_drains_the_queue_wakes_blocked_senders() -> None:
+    async def test() -> None:
+        async with nodes(*TWO) as ((a, b), nursery):
+            connection: Any = await connect(a, b, nursery)
+            await trio.testing.wait_all_tasks_blocked()
+            # Queue the data without waking the writer, so that only `push` writes it.
+            for _ in range(LOW_WATER // 10_000 + 1):
+                connection._writer.put(Send(1, 7, "x" * 10_000))
+            async with trio.open_nursery() as senders:
+                senders.start_soon(connection.drained)
+                await trio.testing.wait_all_tasks_blocked()
+                connection.push()
 
     run(test)
 

@@ -4,7 +4,8 @@ Each connection has a reader task and a writer task (`TlsConnection.run`). `send
 queues a message. If the queue was empty, the first message of a dispatcher turn is written
 immediately. A second message wakes the writer, which sends everything that is queued by the next
 iteration of Trio's loop, in writes of up to 64 KiB. A single message thus needs no wakeup, and a
-burst of thousands costs two system calls.
+burst of thousands costs two system calls. Calls and replies are also written after every
+`PIPELINE_DEPTH` messages, so that the peer works on one batch while this node prepares the next.
 
 The reader polls briefly, once per iteration of Trio's loop, if that has recently paid off
 (`busy_polling`). Then it sleeps.
@@ -29,7 +30,7 @@ from meshrt.node.wire.busy_polling import Polling
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import ConnectionOwner, PeerInfo
 from meshrt.node.wire.framing import FrameReader, FrameWriter
-from meshrt.node.wire.messages import Message, ProtocolError
+from meshrt.node.wire.messages import Message, ProtocolError, Send
 from meshrt.node.wire.outbox import Outbox
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.tls import StreamBroken, TlsStream
@@ -38,6 +39,12 @@ from meshrt.process.core.scheduler import scheduler
 HIGH_WATER: Final = 1024 * 1024
 LOW_WATER: Final = 256 * 1024
 """The backpressure thresholds in queued bytes, excluding a message that is being fragmented."""
+
+PIPELINE_DEPTH: Final = 64
+"""The number of messages after which a burst is written without waiting for the writer.
+
+A `Send` does not count, because its sender does not wait for a reply.
+"""
 
 _WRITE_TIMEOUT: Final = 60.0
 _LINGER: Final = 5.0
@@ -82,6 +89,8 @@ class TlsConnection:
         self._running = False
         # The last dispatcher turn in which a message was written immediately.
         self._turn = -1
+        # The progress of the current burst towards `PIPELINE_DEPTH`.
+        self._burst = 0
         self._unknown_types: set[str] = set()
         self._scope = trio.CancelScope()
         self._write_scope = trio.CancelScope()
@@ -111,7 +120,13 @@ class TlsConnection:
             return
         self._writer.put(message, sender)
         if self._writer_parked:
+            self._burst = 0
             self._send_or_queue()
+        elif message.__class__ is not Send:
+            self._burst += 1
+            if self._burst == PIPELINE_DEPTH:
+                self._burst = 0
+                self.push()
 
     def _send_or_queue(self) -> None:
         """Write the first message of a dispatcher turn immediately, and batch any further ones.
@@ -131,6 +146,11 @@ class TlsConnection:
         """Write as much queued data as the socket accepts now, unless a write is in progress."""
         if self._running and not self._in_flight and self.queued_bytes:
             self._write_now()
+            self._wake_if_drained()
+
+    def _wake_if_drained(self) -> None:
+        if self._drain_waiters and self._writer.backlog <= LOW_WATER:
+            self._drain_waiters.unpark_all()
 
     def _write_now(self) -> None:
         # The writer task sends whatever the socket does not accept.
@@ -226,8 +246,7 @@ class TlsConnection:
                 self.last_sent = self._now()
             self._in_flight = 0
             self.sent_bytes += len(data)
-            if self._drain_waiters and self._writer.backlog <= LOW_WATER:
-                self._drain_waiters.unpark_all()
+            self._wake_if_drained()
             in_a_row += 1
             if in_a_row == _OPERATIONS_PER_CHECKPOINT:
                 in_a_row = 0
