@@ -176,12 +176,13 @@ def call(
     """
     node = program_node()
     seconds = node.cluster.settings.call_time if timeout is None else timeout
-    end = _now() + seconds
-    in_time = yield from _reach(me, node, where, seconds)
-    if not in_time:
-        return Err(TIMEOUT)
-    left = max(0.0, end - _now())
-    reply: CallReply = yield from node.call_function(me, where, function, args, left)
+    if node.cluster.sessions.find(where) is None:
+        end = _now() + seconds
+        in_time = yield from _reach(me, node, where, seconds)
+        if not in_time:
+            return Err(TIMEOUT)
+        seconds = max(0.0, end - _now())
+    reply: CallReply = yield from node.call_function(me, where, function, args, seconds)
     return Ok(reply.value) if reply.ok else Err(reply.text)
 
 

@@ -17,6 +17,7 @@ import os
 import secrets
 import time
 from collections.abc import Callable
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import trio
@@ -48,6 +49,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Atom
 
 if TYPE_CHECKING:
+    from meshrt.node.state.session import Session
     from meshrt.node.wire.ca_certificates import Contexts
     from meshrt.node.wire.connection import Connection, PeerInfo
     from meshrt.node.wire.dialling import DialFailed, Listener, TransportConfig
@@ -82,6 +84,7 @@ class Node:
         self._listener: Listener | None = None
         self._serving = trio.CancelScope()
         self._alarm = trio.CancelScope()
+        self.alarm_at = math.inf
         self.started_at = 0.0
         self._connections: set[Connection] = set()
         # The connections with control messages queued since the last `push`.
@@ -100,6 +103,9 @@ class Node:
         self.spawn = self._requests.spawn
         self.call_function = self._requests.call_function
         self.ask = self._requests.ask
+        self.resolve = self._requests.resolve
+        self.serve = partial(serve, self)
+        self.start_call = partial(start_call, self)
         self._actions: dict[type[do.Effect], Callable[[Any], None]] = {
             do.Transmit: self._transmit,
             do.Dial: self._dial_soon,
@@ -112,8 +118,7 @@ class Node:
             do.DropMonitor: lambda e: local(e.number).demonitor(e.ref, self.pid(e.watcher)),
             do.SignalDown: self._signal_down,
             do.StartProcess: lambda e: start_process(self, e),
-            do.StartCall: lambda e: start_call(self, e),
-            do.Resolve: self._requests.resolve,
+            do.Resolve: lambda e: self.resolve(e.key, e.value),
             do.SendStatus: lambda e: self._admin_server.send_status(e.connection, e.request),
             do.Report: lambda e: self.report(e.text),
         }
@@ -252,6 +257,7 @@ class Node:
         due = self.cluster.next_deadline(self.now)
         if due is None:
             due = math.inf
+        self.alarm_at = due
         if due != self._alarm.deadline:
             self._alarm.deadline = due
 
@@ -266,13 +272,17 @@ class Node:
         reason why the value cannot be sent.
         """
         if connection is None:
-            self.cluster.call_ended(None, reply)
+            self._answered(None, reply)
             return None
         try:
             connection.send(reply, number)
         except Exception as error:
             return unsendable_message(error)
         return None
+
+    def _answered(self, session: Session | None, reply: CallReply) -> None:
+        if self.cluster.calls.finish(session, reply.request):
+            self.resolve(reply.request, reply)
 
     def watch_exit(self, number: int) -> bool:
         """Arrange to notify the cluster when a local process exits. Return False if it already
@@ -343,10 +353,6 @@ class Node:
         """Deliver messages from a connection's reader task."""
         scheduler.hooks.in_turn(receive, self, connection, messages)
 
-    def serve(self, connection: Connection, request: Request) -> None:
-        """Deliver a remote call or cast to a local service."""
-        serve(self, connection, request)
-
     def push(self) -> None:
         """Write queued control messages now, as far as the sockets accept them."""
         while self._unpushed:
@@ -364,12 +370,9 @@ class Node:
             if message.request:
                 text = f"refused: unknown type {name} in an argument"
                 self.handle_call(connection, CallReply(message.request, False, None, text), 0)
-        elif isinstance(message, CallReply):
+        elif isinstance(message, CallReply) and (session := self.cluster.sessions.of(connection)):
             text = f"refused: unknown type {name} in the result"
-            failed = CallReply(message.request, False, None, text)
-            self.cluster.receive(connection, failed, self.now)
-            self.flush()
-            scheduler.wake()
+            self._answered(session, CallReply(message.request, False, None, text))
 
     def connection_lost(self, connection: Connection, reason: str) -> None:
         """Handle a closed connection. Its task calls this after delivering all messages."""
@@ -427,7 +430,7 @@ class Node:
             effect.connection.send(message)
         except Exception as error:
             text = unsendable_message(error)
-            if message.__class__ in (Spawn, Call, Request):
+            if message.__class__ is Spawn:
                 self._sender.fail(text)
             else:
                 # For example an exit reason that is not valid Unicode.

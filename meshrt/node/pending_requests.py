@@ -3,6 +3,9 @@
 Each request has a key, which the cluster resolves with the outcome. Requests that carry user values
 are subject to backpressure, like messages. The time spent waiting for buffer space counts towards
 the timeout.
+
+Calls are frequent, so they are sent directly, like messages. They execute no effects, and move the
+node's alarm only if they are due before it.
 """
 
 from __future__ import annotations
@@ -16,8 +19,10 @@ from weakref import WeakKeyDictionary
 
 import trio
 
+from meshrt.node.sending import unsendable_message
 from meshrt.node.state.calls import TIMEOUT
-from meshrt.node.wire.messages import CallReply
+from meshrt.node.state.effects import NOCONNECTION, NOPROC
+from meshrt.node.wire.messages import Call, CallReply, Request
 from meshrt.process.behaviours.service import timeout_message
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -26,15 +31,19 @@ from meshrt.values import Panic
 if TYPE_CHECKING:
     from meshrt.node.remote_pid import RemotePid
     from meshrt.node.state.cluster import Cluster
-    from meshrt.node.state.effects import Resolve
+    from meshrt.node.state.session import Session
     from meshrt.node.wire.connection import Connection
     from meshrt.node.wire.messages import PidTriple
 
 
 class Host(Protocol):
-    """The part of the node that requests use."""
+    """The part of the node that requests use. `alarm_at` is the time of the cluster's next tick."""
 
     cluster: Cluster
+    alarm_at: float
+
+    def start_call(self, connection: None, call: Call, /) -> None:
+        """Run a function for a local caller."""
 
     def watch_exit(self, number: int) -> bool:
         """Arrange to notify the cluster when a local process exits. Return False if it already
@@ -63,6 +72,7 @@ class Requests:
         self._spawned_at: WeakKeyDictionary[Connection, float] = WeakKeyDictionary()
         self._waiting: dict[int, tuple[Process, object]] = {}
         self._keys = count(1)
+        self._now = trio.lowlevel.current_clock().current_time
 
     def call(
         self, me: Process, begin: Callable[[int], object], timeout: float | None = None
@@ -145,18 +155,17 @@ class Requests:
     ) -> Generator[Any, Any, CallReply]:
         """Call a function on any node, including this one. `timeout` is in seconds."""
         cluster = self._host.cluster
-        end = trio.current_time() + timeout
+        end = self._now() + timeout
         session = cluster.sessions.find(node)
-        if session is not None and not self._host.wait_for_room(session.connection, timeout):
-            return CallReply(0, False, None, TIMEOUT)
-
-        def begin(key: int) -> None:
-            now = trio.current_time()
-            request = cluster.call(key, node, me.number, function, args, end - now, now)
-            self._send_request(request, cluster.withdraw_call)
-
-        reply: CallReply = yield from self.call(me, begin)
-        return reply
+        if session is not None and session.connection.full:
+            if not self._host.wait_for_room(session.connection, timeout):
+                return CallReply(0, False, None, TIMEOUT)
+            session = cluster.sessions.find(node)
+        if session is None and not (cluster.started and node == cluster.name):
+            return CallReply(0, False, None, NOCONNECTION.text)
+        name, arity, signature, result = function
+        call = Call(next(self._keys), me.number, name, arity, signature, result, args)
+        return (yield from self._exchange(me, session, call, end))
 
     def ask(
         self,
@@ -168,27 +177,59 @@ class Requests:
     ) -> Generator[Any, Any, tuple[Any, str | None]]:
         """Call a remote service. Return `(reply, None)` or `(None, reason)`."""
         cluster = self._host.cluster
-        timeout = inf if ms is None else max(ms, 0) / 1000
-        end = trio.current_time() + timeout
-        session = cluster.session_with(pid.triple)
-        if session is not None and not self._host.wait_for_room(session.connection, timeout):
-            return None, timeout_message(handler, ms or 0)
-
-        def begin(key: int) -> None:
-            now = trio.current_time()
-            request = cluster.ask(key, pid.triple, me.number, handler, args, end - now, now)
-            self._send_request(request, cluster.withdraw_call)
-
-        reply: CallReply = yield from self.call(me, begin)
+        timeout = inf if ms is None else ms / 1000 if ms > 0 else 0.0
+        end = self._now() + timeout
+        triple = pid.triple
+        session = cluster.session_with(triple)
+        if session is not None and session.connection.full:
+            if not self._host.wait_for_room(session.connection, timeout):
+                return None, timeout_message(handler, ms or 0)
+            session = cluster.session_with(triple)
+        if session is None:
+            return None, (NOPROC if triple.node == cluster.name else NOCONNECTION).text
+        service, name, types = handler
+        request = Request(
+            next(self._keys), me.number, triple.number, triple.creation, service, name, types, args
+        )
+        reply = yield from self._exchange(me, session, request, end)
         if reply.ok:
             return reply.value, None
         # A local timeout has request number 0. An error from the peer has the real number.
         timed_out = reply.request == 0 and reply.text == TIMEOUT
         return None, timeout_message(handler, ms or 0) if timed_out else reply.text
 
-    def resolve(self, effect: Resolve) -> None:
-        """Resume the process that waits for the key, if it is still waiting."""
-        waiting = self._waiting.pop(effect.key, None)
+    def _exchange(
+        self, me: Process, session: Session | None, message: Call | Request, end: float
+    ) -> Generator[Any, Any, CallReply]:
+        """Send a call, and suspend `me` until it is answered or fails, at the latest at `end`.
+
+        `session` is None for a function call to this node. Panics if the call cannot be serialized.
+        """
+        host, key = self._host, message.request
+        if session is not None:
+            try:
+                session.connection.send(message)
+            except Exception as error:
+                raise Panic(unsendable_message(error)) from None
+        host.cluster.calls.expect(key, session, end)
+        me.awaiting = key
+        self._waiting[key] = (me, key)
+        scheduler.operations += 1
+        try:
+            if session is None:
+                assert isinstance(message, Call)
+                host.start_call(None, message)
+            if end < host.alarm_at:
+                host.flush()
+            reply: CallReply = yield
+            return reply
+        finally:
+            scheduler.operations -= 1
+            self._waiting.pop(key, None)
+
+    def resolve(self, key: int, value: object) -> None:
+        """Resume the process that waits for `key` with `value`, if it is still waiting."""
+        waiting = self._waiting.get(key)
         if waiting is not None:
             process, token = waiting
-            process.answer(token, effect.value)
+            process.answer(token, value)

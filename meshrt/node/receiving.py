@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Protocol
 
-from meshrt.node.wire.messages import Message, Request, Send, SendMany
+from meshrt.node.wire.messages import Call, CallReply, Message, Request, Send, SendMany
 
 if TYPE_CHECKING:
     from meshrt.node.state.cluster import Cluster
@@ -43,6 +43,12 @@ class Host(Protocol):
     def serve(self, connection: Connection, request: Request) -> None:
         """Deliver a call or cast. Its target may be dead or may not be a service."""
 
+    def start_call(self, connection: Connection, call: Call, /) -> None:
+        """Run a function for the peer, and reply when it returns."""
+
+    def resolve(self, key: int, value: object, /) -> None:
+        """Resume the process that waits for `key` with `value`."""
+
     def push(self) -> None:
         """Write the queued control messages now."""
 
@@ -50,13 +56,14 @@ class Host(Protocol):
 def receive(host: Host, connection: Connection, messages: list[Message]) -> None:
     """Dispatch a batch of messages from `connection`, in order."""
     cluster = host.cluster
-    if cluster.sessions.of(connection) is None:
+    session = cluster.sessions.of(connection)
+    if session is None:
         return
     creation = cluster.creation
     find = host.find
     others = False
     for message in messages:
-        # Fast path: almost all messages are sends, which do not involve the state machine.
+        # Fast path: sends, calls and replies cause no effects and set no deadlines.
         if message.__class__ is SendMany:
             if message.creation == creation:
                 _deliver_many(message, find)
@@ -67,6 +74,11 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
                     process.send(message.message)
         elif message.__class__ is Request:
             host.serve(connection, message)
+        elif message.__class__ is CallReply:
+            if cluster.calls.finish(session, message.request):
+                host.resolve(message.request, message)
+        elif message.__class__ is Call:
+            host.start_call(connection, message)
         else:
             others = True
             cluster.receive(connection, message, host.now)

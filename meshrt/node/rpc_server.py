@@ -14,7 +14,7 @@ from types import GeneratorType
 from typing import TYPE_CHECKING, Any, Protocol
 
 from meshrt.node.remote_pid import text_to_wire
-from meshrt.node.state.effects import StartCall, StartProcess
+from meshrt.node.state.effects import StartProcess
 from meshrt.node.state.spawns import find_function
 from meshrt.node.wire.messages import Call, CallReply, PidTriple, Request
 from meshrt.process.behaviours.call_failure import CallFailed
@@ -38,9 +38,6 @@ class Host(Protocol):
 
     def pid(self, triple: PidTriple) -> Pid:
         """Convert a triple to a pid."""
-
-    def flush(self) -> None:
-        """Execute the cluster's pending effects."""
 
     def find(self, number: int, /) -> Process | None:
         """Return the live local process with this number, or None."""
@@ -73,16 +70,16 @@ def start_process(host: Host, effect: StartProcess) -> None:
     cluster.process_started(effect.connection, request, process.number, "")
 
 
-def start_call(host: Host, effect: StartCall) -> None:
-    """Run a function for a peer or for a local caller."""
-    call, connection = effect.call, effect.connection
+def start_call(host: Host, connection: Connection | None, call: Call) -> None:
+    """Run a function for a peer, or for a local caller if `connection` is None."""
     found = find_function(FUNCTIONS, call.name, call.arity, call.signature, call.result)
     if isinstance(found, str) or len(call.args) != call.arity:
         text = found if isinstance(found, str) else "wrong number of arguments"
         reject_call(host, connection, call, text)
         return
-    task = _CallTask(host, effect)
+    task = _CallTask(host, connection, call.request, 0)
     process = spawn(_perform, task, found, call.args)
+    task.number = process.number
     process.role = CallWorker(_caller(host, connection, call))
     process.at_exit(task.ended)
 
@@ -99,7 +96,6 @@ def reject_call(host: Host, connection: Connection | None, call: Call, text: str
     if connection is not None:
         host.report(f"call from {connection.peer.name} refused: {text}")
     host.handle_call(connection, CallReply(call.request, False, None, f"refused: {text}"), 0)
-    host.flush()
 
 
 def serve(host: Host, connection: Connection, request: Request) -> None:
@@ -108,8 +104,9 @@ def serve(host: Host, connection: Connection, request: Request) -> None:
     client = None
     if request.request:
         client = _Caller(host, connection, request.request, request.number)
-    why: str | None = NOPROC.text
-    if process is not None:
+    if process is None:
+        why: str | None = NOPROC.text
+    else:
         name = (request.service, request.handler, request.types)
         why = accept(process, name, request.args, client)
     if why is None:
@@ -127,13 +124,15 @@ class _Caller:
     The caller is at the other end of `connection`, or on this node if that is None.
     """
 
+    __slots__ = ("_connection", "_host", "_request", "number")
+
     def __init__(
         self, host: Host, connection: Connection | None, request: int, number: int
     ) -> None:
         self._host = host
         self._connection = connection
         self._request = request
-        self._number = number
+        self.number = number
 
     def wait_for_room(self) -> None:
         """Park the running process while the connection to the caller is full."""
@@ -144,45 +143,28 @@ class _Caller:
         """Reply with `value`, or with an error if it cannot be sent. Runs in the replying
         process.
         """
-        why = self._answer(CallReply(self._request, True, value, ""))
+        reply = CallReply(self._request, True, value, "")
+        why = self._host.handle_call(connection, reply, self.number)
         if why is not None:
             self.fail(f"refused: {why}")
 
     def fail(self, text: str) -> None:
         """Reply with the error `text`."""
-        self._answer(CallReply(self._request, False, None, text_to_wire(text)))
-
-    def _answer(self, reply: CallReply) -> str | None:
-        why = self._host.handle_call(self._connection, reply, self._number)
-        self._host.flush()
-        return why
+        reply = CallReply(self._request, False, None, text_to_wire(text))
+        self._host.handle_call(self._connection, reply, self.number)
 
 
-class _CallTask:
-    """One remote function call that runs on this node."""
+class _CallTask(_Caller):
+    """The caller of a function that runs on this node. `answered` is set after the reply."""
 
-    def __init__(self, host: Host, effect: StartCall) -> None:
-        self._host = host
-        self._effect = effect
-        self._answered = False
-
-    def returned(self, me: Process, value: object) -> None:
-        """Reply with the function's return value."""
-        caller = self._caller_of(me)
-        caller.wait_for_room()
-        caller.reply(value)
-        self._answered = True
+    answered = False
 
     def ended(self, process: Process) -> None:
         """Reply with an error if the process exited before the function returned."""
         reason = process.exit_reason
-        if not self._answered and reason is not None:
+        if not self.answered and reason is not None:
             word = "panic" if reason.kind == "error" else "exit"
-            self._caller_of(process).fail(f"{word}: {reason.text}")
-
-    def _caller_of(self, process: Process) -> _Caller:
-        effect = self._effect
-        return _Caller(self._host, effect.connection, effect.call.request, process.number)
+            self.fail(f"{word}: {reason.text}")
 
 
 @preemptible_in_callback
@@ -193,4 +175,5 @@ def _perform(
     if value.__class__ is GeneratorType:
         # The function may suspend.
         value = yield from value
-    task.returned(me, value)
+    task.reply(value)
+    task.answered = True

@@ -266,9 +266,11 @@ def call(
 
     Example: Node.call("shop@localhost:4370", half, 4) == Err("noconnection")
     """
-    from meshrt.node import api
+    # This form of import is several times faster than `from meshrt.node import api`.
+    import meshrt.node.api
 
-    return (yield from api.call(me, node, None, (name, arity, signature, result), args))
+    function = (name, arity, signature, result)
+    return (yield from meshrt.node.api.call(me, node, None, function, args))
 
 
 @mesh("Node.call_within", "(Int, String, F) -> Result<T, String>", suspends=True)
@@ -288,7 +290,7 @@ def call_within(
 
     Example: Node.call_within(500, "shop@localhost:4370", half, 4) == Err("noconnection")
     """
-    from meshrt.node import api
+    import meshrt.node.api
 
     function = (name, arity, signature, result)
-    return (yield from api.call(me, node, max(ms, 0) / 1000, function, args))
+    return (yield from meshrt.node.api.call(me, node, max(ms, 0) / 1000, function, args))

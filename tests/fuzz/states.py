@@ -18,7 +18,7 @@ from meshrt.node.state.settings import Settings
 from meshrt.node.wire.connection import Connection, PeerInfo
 from meshrt.node.wire.framing import FrameReader
 from meshrt.node.wire.messages import (
-    CallReply,
+    Call,
     HomeReply,
     Message,
     PidTriple,
@@ -36,7 +36,7 @@ from tests.fuzz.wellformed import CREATIONS, NODES, OWN, OWN_CREATION, TEXTS
 SETTINGS = Settings(ticktime=8.0)
 PEERS = [name for name in NODES if name != OWN]
 CRASH = WireReason("error", "crash")
-REPLIES = (SpawnReply, CallReply, HomeReply)
+REPLIES = (SpawnReply, HomeReply)
 MAX_DEADLINES = 3000
 
 
@@ -105,9 +105,15 @@ class World:
         return Mailbox() if number in self.alive else None
 
     def serve(self, connection: Connection, request: Request) -> None:
-        """Reply to a request, as if every process were a service."""
-        if request.request and not connection.closed:
-            self.cluster.call_ended(connection, CallReply(request.request, True, 1, ""))
+        return
+
+    def start_call(self, connection: Connection, call: Call) -> None:
+        return
+
+    def resolve(self, key: int, value: object) -> None:
+        if key not in self.open:
+            raise Broken(f"call {key} was resolved twice")
+        del self.open[key]
 
     def _do_one(self, effect: do.Effect) -> None:
         match effect:
@@ -120,10 +126,8 @@ class World:
                 self.dials.append(effect)
             case do.Close(connection=connection):
                 connection.close()
-            case do.Resolve(key=key):
-                if key not in self.open:
-                    raise Broken(f"call {key} was resolved twice")
-                del self.open[key]
+            case do.Resolve(key=key, value=value):
+                self.resolve(key, value)
             case do.AddMonitor(number=number):
                 if number not in self.alive:
                     raise Broken(f"a monitor was added for the exited process {number}")
@@ -132,8 +136,6 @@ class World:
                 if (spawn.requester.node, spawn.requester.creation) != (peer.name, peer.creation):
                     raise Broken("a process was spawned for a requester on another node")
                 self._start(effect)
-            case do.StartCall(connection=caller, call=call):
-                self.cluster.call_ended(caller, CallReply(call.request, True, 1, ""))
             case _:
                 pass
 
@@ -235,7 +237,7 @@ class World:
                     self.key(number), other.node, number, rng.random() < 0.5, function, (), now
                 )
             case 5:
-                cluster.call(self.key(), rng.choice(NODES), number, (*function, "()"), (), 3.0, now)
+                cluster.calls.expect(self.key(), None, now + 3.0)
             case 6:
                 cluster.links.link(number, other)
             case 7:
@@ -252,10 +254,8 @@ class World:
                 cluster.disconnect(rng.choice(PEERS), now)
             case 13 if self.connections:
                 cluster.request_status(rng.choice(self.connections), 1, now)
-            case 15:
-                cluster.ask(
-                    self.key(), other, number, ("Main.Store", "size", "() -> Int"), (), 3.0, now
-                )
+            case 15 if sessions := cluster.sessions.all():
+                cluster.calls.expect(self.key(), rng.choice(sessions), now + 3.0)
             case 14 if rng.random() < 0.1:
                 cluster.stop("stop", now)
                 cluster.start(OWN, OWN_CREATION, now)

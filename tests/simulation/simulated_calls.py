@@ -10,10 +10,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Literal
 
-from meshrt.node.state import effects as do
 from meshrt.node.state.session import Session
 from meshrt.node.wire.connection import Connection
-from meshrt.node.wire.messages import CallReply, WireReason
+from meshrt.node.wire.messages import Call, CallReply, WireReason
 from tests.simulation.simulated_process import Violation
 
 if TYPE_CHECKING:
@@ -65,14 +64,14 @@ class SimulatedCalls:
         def ended(reply: CallReply) -> None:
             self._check_outcome(at, call, session, began + timeout, reply)
 
-        node.call(
-            f"call at {at}",
-            lambda key: node.cluster.call(
-                key, at, number, ("f", 3, "()", "()"), (call, behaviour, delay), timeout, node.now
-            ),
-            ended,
-            number,
-        )
+        def begin(key: int) -> None:
+            if session is None and not (node.cluster.started and at == node.name):
+                node.resolve(key, CallReply(0, False, None, "noconnection"))
+                return
+            message = Call(key, number, "f", 3, "()", "()", (call, behaviour, delay))
+            node.send_call(session, message, began + timeout)
+
+        node.call(f"call at {at}", begin, ended, number)
 
     def _check_outcome(
         self, at: str, call: CallId, session: Session | None, end: float, reply: CallReply
@@ -94,15 +93,15 @@ class SimulatedCalls:
 
     # ----------------------------------------------------------------------- callee side
 
-    def start(self, effect: do.StartCall) -> None:
+    def start(self, connection: Connection | None, message: Call) -> None:
         """Start executing an incoming call."""
         node = self._node
-        call, behaviour, delay = effect.call.args
+        call, behaviour, delay = message.args
         if call in self._known:
             raise Violation(f"{node} executed the call {call} twice")
         self._known.add(call)
         process = node.spawn(trap=False)
-        self._running[process.number] = RunningCall(effect.connection, effect.call.request, call)
+        self._running[process.number] = RunningCall(connection, message.request, call)
         if behaviour != "stays":
             node.later(delay, lambda: self._finish(process.number, behaviour))
 
@@ -111,18 +110,20 @@ class SimulatedCalls:
         if running is None:
             return
         if behaviour == "returns":
-            self._answer(running, True, running.result, "")
+            self._answer(number, running, True, running.result, "")
         else:
-            self._answer(running, False, None, "panic: it fails")
+            self._answer(number, running, False, None, "panic: it fails")
         self._node.exit(number, _NORMAL)
 
     def process_exited(self, number: int, reason: WireReason) -> None:
         """Handle the exit of a local process, and fail the call that it was executing, if any."""
         running = self._running.pop(number, None)
         if running is not None:
-            self._answer(running, False, None, f"exit: {reason.text}")
+            self._answer(number, running, False, None, f"exit: {reason.text}")
 
-    def _answer(self, running: RunningCall, ok: bool, value: Any, text: str) -> None:
+    def _answer(self, number: int, running: RunningCall, ok: bool, value: Any, text: str) -> None:
         reply = CallReply(running.request, ok, value, text)
-        self._node.cluster.call_ended(running.connection, reply)
-        self._node.flush()
+        if running.connection is not None:
+            running.connection.send(reply, number)
+        elif self._node.cluster.calls.finish(None, reply.request):
+            self._node.resolve(reply.request, reply)

@@ -191,7 +191,7 @@ class SimulatedCluster:
             "locks": names._locks._holders,
             "lock queue entries": names._locks._queues,
             "spawn requests": cluster._spawns._requests,
-            "function calls": cluster._calls._calls,
+            "function calls": cluster.calls._calls,
             "broken connections": cluster._membership._breaks,
         }
         for what, items in left.items():

@@ -22,7 +22,7 @@ from meshrt.node.state.session import Outcome, Session
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.handshake import Established, Identity
-from meshrt.node.wire.messages import Message, PidTriple, Send, Spawn, WireReason
+from meshrt.node.wire.messages import Call, Message, PidTriple, Request, Send, Spawn, WireReason
 from meshrt.node.wire.terms import TermCodec
 from tests.simulation.simulated_calls import SimulatedCalls
 from tests.simulation.simulated_connection import SimulatedConnection
@@ -82,6 +82,7 @@ class SimulatedNode:
         self.calls = SimulatedCalls(self)
         self.services = SimulatedServices(self)
         self.serve = self.services.serve
+        self.start_call = self.calls.start
         self._source: SimulatedConnection | None = None
         self._actions: dict[type[do.Effect], Callable[[Any], None]] = {
             do.Transmit: lambda e: e.connection.send(e.message),
@@ -95,8 +96,7 @@ class SimulatedNode:
             do.DropMonitor: self._drop_monitor,
             do.SignalDown: self._signal_down,
             do.StartProcess: self._start_process,
-            do.StartCall: lambda e: self.calls.start(e),
-            do.Resolve: self._resolve,
+            do.Resolve: lambda e: self.resolve(e.key, e.value),
             do.Report: lambda e: self.reports.append(e.text),
         }
         self.cluster.start(name, creation, self.now)
@@ -212,6 +212,15 @@ class SimulatedNode:
         begin(self._keys)
         self.flush()
 
+    def send_call(self, session: Session | None, message: Call | Request, end: float) -> None:
+        """Send a call with the deadline `end`. `session` is None for a call to this node."""
+        self.cluster.calls.expect(message.request, session, end)
+        if session is not None:
+            session.connection.send(message)
+        else:
+            assert isinstance(message, Call)
+            self.start_call(None, message)
+
     def connect(self, name: str, then: Callable[[int], None] = lambda code: None) -> None:
         begin = lambda key: self.cluster.connect(name, key, self.now)  # noqa: E731
         self.call(f"connect {name}", begin, then)
@@ -323,15 +332,15 @@ class SimulatedNode:
             self.cluster.links.down(number, ref, watcher, reason)
         self.flush()
 
-    def _resolve(self, effect: do.Resolve) -> None:
-        if effect.key in self._resolved:
-            raise Violation(f"{self}: a call was resolved twice: {effect.value}")
-        self._resolved.add(effect.key)
-        if effect.key in self._calls:
-            what = self.open_calls.pop(effect.key)
-            self._log(f"{self}: {what} returned {effect.value}")
-            _, then = self._calls.pop(effect.key)
-            then(effect.value)
+    def resolve(self, key: int, value: object) -> None:
+        if key in self._resolved:
+            raise Violation(f"{self}: a call was resolved twice: {value}")
+        self._resolved.add(key)
+        if key in self._calls:
+            what = self.open_calls.pop(key)
+            self._log(f"{self}: {what} returned {value}")
+            _, then = self._calls.pop(key)
+            then(value)
 
     # ----------------------------------------------------------------------- connections
 

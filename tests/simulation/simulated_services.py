@@ -31,14 +31,19 @@ class SimulatedServices:
         session = node.cluster.session_with(pid)
         sent = 0 if session is None else node.sent(number, pid, session)
         end = node.now + timeout
-        node.call(
-            f"ask {pid}",
-            lambda key: node.cluster.ask(
-                key, pid, number, ("Main.Store", "size", "() -> Int"), (), timeout, node.now
-            ),
-            lambda reply: self._check_outcome(pid, session, sent, end, reply),
-            number,
-        )
+
+        def begin(key: int) -> None:
+            if session is None:
+                node.resolve(key, CallReply(0, False, None, "noconnection"))
+                return
+            handler = ("Main.Store", "size", "() -> Int")
+            request = Request(key, number, pid.number, pid.creation, *handler, ())
+            node.send_call(session, request, end)
+
+        def ended(reply: CallReply) -> None:
+            self._check_outcome(pid, session, sent, end, reply)
+
+        node.call(f"ask {pid}", begin, ended, number)
 
     def _check_outcome(
         self, pid: PidTriple, session: Session | None, sent: int, end: float, reply: CallReply

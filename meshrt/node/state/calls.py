@@ -11,31 +11,25 @@ the return value or one of these errors:
 
 A call fails when its session closes, and late replies are dropped. Remote service calls use the
 same reply message and follow the same rules.
+
+Like messages for processes, requests and replies do not travel as effects. The caller sends its
+request and records it with `expect`, and `meshrt.node.receiving` passes each reply to `finish`. The
+key of a call is also its request number on the wire.
 """
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from heapq import heapify, heappop, heappush
 from math import inf
-from typing import Any
 
-from meshrt.node.state.effects import NOCONNECTION, Emit, Resolve, StartCall, Transmit
+from meshrt.node.state.effects import NOCONNECTION, Emit, Resolve
 from meshrt.node.state.session import Session
-from meshrt.node.wire.messages import Call, CallReply, PidTriple, Request
+from meshrt.node.wire.messages import CallReply
 
 TIMEOUT = "timeout"
 
-# A deadline heap of up to this size is not rebuilt to remove finished calls.
+# The deadline heap is rebuilt when finished calls outnumber pending ones by more than this.
 _SMALL_HEAP = 64
-
-
-@dataclass(slots=True)
-class Waiting:
-    """A pending call, which resolves `key`. `session` is None for a call to this node."""
-
-    key: int
-    session: Session | None
 
 
 class CallRequests:
@@ -43,91 +37,49 @@ class CallRequests:
 
     def __init__(self, emit: Emit) -> None:
         self._emit = emit
-        self._calls: dict[int, Waiting] = {}
-        # A heap of (deadline, request number). Finished calls are removed lazily.
+        # The session of each pending call, by key. It is None for a call to this node.
+        self._calls: dict[int, Session | None] = {}
+        # A heap of (deadline, key). Finished calls are removed lazily.
         self._deadlines: list[tuple[float, int]] = []
-        self._count = 0
 
-    def start(
-        self,
-        key: int,
-        session: Session | None,
-        requester: int,
-        function: tuple[str, int, str, str],
-        args: tuple[Any, ...],
-        deadline: float,
-    ) -> int:
-        """Call `function` (name, arity, signature, result type) for the local process `requester`.
+    def expect(self, key: int, session: Session | None, deadline: float) -> None:
+        """Record a call on the open `session`, or on this node if that is None.
 
-        Returns the request number. `key` is later resolved with a `CallReply`.
+        `key` is positive and is never reused. Unless `finish` accepts a reply first, `key` is
+        resolved with a failed `CallReply` at `deadline`, which may be infinite, or when the session
+        closes.
         """
-        request = self._expect(key, session, deadline)
-        name, arity, signature, result = function
-        call = Call(request, requester, name, arity, signature, result, args)
-        if session is None:
-            self._emit(StartCall(None, call))
-        else:
-            self._emit(Transmit(session.connection, call))
-        return request
-
-    def ask(
-        self,
-        key: int,
-        session: Session,
-        requester: int,
-        service: PidTriple,
-        handler: tuple[str, str, str],
-        args: tuple[Any, ...],
-        deadline: float,
-    ) -> int:
-        """Call `handler` of the remote service `service` for the local process `requester`.
-
-        `handler` is (service name, handler name, signature). Returns the request number. `key` is
-        later resolved with a `CallReply`.
-        """
-        request = self._expect(key, session, deadline)
-        message = Request(request, requester, service.number, service.creation, *handler, args)
-        self._emit(Transmit(session.connection, message))
-        return request
-
-    def _expect(self, key: int, session: Session | None, deadline: float) -> int:
-        self._count += 1
-        self._calls[self._count] = Waiting(key, session)
-        deadlines = self._deadlines
+        calls, deadlines = self._calls, self._deadlines
+        calls[key] = session
         if deadline < inf:
-            heappush(deadlines, (deadline, self._count))
-        if len(deadlines) > _SMALL_HEAP and len(deadlines) > 2 * len(self._calls):
-            deadlines[:] = [entry for entry in deadlines if entry[1] in self._calls]
-            heapify(deadlines)
-        return self._count
+            heappush(deadlines, (deadline, key))
+            if len(deadlines) > _SMALL_HEAP + 2 * len(calls):
+                deadlines[:] = [entry for entry in deadlines if entry[1] in calls]
+                heapify(deadlines)
 
-    def withdraw(self, request: int) -> None:
-        """Discard a request that could not be sent."""
-        self._calls.pop(request, None)
+    def finish(self, session: Session | None, key: int) -> bool:
+        """Remove the call `key`, whose reply has arrived on `session`.
 
-    def answered(self, session: Session | None, reply: CallReply) -> None:
-        """Resolve the call that `reply` belongs to, if it is still pending."""
-        waiting = self._calls.get(reply.request)
-        if waiting is not None and waiting.session is session:
-            del self._calls[reply.request]
-            self._emit(Resolve(waiting.key, reply))
+        Returns False if no such call is pending on that session. The reply must then be dropped.
+        """
+        if self._calls.get(key, self) is not session:
+            return False
+        del self._calls[key]
+        return True
 
-    def fail(self, key: int, text: str) -> None:
-        """Resolve `key` with the error `text`."""
+    def _fail(self, key: int, text: str) -> None:
+        del self._calls[key]
         self._emit(Resolve(key, CallReply(0, False, None, text)))
 
     def session_closed(self, session: Session | None) -> None:
         """Fail all calls on `session` with `noconnection`. None selects the calls to this node."""
-        for request, waiting in list(self._calls.items()):
-            if waiting.session is session:
-                del self._calls[request]
-                self.fail(waiting.key, NOCONNECTION.text)
+        for key in [key for key, used in self._calls.items() if used is session]:
+            self._fail(key, NOCONNECTION.text)
 
     def tick(self, now: float) -> None:
         """Fail the calls that have timed out."""
         while (due := self.next_deadline()) is not None and due <= now:
-            _, request = heappop(self._deadlines)
-            self.fail(self._calls.pop(request).key, TIMEOUT)
+            self._fail(heappop(self._deadlines)[1], TIMEOUT)
 
     def next_deadline(self) -> float | None:
         """Return the time at which `tick` must next run, or None."""

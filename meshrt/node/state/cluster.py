@@ -2,7 +2,8 @@
 
 `Cluster` composes the other modules of this package. It performs no I/O and reads no clock. The
 time is an argument, in seconds on the connections' clock, and `take_effects` returns the resulting
-actions in order. Messages for processes bypass this class (see `meshrt.node.receiving`).
+actions in order. Messages for processes, calls and replies bypass this class (see
+`meshrt.node.receiving`).
 
 When a session closes, all observers see the same order of events. First, the peer and its global
 names disappear. Then exit signals and DOWN messages are delivered, and finally `(:nodedown, …)`.
@@ -16,13 +17,10 @@ from typing import TYPE_CHECKING, Any
 from meshrt.node.state.calls import CallRequests
 from meshrt.node.state.duplicate_nodes import DuplicateNodes
 from meshrt.node.state.effects import (
-    NOCONNECTION,
-    NOPROC,
     Close,
     Effect,
     Report,
     Resolve,
-    StartCall,
     StartProcess,
     Transmit,
 )
@@ -44,8 +42,6 @@ from meshrt.node.state.settings import Settings
 from meshrt.node.state.spawns import SpawnRequests
 from meshrt.node.state.status_requests import StatusRequests
 from meshrt.node.wire.messages import (
-    Call,
-    CallReply,
     Demonitor,
     Exit,
     Goodbye,
@@ -98,7 +94,7 @@ class Cluster:
         self._names.rename(NO_NODE, 0, 0.0)
         self.links = Links(emit, self)
         self._spawns = SpawnRequests(emit, settings.spawn_time)
-        self._calls = CallRequests(emit)
+        self.calls = CallRequests(emit)
         self._node_monitors = NodeMonitors(emit)
         self._status_requests = StatusRequests(emit)
         self._heartbeat_at: float | None = None
@@ -126,7 +122,7 @@ class Cluster:
         """Send `Goodbye` to all peers and stop the node."""
         for session in self.sessions.all():
             self._leave(session, reason, now, stops=True)
-        self._calls.session_closed(None)
+        self.calls.session_closed(None)
         self._membership.clear()
         self.sessions.clear()
         self.name, self.creation = NO_NODE, 0
@@ -237,10 +233,6 @@ class Cluster:
                     )
             case SpawnReply():
                 self._spawns.answered(session, message, now)
-            case Call():
-                self._emit(StartCall(connection, message))
-            case CallReply():
-                self._calls.answered(session, message)
             case _:
                 self._names.receive(session, message, now)
 
@@ -261,7 +253,7 @@ class Cluster:
         self._names.closed(session, now)
         self.links.session_closed(session)
         self._spawns.session_closed(session)
-        self._calls.session_closed(session)
+        self.calls.session_closed(session)
         self._status_requests.session_closed(session)
         if session.ready:
             self._node_monitors.down(session.name)
@@ -325,60 +317,6 @@ class Cluster:
         reply = SpawnReply(spawn.request, number is not None, number or 0, text)
         self._emit(Transmit(connection, reply))
 
-    def call(
-        self,
-        key: int,
-        node: str,
-        requester: int,
-        function: tuple[str, int, str, str],
-        args: tuple[Any, ...],
-        timeout: float,
-        now: float,
-    ) -> int | None:
-        """Call `function` (name, arity, signature, result type) on `node`, which may be this node.
-
-        `requester` is the calling local process. `key` is resolved with a `CallReply` within
-        `timeout` seconds. Returns the request number for `withdraw_call`, or None if the node is
-        not connected.
-        """
-        session = self.sessions.find(node)
-        if session is None and not (self.started and node == self.name):
-            self._calls.fail(key, NOCONNECTION.text)
-            return None
-        return self._calls.start(key, session, requester, function, args, now + timeout)
-
-    def ask(
-        self,
-        key: int,
-        service: PidTriple,
-        requester: int,
-        handler: tuple[str, str, str],
-        args: tuple[Any, ...],
-        timeout: float,
-        now: float,
-    ) -> int | None:
-        """Like `call`, but call `handler` of the remote service `service`.
-
-        `handler` is (service name, handler name, signature). `timeout` may be infinite.
-        """
-        session = self.session_with(service)
-        if session is None:
-            reason = NOPROC if service.node == self.name else NOCONNECTION
-            self._calls.fail(key, reason.text)
-            return None
-        return self._calls.ask(key, session, requester, service, handler, args, now + timeout)
-
-    def withdraw_call(self, request: int) -> None:
-        """Discard a call that could not be sent."""
-        self._calls.withdraw(request)
-
-    def call_ended(self, connection: Connection | None, reply: CallReply) -> None:
-        """Send the result of a `StartCall` effect to the caller."""
-        if connection is None:
-            self._calls.answered(None, reply)
-        else:
-            self._emit(Transmit(connection, reply))
-
     # ------------------------------------------------------- node monitors, global names
 
     def monitor_node(self, number: int, name: str) -> None:
@@ -437,7 +375,7 @@ class Cluster:
             self._leave(session, "partition", now)
         self._names.tick(now)
         self._spawns.tick(now)
-        self._calls.tick(now)
+        self.calls.tick(now)
         self._status_requests.tick(now)
         self._heartbeat_at = self._heartbeat.schedule(self.sessions.all(), now)
 
@@ -451,7 +389,7 @@ class Cluster:
             self._membership.next_deadline(),
             self._names.next_deadline(),
             self._spawns.next_deadline(),
-            self._calls.next_deadline(),
+            self.calls.next_deadline(),
             self._status_requests.next_deadline(),
         ]
         return min((time for time in times if time is not None), default=None)

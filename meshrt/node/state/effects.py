@@ -11,7 +11,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal
 
-from meshrt.node.wire.messages import Call, Message, PidTriple, Spawn, WireReason
+from meshrt.node.wire.messages import Message, PidTriple, Spawn, WireReason
 
 if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection
@@ -123,14 +123,6 @@ class StartProcess(Effect):
 
     connection: Connection
     spawn: Spawn
-
-
-@dataclass(frozen=True, slots=True)
-class StartCall(Effect):
-    """Run a function and then report `call_ended`. `connection` is None for a local caller."""
-
-    connection: Connection | None
-    call: Call
 
 
 @dataclass(frozen=True, slots=True)

@@ -162,12 +162,12 @@ def find_function(
     `functions` maps (name, arity) to (entry point, parameter types, result type) for each function
     that other nodes may start. The result type is compared only if `result` is given.
     """
-    wanted = _printed(name, signature, result or "")
     known = functions.get((name, arity))
+    if known is not None and known[1] == signature and result in (None, known[2]):
+        return known[0]
+    wanted = _printed(name, signature, result or "")
     if known is not None:
-        entry, own_signature, own_result = known
-        if own_signature == signature and result in (None, own_result):
-            return entry
+        _, own_signature, own_result = known
         own = _printed(name, own_signature, own_result if result is not None else "")
         return f"{wanted} does not match the remote signature {own}"
     others = sorted(

@@ -118,7 +118,10 @@ class _RemoteRequest(Request):
     limited = False
 
     def __init__(self, handler: Handler, arguments: tuple[Any, ...], client: Client) -> None:
-        super().__init__(handler, arguments, None)
+        # `Request.__init__` is inlined here for speed.
+        self.handler = handler
+        self.arguments = arguments
+        self.caller = self.failure = None
         self.client = client
 
     def answer(self, reply: object) -> None:
@@ -190,10 +193,11 @@ class Handler:
     """A call or cast handler of a service.
 
     The client function of a cast is `send`, and `requester` creates the client function of a call.
-    `types` is the formatted signature: the parameter types and the result type.
+    `types` is the formatted signature: the parameter types and the result type. `full_name` is the
+    service name, handler name and signature, which identify the handler across nodes.
     """
 
-    __slots__ = ("function", "name", "replies", "service", "suspends", "types")
+    __slots__ = ("full_name", "function", "name", "replies", "service", "suspends", "types")
 
     def __init__(
         self,
@@ -210,11 +214,7 @@ class Handler:
         self.types = types
         self.replies = replies
         self.suspends = suspends
-
-    @property
-    def full_name(self) -> tuple[str, str, str]:
-        """The service name, handler name and signature, which identify the handler across nodes."""
-        return self.service.name, self.name, self.types
+        self.full_name = (service.name, name, types)
 
     def send(self, pid: Pid, *arguments: Any) -> None:
         """Send a cast to `pid`. It is dropped if `pid` is not an instance of this service."""

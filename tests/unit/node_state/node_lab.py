@@ -11,7 +11,7 @@ from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.session import Rejection
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire.connection import Connection, PeerInfo
-from meshrt.node.wire.messages import Entry, Message, PidTriple, RegistrySync, Request
+from meshrt.node.wire.messages import Call, Entry, Message, PidTriple, RegistrySync, Request
 
 E = TypeVar("E", bound=do.Effect)
 M = TypeVar("M", bound=Message)
@@ -79,7 +79,7 @@ class Lab:
         self.cluster = Cluster(settings, self.alive.__contains__)
         self.cluster.start(NAME, CREATION, self.now)
         self.delivered: list[tuple[int, Any]] = []
-        self.served: list[tuple[Connection, Request]] = []
+        self.served: list[tuple[Connection, Request | Call]] = []
         self._keys = 0
 
     def own(self, number: int) -> PidTriple:
@@ -94,6 +94,13 @@ class Lab:
 
     def serve(self, connection: Connection, request: Request) -> None:
         self.served.append((connection, request))
+
+    def start_call(self, connection: Connection, call: Call) -> None:
+        self.served.append((connection, call))
+
+    def resolve(self, key: int, value: object) -> None:
+        """Queue the result like an effect, so that `results` returns it."""
+        self.cluster._emit(do.Resolve(key, value))
 
     # ------------------------------------------------------------------------- effects
 

@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Any
 
 import pytest
 import trio
+import trio.testing
 
 from meshrt.node.driver import Node
+from meshrt.node.remote_pid import RemotePid
 from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.messages import Message, Ping, Pong, Send
+from meshrt.node.wire.messages import CallReply, Message, PidTriple, Ping, Pong, Send
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.values import Panic
+from tests.unit.node_wire.frames import make_codec
 
 
 class Line:
@@ -69,6 +74,58 @@ def received(log: list[object], messages: list[Message]) -> None:
             nursery.cancel_scope.cancel()
 
     trio.run(main)
+
+
+HANDLER = ("Main.Till", "peek", "() -> Int")
+
+
+def with_peer(test: Callable[[Node, Any], None]) -> None:
+    """Run `test` with a node and its connection to the peer `a@h:1`."""
+
+    async def main() -> None:
+        async with trio.open_nursery() as nursery:
+            node = Node(nursery)
+            node.cluster.start("n@h:1", 5, trio.current_time())
+            line: Any = Line("a@h:1", [])
+            node.arrived(line)
+            test(node, line)
+            nursery.cancel_scope.cancel()
+
+    trio.run(main, clock=trio.testing.MockClock())
+
+
+def test_only_a_call_that_is_due_before_the_alarm_moves_it(
+    log: list[object], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(Process, "answer", lambda self, token, value: log.append(value))
+
+    def test(node: Node, line: Any) -> None:
+        flush, alarms = node.flush, []
+        monkeypatch.setattr(node, "flush", lambda: (flush(), alarms.append(node.alarm_at)))
+        pid = RemotePid(PidTriple("a@h:1", 7, 3), node)
+        for key, ms in enumerate((2000, 2000, None, 3000, 1000), start=1):
+            call = node.ask(Process(4, None), pid, HANDLER, (), ms)
+            next(call)
+            reply = CallReply(key, True, "answer", "")
+            node.messages_received(line, [reply])
+            assert log[-2] == reply
+            call.close()
+        assert alarms == [2.0, 1.0]
+
+    with_peer(test)
+
+
+def test_call_that_cannot_be_serialized_is_not_left_pending(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def test(node: Node, line: Any) -> None:
+        monkeypatch.setattr(line, "send", make_codec().encode)
+        me, pid = Process(4, None), RemotePid(PidTriple("a@h:1", 7, 3), node)
+        with pytest.raises(Panic, match="cannot send a function to another node"):
+            next(node.ask(me, pid, HANDLER, (print,), 1000))
+        assert (node.cluster.calls.next_deadline(), me.awaiting) == (None, None)
+
+    with_peer(test)
 
 
 def test_control_replies_are_flushed_before_processes_run(
