@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
@@ -10,7 +11,8 @@ from scripts.benchmarks.remote import __main__ as remote
 from scripts.benchmarks.remote.sides import SIDES, Failed, Resources, prepare, running
 from tests.support.free_ports import free_ports
 
-SIZES = {"round-trip": 3, "tuples": 5, "strings": 5, "large": 2, "register": 3}
+# These systems take seconds to start, so only some of their workloads run.
+SAMPLES = {"beam": ["service-256", "register"], "ray": ["service-256"]}
 
 
 @pytest.mark.slow
@@ -21,11 +23,10 @@ def test_rates_are_positive(name: str, tmp_path: Path) -> None:
         pytest.skip(f"{side.title} is not installed")
     resources = Resources(tmp_path, free_ports(5))
     prepare(resources)
-    with running(side.command(resources, "server")):
+    with running(side.command(resources, "server")) if side.has_server else nullcontext():
         for workload in remote.WORKLOADS:
-            # A BEAM node takes a second to start, so run only one of its workloads.
-            if workload not in side.unsupported and (name != "beam" or workload == "register"):
-                assert remote.measure(side, resources, workload, SIZES[workload]) > 0
+            if workload not in side.unsupported and workload in SAMPLES.get(name, [workload]):
+                assert remote.measure(side, resources, workload, 3) > 0
 
 
 @pytest.mark.slow

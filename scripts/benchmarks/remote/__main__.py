@@ -3,6 +3,9 @@
 Rates are per second of wall-clock time, because they depend on two OS processes, the kernel and
 timers. The compared systems alternate within a round. Each reported ratio is the median of the
 per-round ratios.
+
+Ray is not in the `bench` group, because it is large. To include it, install it in a virtual
+environment of its own and set MESH_BENCH_RAY_PYTHON to that environment's interpreter.
 """
 
 from __future__ import annotations
@@ -53,6 +56,10 @@ WORKLOADS = {
     "tuples": Workload("tuples/s one way, (Int, Int, String)", 300_000, 2.5, 500_000),
     "strings": Workload("strings/s one way, 8 bytes", 300_000, 2.5, 500_000),
     "large": Workload("messages/s of 1 MiB one way", 100),
+    "service-1": Workload("service calls/s, 1 caller", 5_000, 0.9),
+    "service-256": Workload("service calls/s, 256 callers", 100_000, 0.7),
+    "function-1": Workload("Node.call/s, 1 caller", 5_000, 0.9),
+    "function-256": Workload("Node.call/s, 256 callers", 50_000, 0.7),
     "register": Workload("global names registered/s, two nodes", 1_000),
 }
 JOIN = "join"
@@ -95,7 +102,8 @@ def compare(
                 ready = []
                 for side in sides:
                     try:
-                        stack.enter_context(running(side.command(resources, "server")))
+                        if side.has_server:
+                            stack.enter_context(running(side.command(resources, "server")))
                         ready.append(side)
                     except Failed as failure:
                         notes[f"{side.title} failed: {failure}"] = None
@@ -150,7 +158,7 @@ def main(arguments: list[str]) -> int:
     names = [*WORKLOADS, JOIN]
     parser = Parser(
         "remote",
-        "Compare messaging between two nodes over TLS with Trio streams, xoscar and the BEAM.",
+        "Compare two nodes over TLS with Trio streams, xoscar, Ray and the BEAM.",
         "small sizes",
     )
     parser.add_argument(

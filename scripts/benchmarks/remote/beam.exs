@@ -1,5 +1,11 @@
 # Two-node workloads on the BEAM. The arguments are `server` or `client SERVER WORKLOAD SIZE`.
 # The client prints the operation count and the elapsed seconds.
+defmodule Counter do
+  use GenServer
+  def init(total), do: {:ok, total}
+  def handle_call({:add, n}, _from, total), do: {:reply, total + n, total + n}
+end
+
 defmodule Bench do
   def echo do
     receive do
@@ -36,6 +42,34 @@ defmodule Bench do
   def texts(peer, text, left) do
     send(peer, text)
     texts(peer, text, left - 1)
+  end
+
+  def twice(n), do: 2 * n
+
+  def caller(_call, 0, boss), do: send(boss, :done)
+
+  def caller(call, left, boss) do
+    call.(left)
+    caller(call, left - 1, boss)
+  end
+
+  # Divides `count` calls among `callers` processes.
+  def calls(callers, count, call) do
+    timed(count, fn boss ->
+      collector = spawn(Bench, :sink, [callers, boss])
+
+      for n <- 0..(callers - 1),
+          do: spawn(Bench, :caller, [call, div(count + n, callers), collector])
+    end)
+  end
+
+  def run(server, "service-" <> callers, count) do
+    {:ok, counter} = :erpc.call(server, GenServer, :start, [Counter, 0])
+    calls(String.to_integer(callers), count, fn _ -> GenServer.call(counter, {:add, 1}) end)
+  end
+
+  def run(server, "function-" <> callers, count) do
+    calls(String.to_integer(callers), count, &:erpc.call(server, Bench, :twice, [&1], 10_000))
   end
 
   def run(server, "round-trip", count) do

@@ -41,6 +41,51 @@ actor strings(peer :: Pid, text :: String, left :: Int) do
   end
 end
 
+service Counter do
+  fn init() = 0
+
+  call Add(n :: Int) :: Int do |total|
+    (total + n, total + n)
+  end
+end
+
+fn start_counter() -> Pid = Counter.start()
+
+fn twice(n :: Int) -> Int = 2 * n
+
+actor service_caller(counter :: Pid, count :: Int, boss :: Pid) do
+  for _ in 0..count do
+    Counter.add(counter, 1)
+  end
+  send(boss, :done)
+end
+
+actor function_caller(peer :: String, count :: Int, boss :: Pid) do
+  for n in 0..count do
+    Node.call(peer, twice, n).unwrap()
+  end
+  send(boss, :done)
+end
+
+# Divides `count` calls among `callers` processes, each of which `start` spawns.
+fn calls(callers :: Int, count :: Int, boss :: Pid, start) -> Float do
+  let now = Probe.clock()
+  let collector = spawn(sink, callers, boss)
+  for n in 0..callers do
+    start((count + n) / callers, collector)
+  end
+  now
+end
+
+fn service_calls(peer :: String, callers :: Int, boss :: Pid, count :: Int) -> Float do
+  let counter = Node.call(peer, start_counter).unwrap()
+  calls(callers, count, boss, fn each, done -> spawn(service_caller, counter, each, done) end)
+end
+
+fn function_calls(peer :: String, callers :: Int, boss :: Pid, count :: Int) -> Float do
+  calls(callers, count, boss, fn each, done -> spawn(function_caller, peer, each, done) end)
+end
+
 fn register(pid :: Pid, left :: Int) do
   if left > 0 do
     Global.register("service ${left}", pid)
@@ -62,6 +107,10 @@ fn begin(workload :: String, peer :: String, boss :: Pid, count :: Int) -> Float
     "tuples" -> send_tuples(Node.spawn(peer, sink, count, boss), count)
     "strings" -> send_strings(Node.spawn(peer, sink, count, boss), "order:42", count)
     "large" -> send_strings(Node.spawn(peer, sink, count, boss), Probe.text(1048576), count)
+    "service-1" -> service_calls(peer, 1, boss, count)
+    "service-256" -> service_calls(peer, 256, boss, count)
+    "function-1" -> function_calls(peer, 1, boss, count)
+    "function-256" -> function_calls(peer, 256, boss, count)
     _ -> registrations(boss, count)
   end
 end

@@ -21,6 +21,8 @@ TIMEOUT = 300
 """The timeout for one measurement, in seconds. Only a hung process reaches it."""
 
 REGISTER = "register"
+CALLS = ("service-1", "service-256", "function-1", "function-256")
+MESSAGES = ("round-trip", "tuples", "strings", "large")
 
 
 class Failed(Exception):
@@ -49,12 +51,14 @@ class Side:
     """A system under test.
 
     `share` is its workload size as a fraction of Mesh's. It skips the workloads in `unsupported`.
+    Unless `has_server` is set, the client starts and stops the other OS processes itself.
     """
 
     name: str
     title: str
     share: float = 1.0
     unsupported: tuple[str, ...] = ()
+    has_server: bool = True
 
     def found(self) -> str | None:
         """Return the installed version, or None if the system is not installed."""
@@ -62,6 +66,8 @@ class Side:
             return ""
         if self.name == "beam":
             return PEERS["beam"].found()
+        if self.name == "ray":
+            return _ray_version()
         try:
             return version(self.name)
         except PackageNotFoundError:
@@ -73,6 +79,9 @@ class Side:
         """Return the command line for `role`, which is `server` or `client`."""
         if self.name == "beam":
             return _elixir(resources, role, workload, size)
+        if self.name == "ray":
+            script = [_ray_python(), "-m", "scripts.benchmarks.remote.ray_actors"]
+            return [*script, workload, str(size)]
         module = {"mesh": "mesh", "trio": "trio_tls", "xoscar": "xoscar_pools"}[self.name]
         command = [sys.executable, "-m", f"scripts.benchmarks.remote.{module}"]
         if self.name == "mesh":
@@ -90,11 +99,27 @@ SIDES = {
     side.name: side
     for side in (
         Side("mesh", "Mesh"),
-        Side("trio", "Trio TLS + msgpack", 0.1, (REGISTER,)),
-        Side("xoscar", "xoscar (no TLS)", 0.05, (REGISTER,)),
+        Side("trio", "Trio TLS + msgpack", 0.1, (REGISTER, *CALLS)),
+        Side("xoscar", "xoscar (no TLS)", 0.05, (REGISTER, *CALLS)),
+        Side("ray", "Ray (no TLS)", 0.05, (REGISTER, *MESSAGES), has_server=False),
         Side("beam", "BEAM over TLS"),
     )
 }
+
+
+def _ray_python() -> str:
+    return os.environ.get("MESH_BENCH_RAY_PYTHON", sys.executable)
+
+
+def _ray_version() -> str | None:
+    code = "from importlib.metadata import version; print(version('ray'))"
+    try:
+        done = subprocess.run(
+            [_ray_python(), "-c", code], capture_output=True, text=True, check=False
+        )
+    except OSError:
+        return None
+    return done.stdout.strip() or None
 
 
 def _elixir(resources: Resources, role: str, workload: str, size: int) -> list[str]:
