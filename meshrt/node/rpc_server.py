@@ -155,16 +155,16 @@ class _Caller:
 
 
 class _CallTask(_Caller):
-    """The caller of a function that runs on this node. `answered` is set after the reply."""
+    """The caller of a function that runs on this node."""
 
-    answered = False
+    __slots__ = ()
 
     def ended(self, process: Process) -> None:
-        """Reply with an error if the process exited before the function returned."""
+        """Reply with an error, because the process exited before the function returned."""
         reason = process.exit_reason
-        if not self.answered and reason is not None:
-            word = "panic" if reason.kind == "error" else "exit"
-            self.fail(f"{word}: {reason.text}")
+        assert reason is not None
+        word = "panic" if reason.kind == "error" else "exit"
+        self.fail(f"{word}: {reason.text}")
 
 
 @preemptible_in_callback
@@ -176,4 +176,4 @@ def _perform(
         # The function may suspend.
         value = yield from value
     task.reply(value)
-    task.answered = True
+    me.cancel_at_exit(task.ended)

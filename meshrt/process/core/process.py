@@ -570,6 +570,11 @@ class Process(Pid):
         else:
             self._callbacks.append(callback)
 
+    def cancel_at_exit(self, callback: Callable[[Process], object]) -> None:
+        """Cancel `at_exit(callback)`. The process must be alive."""
+        assert self._callbacks is not None
+        self._callbacks.remove(callback)
+
     def close(self) -> None:
         """Clean up after the process has exited with `exit_reason`, and notify other processes.
 
