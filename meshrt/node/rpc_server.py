@@ -144,7 +144,7 @@ class _Caller:
         process.
         """
         reply = CallReply(self._request, True, value, "")
-        why = self._host.handle_call(connection, reply, self.number)
+        why = self._host.handle_call(self._connection, reply, self.number)
         if why is not None:
             self.fail(f"refused: {why}")
 
@@ -175,5 +175,6 @@ def _perform(
     if value.__class__ is GeneratorType:
         # The function may suspend.
         value = yield from value
+    task.wait_for_room()
     task.reply(value)
     me.cancel_at_exit(task.ended)
