@@ -191,6 +191,16 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
             traits=_ORDERED | {"Comparison"},
         ),
         LibraryType(
+            "CallError",
+            tuple(
+                f"meshrt.values.call_error.{name}"
+                for name in (
+                    *("TimeoutVariant", "NoProcessVariant", "NoConnectionVariant"),
+                    *("OverloadedVariant", "Crashed"),
+                )
+            ),
+        ),
+        LibraryType(
             "Json",
             ("builtins.str",),
             traits=_ORDERED | _JSON | {"Concat", "JsonKey", "Data"},

@@ -43,6 +43,7 @@ LOCAL_MODULES = frozenset(
             "Repo",
             "Request",
             "Response",
+            "Service",
             "Sqlite",
             "Supervisor",
         ),

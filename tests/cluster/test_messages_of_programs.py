@@ -106,11 +106,15 @@ def test_remote_service_calls(run: Run) -> None:
     assert b.line() == "wrong service: service call failed: the process is not an instance of Other"
     assert b.line() == "fails: service call failed: no cover"
     assert b.line() == "dead: service call failed: noproc"
+    assert b.line() == "Err(NoProcess)"
+    assert b.line() == "Err(Crashed(noconnection))"
+    assert b.line() == "Err(Timeout)"
     assert b.line() == "1"
     assert b.line() == "true"
     assert b.line() == "ready"
     a.process.kill()
     assert b.line() == "lost: service call failed: noconnection"
+    assert b.line() == "Err(NoConnection)"
 
 
 def test_calls_and_replies_do_not_overtake_earlier_messages(run: Run) -> None:

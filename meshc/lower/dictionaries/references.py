@@ -244,6 +244,8 @@ def target(f: Lowerer, ref: Ref | PartialRef) -> ast.expr:
 
 def variant_value(f: Lowerer, ref: VariantRef) -> str:
     """Return the global name of a variant's class, or of its singleton if it has no payload."""
+    if ref.module is None and ref.type_name == "CallError":
+        return f.module.names.import_name("meshrt.values.call_error", ref.name)
     if ref.module is None:
         return f.runtime("meshrt.values", _BUILT_IN_CONSTANTS.get(ref.name, ref.name))
     return f.module.definition(ref.module, ("variant", ref.type_name, ref.name))

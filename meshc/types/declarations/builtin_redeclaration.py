@@ -13,8 +13,10 @@ from meshc.types.environment.declarations import BUILT_IN_SUMS
 
 def is_built_in(definition: tree.SumDef) -> bool:
     """Return whether `definition` redeclares a built-in sum type."""
-    built_in = BUILT_IN_SUMS.get(definition.name)
-    if built_in is None or len(definition.type_params) != len(built_in.variables):
+    if definition.name not in ("Option", "Result", "Ordering"):
+        return False
+    built_in = BUILT_IN_SUMS[definition.name]
+    if len(definition.type_params) != len(built_in.variables):
         return False
     wanted = [
         (name, tuple(built_in.variables.index(part) for part in variant.payload))

@@ -12,6 +12,7 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import DERIVABLE
 from meshc.types.declarations.annotations import (
@@ -200,6 +201,8 @@ def _declare_values(cx: Context) -> None:
     values = cx.values
     for sum_ in BUILT_IN_SUMS.values():
         values.update(sum_.variants)
+    for name in _bound_by_let(cx, BUILT_IN_SUMS["CallError"]):
+        del values[name]
     for module in cx.scope.visible:
         constructors = cx.world.others[module].constructors()
         values.update((info.ref.name, info) for info in constructors)
@@ -231,6 +234,19 @@ def _declare_values(cx: Context) -> None:
     for name, functions in own.functions.items():
         values[name] = functions
     declare_services(cx)
+
+
+def _bound_by_let(cx: Context, sum_: SumInfo) -> set[str]:
+    """Return the variant names of `sum_` that the module uses for variables.
+
+    `let Timeout = 5000` would otherwise be a pattern that matches the built-in variant.
+    """
+    names = {name for name in sum_.variants if name in cx.source.text}
+    return {
+        node.pattern.name
+        for node in (descendants(cx.scope.tree) if names else ())
+        if isinstance(node, tree.Let) and isinstance(node.pattern, tree.PName)
+    } & names
 
 
 def _imported(cx: Context, module: str, name: str) -> Value | None:

@@ -289,7 +289,11 @@ def _built_in_sums() -> dict[str, SumInfo]:
     ordering = SumInfo("Ordering", None, (), {}, nothing, True)
     for name in ("Less", "Equal", "Greater"):
         ordering.add(name, ())
-    return {"Option": option, "Result": result, "Ordering": ordering}
+    call_error = SumInfo("CallError", None, (), {}, nothing, True)
+    for name in ("Timeout", "NoProcess", "NoConnection", "Overloaded"):
+        call_error.add(name, ())
+    call_error.add("Crashed", (STRING,))
+    return {info.name: info for info in (option, result, ordering, call_error)}
 
 
 BUILT_IN_SUMS: dict[str, SumInfo] = _built_in_sums()

@@ -82,7 +82,7 @@ class GlobalRef:
 class VariantRef:
     """A variant of a sum type.
 
-    `module` is None for the built-in types Option, Result and Ordering. A variant with `arity` 0 is
+    `module` is None for the built-in types, such as Option and Result. A variant with `arity` 0 is
     a constant.
     """
 

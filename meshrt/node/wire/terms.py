@@ -52,6 +52,7 @@ from meshrt.calendar.civil import from_microseconds, in_range, to_microseconds
 from meshrt.calendar.precise_instant import PreciseInstant
 from meshrt.node.wire.messages import PidTriple, ProtocolError
 from meshrt.values import TYPES, Atom, Struct, Variant
+from meshrt.values import call_error as call_error  # Registers the type for decoding.
 from meshrt.values.adt import wire_name
 from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map

@@ -15,9 +15,14 @@ of the other failures. Any other reason, such as a signature mismatch, is classi
 
 from __future__ import annotations
 
-from typing import Final
+from collections.abc import Callable, Generator
+from typing import Any, Final
 
+from meshrt.process.core.process import Process
+from meshrt.process.core.suspending import call
+from meshrt.values import Err, Ok, Variant
 from meshrt.values.panic import Panic
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 OVERLOADED: Final = "overloaded"
 """The reason of a call that a full mailbox rejected."""
@@ -38,3 +43,14 @@ class CallFailed(Panic):
         self.kind = kind if kind in _KINDS else "exit"
         self.text = text if colon and kind in _KINDS else reason
         super().__init__(f"service call failed: {self.text}")
+
+
+@preemptible_in_callback
+def catch_failed_call(
+    me: Process, function: Callable[..., Any], error_of: Callable[[CallFailed], Variant]
+) -> Generator[Any, Any, Variant]:
+    """Return `Ok(function())`, or `Err(error_of(failure))` if a call in `function` fails."""
+    try:
+        return Ok((yield from call(me, function)))
+    except CallFailed as failure:
+        return Err(error_of(failure))

@@ -69,6 +69,7 @@ fn begin() do
   Node.start("server@127.0.0.1:0", "services")
   Global.register("bank", Bank.start("Ada"))
   Global.register("frail", Bank.start("Bo"))
+  Global.register("brittle", Bank.start("Cy"))
   Global.register("tree", spawn(Tree))
   println(Node.self())
 end
@@ -95,6 +96,9 @@ actor client(other :: String) do
   let frail = Global.whereis("frail")
   calls("fails", fn -> Bank.fail(frail, "no cover") end)
   calls("dead", fn -> Bank.pay(frail, 1) end)
+  println("${Service.attempt(fn -> Bank.pay(frail, 1) end)}")
+  println("${Service.attempt(fn -> Bank.fail(Global.whereis("brittle"), "noconnection") end)}")
+  println("${Service.attempt(fn -> Bank.wait(bank, 20, timeout: 0) end)}")
   let tree = Global.whereis("tree")
   println("${Supervisor.count(tree)}")
   println("${Process.alive(Supervisor.child(tree, "one"))}")
@@ -102,5 +106,6 @@ actor client(other :: String) do
     println("ready")
     Bank.wait(bank, 1000000)
   end)
+  println("${Service.attempt(fn -> Bank.pay(bank, 1) end)}")
   Node.stop()
 end

@@ -31,6 +31,7 @@ from meshrt.values import (
     inspect,
     order,
 )
+from meshrt.values.call_error import Crashed
 from meshrt.values.collections.iter import Iter
 from meshrt.values.decimal import decimal_of
 from meshrt.values.structs.bootstrap_status import BootstrapStatus
@@ -59,6 +60,7 @@ VALUES: dict[str, Any] = {
     "Regex": Regex("a", ""),
     "Atom": Atom("a"),
     "Ordering": LESS,
+    "CallError": Crashed("a"),
     "Json": "{}",
     "Bytes": b"a",
     "DateTime": 1,

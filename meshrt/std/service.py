@@ -1,0 +1,39 @@
+"""`Service`: operations that apply to every local or remote service."""
+
+from __future__ import annotations
+
+from meshrt.library import mesh
+from meshrt.process.behaviours.call_failure import CallFailed, catch_failed_call
+from meshrt.values import Variant
+from meshrt.values.call_error import Crashed, NoConnection, NoProcess, Overloaded, Timeout
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
+    from typing import Any
+
+    from meshrt.process import Process
+
+_ERRORS = {
+    "timeout": Timeout,
+    "noproc": NoProcess,
+    "noconnection": NoConnection,
+    "overloaded": Overloaded,
+}
+
+
+@mesh("Service.attempt", "(() -> T) -> Result<T, CallError>", suspends=True)
+def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
+    """Call a function, and return `Err` instead of panicking if a service call in it fails.
+
+    The function runs in the calling process and stops at the first failed call. The error is
+    `Timeout`, `NoProcess`, `NoConnection`, `Overloaded` or `Crashed(reason)`. Any other panic still
+    crashes the caller.
+
+    Example: Service.attempt(fn -> Supervisor.count(Process.whereis("none")) end) == Err(NoProcess)
+    """
+    return (yield from catch_failed_call(me, function, _call_error))
+
+
+def _call_error(failure: CallFailed) -> Variant:
+    return Crashed(failure.text) if failure.kind == "exit" else _ERRORS[failure.kind]
