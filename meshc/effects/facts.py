@@ -39,15 +39,16 @@ Unit = (
     | tree.FunctionDef
     | tree.Handler
     | tree.Messages
+    | tree.Terminate
     | tuple[str, str]
     | tuple[Literal["trait"], str, str]
 )
 """A body of code that has a single colour.
 
 A unit is (module, function, arity), (module, actor), a closure, a nested function (identified by
-its first clause), a service handler, a service's `receive`, or ("trait", key, method). The last
-form represents all functions that a call through a type parameter may reach. The client functions
-of a service have dotted names, and `Till.start` includes the initializer.
+its first clause), a service handler, a service's `receive` or `terminate`, or ("trait", key,
+method). The last form represents all functions that a call through a type parameter may reach. The
+client functions of a service have dotted names, and `Till.start` includes the initializer.
 """
 
 
@@ -178,6 +179,9 @@ class Collector:
             facts = self.facts(messages)
             facts.suspends = True
             self.visit_all(children(messages), facts, {})
+        terminate = service.definition.terminate
+        if terminate is not None:
+            self.visit(terminate.body, self.facts(terminate), {})
         self.program.uses_processes = True
 
     def facts(self, unit: Unit) -> Facts:

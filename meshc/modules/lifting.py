@@ -357,6 +357,12 @@ class _Lifter:
             inner.names.add(node.state)
         return self.changed(node, arms=self.each(node.arms, inner))
 
+    def terminate(self, node: tree.Terminate, frame: Frame) -> tree.Terminate:
+        inner = Frame(frame)
+        if node.state is not None:
+            inner.names.add(node.state)
+        return self.changed(node, body=self.visit(node.body, inner))
+
     def service(self, node: tree.ServiceDef, frame: Frame) -> tree.ServiceDef:
         inner = Frame(frame, barrier=True)
         return self.changed(
@@ -364,6 +370,7 @@ class _Lifter:
             functions=self.each(node.functions, inner),
             handlers=self.each(node.handlers, inner),
             messages=self.visit(node.messages, inner),
+            terminate=self.visit(node.terminate, inner),
         )
 
     def supervisor(self, node: tree.SupervisorDef, frame: Frame) -> tree.SupervisorDef:
@@ -618,6 +625,7 @@ _Lifter.rules = {
     tree.ImplDef: _Lifter.impl,
     tree.Handler: _Lifter.handler,
     tree.Messages: _Lifter.messages,
+    tree.Terminate: _Lifter.terminate,
     tree.Let: _Lifter.let,
     tree.For: _Lifter.for_,
     tree.TypeName: _Lifter.type_name,

@@ -171,6 +171,8 @@ class _Analysis:
                 found.append((definition.params, definition.terminate))
         for service in self.module.services:
             found += [(h.definition.params, h.definition.body) for h in service.handlers]
+            if service.definition.terminate is not None:
+                found.append(((), service.definition.terminate.body))
         return found
 
     def key(self, ref: object) -> Key | None:

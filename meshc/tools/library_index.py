@@ -62,7 +62,7 @@ SUMMARIES: Final = {
     "Request": "the request that an HTTP handler receives",
     "Response": "the response that HTTP middleware receives",
     "Result": "values or errors",
-    "Service": "handling failed service calls",
+    "Service": "stopping services and handling failed calls",
     "Set": "immutable sets, in insertion order",
     "Sql": "NULL, binary data and timestamps in SQL parameters and rows",
     "Sqlite": "SQLite connections",

@@ -7,9 +7,10 @@ A program stops in any of these cases:
   there are no holds. A started node is a hold.
 * It receives SIGINT or SIGTERM.
 
-During shutdown, servers first finish their in-flight requests. The remaining processes then receive
-`shutdown` and run their terminate clauses. Finally, messages queued for other nodes are flushed and
-Trio's nursery is cancelled.
+During shutdown, servers first finish their in-flight requests. Supervision trees and services with
+a `terminate` block then stop in order. The remaining processes receive `shutdown` and run their
+terminate clauses. Finally, messages queued for other nodes are flushed and Trio's nursery is
+cancelled.
 """
 
 from __future__ import annotations
@@ -28,12 +29,14 @@ import trio
 from trio.lowlevel import TrioToken, current_trio_token, reschedule
 
 from meshrt.crash_report import report
+from meshrt.process.behaviours.shutdown_order import shutdown_order
+from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.carrier import TERMINATE_SECONDS, assign_carrier
-from meshrt.process.core.process import PROCESSES, Process
+from meshrt.process.core.process import NULL_PID, PROCESSES, Process
 from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.run_state import clear_run_state
 from meshrt.process.core.scheduler import Hooks, scheduler
-from meshrt.process.core.spawning import restart_numbers, spawn
+from meshrt.process.core.spawning import STOP_DEADLINES, restart_numbers, spawn
 from meshrt.process.scheduling import async_stdio, preemption, thread_offload
 from meshrt.process.scheduling.dispatcher import dispatch, in_turn
 from meshrt.system.gc_tuning import set_collector
@@ -88,6 +91,7 @@ class _Program:
                     scheduler.main = self.process = spawn(self.main)
                     await self.ended.wait()
                     await _call_all(scheduler.last_hooks, _FINISHING_SECONDS)
+                    await _stop_in_order()
                     await self.end_processes()
                     await self.flush()
                     scheduler.nursery.cancel_scope.cancel()
@@ -99,6 +103,12 @@ class _Program:
             # Processes that have exited may still be sending exit signals in the background.
             if not PROCESSES and not scheduler.background:
                 self.empty.set()
+            return
+        if scheduler.stopping:
+            if not scheduler.held and scheduler.is_quiescent():
+                # These processes ignored the signal, and no message can arrive any more.
+                for process in [each for each in STOP_DEADLINES if each.waiting]:
+                    scheduler.nursery.start_soon(_interrupt, process)
             return
         main = self.process
         if main is None or main.exit_reason is None or main.alive:
@@ -152,6 +162,31 @@ class _Program:
     async def flush(self) -> None:
         """Run the `at_shutdown` hooks and flush printed output."""
         await _call_all([async_stdio.drained, *scheduler.shutdown_hooks], _FLUSH_SECONDS)
+
+
+async def _stop_in_order() -> None:
+    """Stop the supervision trees and services, unless `exit` has interrupted them already."""
+    scheduler.stopping = True
+    for group, ms in shutdown_order():
+        if scheduler.ending:
+            return
+        for process in group:
+            shut_down(process, NULL_PID, ms)
+        # Even a killed process may be unable to exit, for example in a Python call.
+        with trio.move_on_after(ms / 1000 + 1):
+            for process in group:
+                await _exit_of(process)
+
+
+async def _interrupt(process: Process) -> None:
+    # This is a task, because the dispatcher sleeps after `check` unless another task wakes it.
+    process.interrupt(PROGRAM_END)
+
+
+async def _exit_of(process: Process) -> None:
+    exited = trio.Event()
+    process.at_exit(lambda _process: exited.set())
+    await exited.wait()
 
 
 def _report_exit_signal(reason: Reason) -> None:

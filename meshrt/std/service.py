@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
-    from meshrt.process import Process
+    from meshrt.process import Pid, Process
 
 _ERRORS = {
     "timeout": Timeout,
@@ -37,3 +37,30 @@ def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, An
 
 def _call_error(failure: CallFailed) -> Variant:
     return Crashed(failure.text) if failure.kind == "exit" else _ERRORS[failure.kind]
+
+
+@mesh("Service.stop", "(Pid) -> ()", suspends=True)
+def stop(me: Process, service: Pid) -> Generator[Any, Any, None]:
+    """Stop a service after it has handled its queued requests, and wait until it has exited.
+
+    The service runs its `terminate` block and exits with the reason `normal`. Does nothing if the
+    process has already exited. Fails like a call if it is not a service or its node is unreachable.
+
+    Example: Service.stop(Process.whereis("none")) == ()
+    """
+    from meshrt.process.behaviours.stopping import stop_service
+
+    yield from stop_service(me, service, None)
+
+
+@mesh("Service.stop/2", "(Pid, Int) -> ()", suspends=True)
+def stop_within(me: Process, service: Pid, ms: int) -> Generator[Any, Any, None]:
+    """Stop a service, with a timeout in milliseconds.
+
+    On timeout it fails like a call. The service still stops when it reaches the request.
+
+    Example: Service.stop(Process.whereis("none"), 100) == ()
+    """
+    from meshrt.process.behaviours.stopping import stop_service
+
+    yield from stop_service(me, service, ms)

@@ -6,8 +6,11 @@ from __future__ import annotations
 class Panic(Exception):
     """A panic, which crashes the running process.
 
-    `message` is the text after `Mesh panic at FILE:LINE: `.
+    `message` is the text after `Mesh panic at FILE:LINE: `. `by_shutdown` is true if the cause
+    is that program shutdown has already stopped another process.
     """
+
+    by_shutdown = False
 
     def __init__(self, message: str) -> None:
         super().__init__(message)

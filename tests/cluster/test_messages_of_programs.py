@@ -111,6 +111,7 @@ def test_remote_service_calls(run: Run) -> None:
     assert b.line() == "Err(Timeout)"
     assert b.line() == "1"
     assert b.line() == "true"
+    assert [b.line(), b.line()] == ["Err(NoProcess)"] * 2
     assert b.line() == "ready"
     a.process.kill()
     assert b.line() == "lost: service call failed: noconnection"

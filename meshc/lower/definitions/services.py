@@ -53,6 +53,8 @@ def service(module: ModuleContext, definition: Service) -> Statements:
             arguments,
         )
     out.append(py.assign(names[("service", name)], made))
+    if definition.definition.terminate is not None:
+        out.extend(_terminate(module, name, definition.definition.terminate))
     out.extend(_client(module, name, handler) for handler in definition.handlers)
     out.append(_start(module, definition))
     py.back(before)
@@ -88,6 +90,21 @@ def _messages(module: ModuleContext, service_: str, node: tree.Messages) -> ast.
     result = py.function(name, py.arguments(["me", state, message]), body)
     py.back(before)
     return result
+
+
+def _terminate(module: ModuleContext, service_: str, node: tree.Terminate) -> Statements:
+    """Lower a service's `terminate` block to a function of the state, and register it."""
+    py, names = module.python, module.own.names
+    before = py.at(node.span)
+    span = node.state_span or node.span
+    state = tree.PName(span, node.state) if node.state is not None else tree.PWildcard(span)
+    clause = tree.Clause(node.span, (tree.Param(span, state, None),), None, node.body)
+    name = names[("terminate", service_)]
+    function = process_function(module, name, clause, node, void=True)
+    register = module.names.import_name("meshrt.process.behaviours.stopping", "set_terminate")
+    call = py.expression(py.call(register, [py.name(names[("service", service_)]), py.name(name)]))
+    py.back(before)
+    return [function, call]
 
 
 def _client(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt:

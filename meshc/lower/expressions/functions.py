@@ -104,11 +104,16 @@ def clauses_as(
 
 
 def process_function(
-    module: ModuleContext, name: str, clause: tree.Clause, unit: Unit
+    module: ModuleContext, name: str, clause: tree.Clause, unit: Unit, *, void: bool = False
 ) -> ast.FunctionDef:
-    """Lower a clause to a function that always takes the current process as its first parameter."""
+    """Lower a clause to a function that always takes the current process as its first parameter.
+
+    With `void`, the result is unused and a failed `?` crashes the process, as in an actor.
+    """
     f = Lowerer(module, Locals(module.names, None), unit, unit in module.effects.suspending)
     f.has_me = True
+    if void:
+        f.void, f.ending = True, PROCESS_ENDING
     return _define(f, name, [clause], None, name)
 
 

@@ -25,7 +25,7 @@ Key = tuple[str, ...] | tuple[str, str, int]
     ("from_json", name)            the decoder of a type that derives Json
     ("from_row", name)             the decoder of a type that derives Row
     ("table", trait, method)       a dispatch table
-    ("service", name), ("init", service), ("messages", service)
+    ("service", name), ("init", service), ("messages", service), ("terminate", service)
     ("handler", service, client), ("client", service, name)
 """
 
@@ -182,6 +182,8 @@ def _plan_service(service: Service, names: Globals, out: dict[Key, str]) -> None
         out[("init", name)] = names.claim(f"{own}_init")
     if service.definition.messages is not None:
         out[("messages", name)] = names.claim(f"{own}_on_message")
+    if service.definition.terminate is not None:
+        out[("terminate", name)] = names.claim(f"{own}_terminate")
     out[("client", name, "start")] = names.claim(f"{own}_start")
     for handler in service.handlers:
         client = handler.client.name

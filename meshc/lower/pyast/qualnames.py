@@ -53,6 +53,8 @@ def _titles(module: TypedModule) -> dict[str, str]:
                 title = f"{service}.init"
             case ("messages", service):
                 title = f"{service}.receive"
+            case ("terminate", service):
+                title = f"{service}.terminate"
             case ("handler", str(service), str(client)):
                 title = f"{service}.{handlers[service, client]}"
             case _:

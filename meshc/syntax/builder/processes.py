@@ -21,6 +21,7 @@ from meshc.syntax.tree import (
     Name,
     ServiceDef,
     SupervisorDef,
+    Terminate,
 )
 
 _NL = CODE["NL"]
@@ -79,6 +80,8 @@ def _service(cx: TreeBuilder, n: Node) -> ServiceDef:
     _, name, _, lines, _ = n.children
     messages = [line for line in lines.children if line.expr.name == "messages"]
     _at_most_one(cx, messages, "a service can have only one `receive`")
+    terminates = [line for line in lines.children if line.expr.name == "service_terminate"]
+    _at_most_one(cx, terminates, "a service can have only one `terminate`")
     return ServiceDef(
         cx.span(n),
         cx.word(name.start),
@@ -86,6 +89,7 @@ def _service(cx: TreeBuilder, n: Node) -> ServiceDef:
         tuple(cx.walk(line) for line in lines.children if line.expr.name == "fn_def"),
         tuple(_handler(cx, line) for line in lines.children if line.expr.name == "handler"),
         _messages(cx, messages[0]) if messages else None,
+        _terminate(cx, terminates[0]) if terminates else None,
         doc_comment(cx, n),
     )
 
@@ -104,6 +108,17 @@ def _messages(cx: TreeBuilder, n: Node) -> Messages:
         cx.word(bound) if bound is not None else None,
         cx.token_span(bound) if bound is not None else None,
         build_arms(cx, arms),
+    )
+
+
+def _terminate(cx: TreeBuilder, n: Node) -> Terminate:
+    _, _, state, body, _ = n.children
+    bound = state.start + 1 if state.children else None
+    return Terminate(
+        cx.span(n),
+        cx.word(bound) if bound is not None else None,
+        cx.token_span(bound) if bound is not None else None,
+        build_block(cx, body),
     )
 
 

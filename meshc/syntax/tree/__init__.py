@@ -39,6 +39,7 @@ from meshc.syntax.tree.definitions import (
     StructField,
     SumDef,
     SupervisorDef,
+    Terminate,
     TestBlock,
     Variant,
 )
@@ -185,6 +186,7 @@ __all__ = [
     "StructUpdate",
     "SumDef",
     "SupervisorDef",
+    "Terminate",
     "TestBlock",
     "Try",
     "Tuple",

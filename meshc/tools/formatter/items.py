@@ -151,6 +151,11 @@ def _handler(cx: Formatter, n: Node) -> Part:
     return _definition(cx, n, "__.___")
 
 
+@rule("service_terminate")
+def _service_terminate(cx: Formatter, n: Node) -> Part:
+    return _definition(cx, n, "___")
+
+
 @rule("messages")
 def _messages(cx: Formatter, n: Node) -> Part:
     return _definition(cx, n, "___", never, more=1)

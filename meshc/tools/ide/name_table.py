@@ -284,8 +284,13 @@ class _Walk:
             inner = dict(scope)
             self.state(node.messages, inner)
             self.each(node.messages.arms, inner)
+        if node.terminate is not None:
+            inner = dict(scope)
+            self.state(node.terminate, inner)
+            self.scopes.append((node.terminate.span, inner))
+            self.visit(node.terminate.body, inner)
 
-    def state(self, node: tree.Handler | tree.Messages, scope: Scope) -> None:
+    def state(self, node: tree.Handler | tree.Messages | tree.Terminate, scope: Scope) -> None:
         if node.state is not None and node.state_span is not None:
             self.bind(node.state, node.state_span, scope, "parameter", node)
 

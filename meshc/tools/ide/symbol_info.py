@@ -82,7 +82,8 @@ def type_of_node(analysis: Analysis, node: tree.Node | None) -> Type | Scheme | 
 def _type_at(analysis: Analysis, name: Occurrence) -> str:
     """Return the type of a local name. If its binding has no recorded type, take it from a use."""
     found = type_of_node(analysis, name.node)
-    if found is None or isinstance(name.node, tree.For | tree.Handler | tree.Messages):
+    untyped = tree.For | tree.Handler | tree.Messages | tree.Terminate
+    if found is None or isinstance(name.node, untyped):
         uses = (
             n for n in analysis.names.occurrences if n.symbol == name.symbol and n.role == "use"
         )

@@ -31,6 +31,7 @@ from meshc.types.expressions.functions import (
 )
 from meshc.types.expressions.patterns import check_pattern
 from meshc.types.expressions.try_operator import settle_exits
+from meshc.types.expressions.unused_values import UNUSED
 from meshc.types.resolution.sendable import holds_python_objects
 from meshc.types.terms.term import (
     ERROR,
@@ -109,6 +110,8 @@ class ServiceChecking:
                 self._handler(cx, client, client.handler, self._frames[name], self._results[name])
         if service.definition.messages is not None:
             self._messages(cx, service.definition.messages)
+        if service.definition.terminate is not None:
+            self._terminate(cx, service.definition.terminate)
 
     def _handler(
         self, cx: Context, client: ClientInfo, handler: tree.Handler, frame: Frame, reply: Type
@@ -154,6 +157,17 @@ class ServiceChecking:
             helps = ["each arm of a service's `receive` must return the new state"]
             label = "this has type {found}"
             cx.mismatch(failure, self.state, found, span, label, self._state_label(), helps)
+        settle_exits(cx, frame)
+
+    def _terminate(self, cx: Context, terminate: tree.Terminate) -> None:
+        # As in an actor, the value is unused and a failed `?` is a crash.
+        frame = self._frame(cx)
+        frame.kind = "actor"
+        env = Env(None, frame)
+        if terminate.state is not None:
+            env.names[terminate.state] = self.state
+        infer_block(cx, env, terminate.body, UNUSED)
+        cx.discarded.append(terminate.body)
         settle_exits(cx, frame)
 
     def _state_label(self) -> list[Label]:

@@ -104,6 +104,9 @@ class _Mentions:
             local |= {node.state}
         self._inside(node, local)
 
+    def _terminate(self, node: tree.Terminate, local: frozenset[str]) -> None:
+        self._inside(node, local if node.state is None else local | {node.state})
+
     def _inside(self, node: tree.Node, local: frozenset[str]) -> None:
         self._stack.extend((child, local) for child in children(node))
 
@@ -120,6 +123,7 @@ _RULES: dict[type, Any] = {
     tree.ActorDef: _Mentions._with_params,
     tree.SupervisorDef: _Mentions._with_params,
     tree.Handler: _Mentions._with_params,
+    tree.Terminate: _Mentions._terminate,
 }
 
 

@@ -7,6 +7,8 @@ service_receive  services that also receive ordinary messages
 supervisor       the supervisor process
 restart_policy   restart strategies and restart intensity, without processes
 bounded_mailbox  mailbox limits, and the rejection of messages and calls
+stopping         `Service.stop`, `terminate` blocks and shutdown timeouts
+shutdown_order   the order in which trees and services stop at the end of the program
 job              jobs and their results
 call_worker      the role of a process that runs one call for another process
 """

@@ -19,6 +19,7 @@ from collections.abc import Callable, Generator
 from typing import Any, Final
 
 from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.panic import Panic
@@ -42,6 +43,7 @@ class CallFailed(Panic):
         kind, colon, text = reason.partition(": ")
         self.kind = kind if kind in _KINDS else "exit"
         self.text = text if colon and kind in _KINDS else reason
+        self.by_shutdown = scheduler.stopping and self.text in ("noproc", "shutdown")
         super().__init__(f"service call failed: {self.text}")
 
 

@@ -37,7 +37,7 @@ from typing import Any, ClassVar, Final, Protocol
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import FAST_SEND, Process
-from meshrt.process.core.reason import NOPROC, Reason
+from meshrt.process.core.reason import NOPROC, NORMAL, ExitSignal, Reason
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import ready, scheduler
 from meshrt.process.core.spawning import spawn
@@ -48,6 +48,9 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 
 CALL_TIMEOUT: Final = 5000
 """The default timeout of a call, in milliseconds."""
+
+STOP: Final = ("Service", "stop", "")
+"""The full name of the handler behind `Service.stop`. Its key in `handlers` is `Service`."""
 
 _SWEEP_INTERVAL: Final = 0.5
 _SWEEPS: Final = 1 + int(CALL_TIMEOUT / 1000 / _SWEEP_INTERVAL)
@@ -185,8 +188,16 @@ class Server:
         assert reason is not None
         process.role = None
         requests, self.handed, self.requests = self.unanswered, None, set()
+        # Only a stop request causes a normal exit, so none of these calls has been handled.
+        failure = NOPROC.text if reason is NORMAL else f"exit: {reason.text}"
         for request in requests:
-            request.fail(f"exit: {reason.text}")
+            request.fail(failure)
+
+    def initialized(self, process: Process) -> None:
+        """Install the service's `terminate` block, now that there is a state to pass to it."""
+        terminate = self.service.terminate
+        if terminate is not None:
+            process.on_terminate = lambda: terminate(process, self)
 
 
 class Handler:
@@ -377,7 +388,7 @@ class Service:
     and returns the new state. If `other` is None, such messages are dropped.
     """
 
-    __slots__ = ("handlers", "name", "other")
+    __slots__ = ("handlers", "name", "other", "terminate")
 
     # Whether the default timeout applies to calls of this service.
     limited: ClassVar[bool] = True
@@ -387,7 +398,8 @@ class Service:
     ) -> None:
         self.name = name
         self.other = other
-        self.handlers: dict[str, Handler] = {}
+        self.terminate: Callable[[Process, Server], Any] | None = None
+        self.handlers = {STOP[0]: Handler(self, STOP[1], _stop, STOP[2], True, True)}
 
     def call(
         self,
@@ -424,7 +436,12 @@ class Service:
         process = spawn(serve, server)
         process.role = server
         process.at_exit(server.ended)
+        server.initialized(process)
         return process
+
+    def before_stop(self, me: Process, state: Any) -> Generator[Any, Any, None]:
+        """Prepare the instance `me` to exit because of `Service.stop`."""
+        yield from ()
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
         """Convert an exit signal that an instance of this service has trapped to a message."""
@@ -483,6 +500,12 @@ def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
             server.state = result
 
 
+def _stop(me: Process, state: object) -> Generator[Any, Any, None]:
+    assert isinstance(me.role, Server)
+    yield from me.role.service.before_stop(me, state)
+    raise ExitSignal(NORMAL)
+
+
 def _failed(reason: str) -> Panic:
     return CallFailed(reason)
 
@@ -491,6 +514,8 @@ def _not_served(process: Process, service: str) -> str:
     """Return the reason why `process` cannot handle a request for `service`."""
     if not process.alive:
         return NOPROC.text
+    if service == STOP[0]:
+        return "noproc: the process is not a service"
     return f"noproc: the process is not an instance of {_shown(service)}"
 
 
@@ -576,6 +601,8 @@ def accept(
     """
     service, what, types = name
     server = process.role
+    if name == STOP and isinstance(server, Server):
+        service, what = server.service.name, STOP[0]
     if not isinstance(server, Server) or server.service.name != service:
         return _not_served(process, service)
     handler = server.service.handlers.get(what)

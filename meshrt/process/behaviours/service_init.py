@@ -82,5 +82,6 @@ def _begin(
         # The starter re-raises the exception, so any crash report comes from the starter.
         start.over(failure)
         raise ExitSignal(error(message_of(failure))) from None
+    server.initialized(me)
     start.over(None)
     yield from serve(me, server)

@@ -27,6 +27,7 @@ from meshrt.crash_report import report
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.restart_policy import Child, Plan, RestartIntensity, Supervision
 from meshrt.process.behaviours.service import Server, Service, serve
+from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.mailbox import Signal
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process
@@ -62,6 +63,9 @@ class _Supervisors(Service):
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
         return _Exit(sender, reason, linked)
+
+    def before_stop(self, me: Process, state: SupervisorState) -> Generator[Any, Any, None]:
+        yield from _stop(me, state, state.supervision.running())
 
 
 class _NotStarted(Reason):
@@ -326,38 +330,28 @@ def _taken(me: Process, state: SupervisorState, pid: Pid) -> str | None:
 def _stop(
     me: Process, state: SupervisorState, children: Iterable[Child]
 ) -> Generator[Any, Any, None]:
+    """Stop `children` one after the other. Dynamic children have no order, and stop together."""
+    stopping: list[Process] = []
     for child in children:
         pid = child.pid
         state.supervision.stopped(child)
-        if pid is None:
-            continue
-        if pid.__class__ is not Process:
+        if isinstance(pid, Process):
+            shut_down(pid, me, child.shutdown)
+            stopping.append(pid)
+        elif pid is not None:
             me.unlink(pid)
             pid.exit(me, SHUTDOWN, linked=False)
-            continue
-        assert isinstance(pid, Process)
-        if child.shutdown is None or not (yield from _ends(me, pid, SHUTDOWN, child.shutdown)):
-            yield from _ends(me, pid, KILLED, None)
+        if stopping and state.supervision.template is None:
+            yield from _await_exit(me, stopping.pop())
+    for process in stopping:
+        yield from _await_exit(me, process)
 
 
-def _ends(me: Process, pid: Process, reason: Reason, ms: int | None) -> Generator[Any, Any, bool]:
-    """Send an exit signal and wait for `pid` to exit. Return False after `ms` milliseconds."""
-    if not pid.alive:
-        return True
-    token = object()
-    pid.exit(me, reason, linked=False)
-    pid.at_exit(lambda _process: me.answer(token, True))
-    timer = None
-    if ms is not None:
-        due = monotonic() + ms / 1000
-        timer = scheduler.timers.start(due, lambda _timer: me.answer(token, False), awaited=True)
-    me.awaiting = token
-    try:
-        ended: bool = yield
-    finally:
-        if timer is not None:
-            scheduler.timers.cancel(timer)
-    return ended
+def _await_exit(me: Process, process: Process) -> Generator[Any, Any, None]:
+    if process.alive:
+        token = me.awaiting = object()
+        process.at_exit(lambda _process: me.answer(token, None))
+        yield
 
 
 def _escalate(state: SupervisorState, reason: Reason) -> None:

@@ -39,6 +39,8 @@ from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.reason import KILLED, NORMAL, PROGRAM_END, ExitSignal, error
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import ready, scheduler
+from meshrt.process.core.spawning import STOP_DEADLINES
+from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
@@ -138,6 +140,11 @@ class Carrier:
                     # The user quit the debugger in this process.
                     scheduler.hooks.stop(SystemExit(1))
                     reason = PROGRAM_END
+                elif (
+                    isinstance(failure, Panic) and failure.by_shutdown and not process.on_terminate
+                ):
+                    # The process was about to be stopped too, and has no state to save.
+                    reason = PROGRAM_END
                 else:
                     reason = error(_reported(failure, process))
             # Drop references to the old process's data before the carrier is pooled.
@@ -182,11 +189,13 @@ def _reported(failure: Exception, process: Process) -> str:
 
 
 def terminate(process: Process) -> Generator[Any, Any, None]:
-    """Run the terminate clause of `process`, and kill it after `TERMINATE_SECONDS`."""
+    """Run the terminate clause of `process`, and kill it after `TERMINATE_SECONDS`.
+
+    A longer shutdown timeout of its supervisor takes precedence.
+    """
     process.pending = None
-    limit = scheduler.timers.start(
-        monotonic() + TERMINATE_SECONDS, lambda _timer: process.interrupt(KILLED)
-    )
+    due = max(monotonic() + TERMINATE_SECONDS, STOP_DEADLINES.get(process, 0.0))
+    limit = scheduler.timers.start(due, lambda _timer: process.interrupt(KILLED))
     try:
         assert process.on_terminate is not None
         result = process.on_terminate()

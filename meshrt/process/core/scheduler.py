@@ -124,6 +124,7 @@ class Scheduler:
         starting: The number of processes whose Trio task has not started yet.
         operations: The number of pending Trio operations of processes.
         at_breakpoint: The number of processes at a breakpoint.
+        stopping: Whether the program has started to stop its supervision trees and services.
         thread: The identifier of the thread that runs processes.
         token: The token of Trio's loop while it runs.
         hooks: The operations that `lifecycle` provides.
@@ -148,6 +149,7 @@ class Scheduler:
         "running",
         "sockets",
         "starting",
+        "stopping",
         "thread",
         "timers",
         "token",
@@ -186,7 +188,7 @@ class Scheduler:
         self.starting = 0
         self.at_breakpoint = 0
         self.operations = 0
-        self.ending = False
+        self.stopping = self.ending = False
         self._holds: dict[str, int] = {}
         self._last_hooks: list[Callable[[], Awaitable[object]]] = []
         self._shutdown_hooks: list[Callable[[], Awaitable[object]]] = []
@@ -247,7 +249,8 @@ class Scheduler:
 
     def needs_trio(self) -> bool:
         """Return whether a process may be waiting for an event from Trio's loop."""
-        return bool(self.starting or self.operations or self._holds or self.sockets or self.ending)
+        waits = self.starting or self.operations or self._holds or self.sockets
+        return bool(waits or self.stopping or self.ending)
 
     def add_wait_check(self, check: Callable[[], bool]) -> None:
         """Register a check for timed waits that have no timer of their own.

@@ -22,6 +22,9 @@ FUNCTIONS: Final[dict[tuple[str, int], tuple[Callable[..., Any], str, str]]] = {
 # function returns, this is the only record of them.
 STARTED: Final[dict[Process, list[Process]]] = per_run({})
 
+# For each process that is being shut down, the monotonic time at which it is killed.
+STOP_DEADLINES: Final[dict[Process, float]] = per_run({})
+
 
 _numbers = count(1)
 _new = object.__new__

@@ -70,6 +70,7 @@ fn begin() do
   Global.register("bank", Bank.start("Ada"))
   Global.register("frail", Bank.start("Bo"))
   Global.register("brittle", Bank.start("Cy"))
+  Global.register("slow", Bank.start("Di"))
   Global.register("tree", spawn(Tree))
   println(Node.self())
 end
@@ -98,10 +99,13 @@ actor client(other :: String) do
   calls("dead", fn -> Bank.pay(frail, 1) end)
   println("${Service.attempt(fn -> Bank.pay(frail, 1) end)}")
   println("${Service.attempt(fn -> Bank.fail(Global.whereis("brittle"), "noconnection") end)}")
-  println("${Service.attempt(fn -> Bank.wait(bank, 20, timeout: 0) end)}")
+  println("${Service.attempt(fn -> Bank.wait(Global.whereis("slow"), 1000000, timeout: 1) end)}")
   let tree = Global.whereis("tree")
   println("${Supervisor.count(tree)}")
   println("${Process.alive(Supervisor.child(tree, "one"))}")
+  println("${Service.attempt(fn -> Service.stop(Supervisor.child(tree, "one")) end)}")
+  Service.stop(tree)
+  println("${Service.attempt(fn -> Supervisor.count(tree) end)}")
   calls("lost", fn ->
     println("ready")
     Bank.wait(bank, 1000000)

@@ -45,10 +45,11 @@ def _is_about_state(service: tree.ServiceDef, span: Span) -> bool:
     )
 
 
-def _parts(service: tree.ServiceDef) -> list[tree.Handler | tree.Messages]:
+def _parts(service: tree.ServiceDef) -> list[tree.Handler | tree.Messages | tree.Terminate]:
     """Return the parts of a service that receive the state."""
     messages = [service.messages] if service.messages is not None else []
-    return [*service.handlers, *messages]
+    terminate = [service.terminate] if service.terminate and service.terminate.state else []
+    return [*service.handlers, *messages, *terminate]
 
 
 # ---------------------------------------------------------------- struct states
@@ -110,7 +111,9 @@ def _as_struct(
         assert part.state_span is not None
         if part.state != _STATE:
             edits.append((part.state_span, _STATE))
-        bodies = [part.body] if isinstance(part, tree.Handler) else [a.body for a in part.arms]
+        bodies = [part.body] if isinstance(part, tree.Handler) else []
+        if isinstance(part, tree.Messages):
+            bodies = [arm.body for arm in part.arms]
         kept: set[Span] = set()
         for value in (value for body in bodies for value in results(body)):
             if isinstance(part, tree.Handler) and part.kind == "call":

@@ -1,0 +1,39 @@
+"""The order in which supervision trees and services stop when the program shuts down."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import groupby
+from time import monotonic
+from typing import Final
+
+from meshrt.process.behaviours.stopping import terminating_service
+from meshrt.process.behaviours.supervisor import supervisor_state
+from meshrt.process.core.process import PROCESSES, Process
+from meshrt.process.core.spawning import STOP_DEADLINES
+
+# The shutdown timeout of an unsupervised service, and the time that a tree has in addition to the
+# timeouts of its children, in milliseconds.
+_SERVICE_TIMEOUT: Final = 5000
+_TREE_MARGIN: Final = 1000
+
+
+def shutdown_order() -> Iterator[tuple[list[Process], int]]:
+    """Yield groups of processes that stop together, with their timeout in milliseconds.
+
+    The top-level supervisors come first, and then the remaining services that have a `terminate`
+    block, both in reverse start order. Consecutive instances of one service form a group. The
+    caller must wait for each group before it takes the next.
+    """
+    trees = {p: state.supervision for p in PROCESSES.values() if (state := supervisor_state(p))}
+    supervised = {child.pid for tree in trees.values() for child in tree.running()}
+    for process, tree in reversed(trees.items()):
+        if process not in supervised:
+            children = tree.running() if tree.template is None else [tree.template]
+            # The supervisor may already be waiting for a child, which no longer counts as running.
+            busy = max(max(STOP_DEADLINES.values(), default=0) - monotonic(), 0)
+            ms = sum(child.shutdown or 0 for child in children) + int(busy * 1000)
+            yield [process], ms + _TREE_MARGIN
+    services = [p for p in reversed(PROCESSES.values()) if terminating_service(p)]
+    for _, instances in groupby(services, terminating_service):
+        yield list(instances), _SERVICE_TIMEOUT
