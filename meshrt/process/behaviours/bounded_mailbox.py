@@ -17,7 +17,7 @@ from typing import Any, Final
 
 from meshrt import log
 from meshrt.process.behaviours.call_failure import OVERLOADED
-from meshrt.process.behaviours.service import Request, Server
+from meshrt.process.behaviours.service import Request, Server, StopHandler
 from meshrt.process.core.mailbox import DOWN, EXIT, CustomMailbox, Signal, Skipped
 from meshrt.process.core.process import Process, current
 from meshrt.process.core.scheduler import scheduler
@@ -126,7 +126,9 @@ class _BoundedSkipped(Skipped):
 
 
 def _is_system(message: Any) -> bool:
-    """Return whether `message` reports an exit or a node event, which must never be lost."""
+    """Return whether `message` is a stop request, an exit or a node event, which is never lost."""
+    if isinstance(message, Request):
+        return isinstance(message.handler, StopHandler)
     if message.__class__ is not tuple:
         return isinstance(message, Signal)
     return (

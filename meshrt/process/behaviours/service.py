@@ -237,6 +237,12 @@ class Handler:
             pid.send(Request(self, arguments, None))
 
 
+class StopHandler(Handler):
+    """A handler that stops its service. Even a full mailbox accepts its requests."""
+
+    __slots__ = ()
+
+
 def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any, Any]]:
     """Create the client function of a call, which returns the reply or panics on failure."""
     service, function = handler.service, handler.function
@@ -399,7 +405,8 @@ class Service:
         self.name = name
         self.other = other
         self.terminate: Callable[[Process, Server], Any] | None = None
-        self.handlers = {STOP[0]: Handler(self, STOP[1], _stop, STOP[2], True, True)}
+        stop = StopHandler(self, STOP[1], _stop, STOP[2], True, True)
+        self.handlers: dict[str, Handler] = {STOP[0]: stop}
 
     def call(
         self,

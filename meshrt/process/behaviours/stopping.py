@@ -12,7 +12,14 @@ from typing import Any, Final
 
 from meshrt.crash_report import report
 from meshrt.process.behaviours.call_failure import CallFailed
-from meshrt.process.behaviours.service import STOP, Handler, Request, Server, Service, call_within
+from meshrt.process.behaviours.service import (
+    STOP,
+    Request,
+    Server,
+    Service,
+    StopHandler,
+    call_within,
+)
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED, NOPROC, PROGRAM_END, SHUTDOWN, ExitSignal, Reason
@@ -105,5 +112,5 @@ def shut_down(process: Process, sender: Pid, ms: int | None) -> None:
     if service is None:
         process.exit(sender, reason, linked=False)
     else:
-        process.send(Request(Handler(service, "stop", on_shutdown, "", False, False), (), None))
+        process.send(Request(StopHandler(service, "stop", on_shutdown, "", False, False), (), None))
     scheduler.wake()
