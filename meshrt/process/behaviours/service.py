@@ -31,6 +31,7 @@ are never delivered to a process that is not an instance of the requested servic
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
+from itertools import count
 from time import monotonic
 from typing import Any, ClassVar, Final, Protocol
 
@@ -57,6 +58,8 @@ _SWEEPS: Final = 1 + int(CALL_TIMEOUT / 1000 / _SWEEP_INTERVAL)
 
 # The servers that the next sweep checks.
 _watched: Final[list[Server]] = per_run([])
+
+_ranks: Final = count()
 
 
 class Request:
@@ -142,10 +145,13 @@ class Server:
             than an entry in `requests`.
         requests: The other pending calls.
         is_unwatched: Whether the next call must add the server to the timeout sweep.
+        rank: A number that grows with the time at which `init` returned. It is only set if the
+            service has a `terminate` block.
     """
 
-    __slots__ = ("handed", "is_unwatched", "requests", "service", "state")
+    __slots__ = ("handed", "is_unwatched", "rank", "requests", "service", "state")
 
+    rank: int
     state: Any
 
     def __init__(self, service: Service, state: object) -> None:
@@ -197,6 +203,7 @@ class Server:
         """Install the service's `terminate` block, now that there is a state to pass to it."""
         terminate = self.service.terminate
         if terminate is not None:
+            self.rank = next(_ranks)
             process.on_terminate = lambda: terminate(process, self)
 
 

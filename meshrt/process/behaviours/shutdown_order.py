@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from itertools import groupby
+from operator import attrgetter
 from time import monotonic
 from typing import Final
 
@@ -34,6 +35,8 @@ def shutdown_order() -> Iterator[tuple[list[Process], int]]:
             busy = max(max(STOP_DEADLINES.values(), default=0) - monotonic(), 0)
             ms = sum(child.shutdown or 0 for child in children) + int(busy * 1000)
             yield [process], ms + _TREE_MARGIN
-    services = [p for p in reversed(PROCESSES.values()) if terminating_service(p)]
+    services = [p for p in PROCESSES.values() if terminating_service(p)]
+    # A service may depend on those that its `init` started, although their processes are newer.
+    services.sort(key=attrgetter("role.rank"), reverse=True)
     for _, instances in groupby(services, terminating_service):
         yield list(instances), _SERVICE_TIMEOUT
