@@ -26,10 +26,13 @@ def shutdown_order() -> Iterator[tuple[list[Process], int]]:
     block, both in reverse start order. Consecutive instances of one service form a group. The
     caller must wait for each group before it takes the next.
     """
-    trees = {p: state.supervision for p in PROCESSES.values() if (state := supervisor_state(p))}
-    supervised = {child.pid for tree in trees.values() for child in tree.running()}
-    for process, tree in reversed(trees.items()):
+    trees = {p: state for p in PROCESSES.values() if (state := supervisor_state(p))}
+    supervised = {child.pid for state in trees.values() for child in state.supervision.running()}
+    # A supervised process may need a tree that it started, so that tree stops after its owner's.
+    owned = {p: state for p, state in trees.items() if state.owner in supervised}
+    for process in [*(p for p in reversed(trees) if p not in owned), *owned]:
         if process not in supervised:
+            tree = trees[process].supervision
             children = tree.running() if tree.template is None else [tree.template]
             # The supervisor may already be waiting for a child, which no longer counts as running.
             busy = max(max(STOP_DEADLINES.values(), default=0) - monotonic(), 0)

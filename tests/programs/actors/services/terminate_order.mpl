@@ -1,4 +1,4 @@
-# A service that `init` starts outlives the service that started it, wherever `init` runs.
+# A service or a supervisor that `init` starts outlives the service that started it.
 service Store do
   fn init() -> List<String> = []
 
@@ -12,7 +12,7 @@ service Store do
 end
 
 service Writer do
-  fn init() = Store.start()
+  fn init(start :: Fun() -> Pid) = start()
 
   receive do |store|
     :never -> store
@@ -23,6 +23,19 @@ service Writer do
   end
 end
 
+supervisor Stores do
+  child store do
+    start: fn -> Store.start() end
+  end
+end
+
+supervisor Top do
+  child writer do
+    start: fn -> Writer.start(fn -> Supervisor.child(spawn_link(Stores), "store") end) end
+  end
+end
+
 fn main() do
-  Writer.start()
+  Writer.start(fn -> Store.start() end)
+  spawn_link(Top)
 end
