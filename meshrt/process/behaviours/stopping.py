@@ -95,10 +95,22 @@ def shut_down(process: Process, sender: Pid, ms: int | None) -> None:
         return
     reason, service, now = shutdown_reason(), terminating_service(process), monotonic()
     deadline = STOP_DEADLINES[process] = now + ms / 1000
+
+    def interrupt(_timer: object) -> None:
+        if service is not None and process.exit_reason is None:
+            name = service.name.removeprefix("Main.")
+            queued = sum(
+                isinstance(each, Request) and not isinstance(each.handler, StopHandler)
+                for each in process.mailbox
+            )
+            text = f"interrupted by the shutdown timeout; queued requests dropped: {queued}"
+            write_error(f"Mesh service {name}: {text}\n", report=True)
+        process.interrupt(reason)
+
     start, awaited = scheduler.timers.start, not scheduler.stopping
     timers = [start(deadline, lambda _timer: process.interrupt(KILLED), awaited=awaited)]
     if service is not None or (scheduler.stopping and process.on_terminate is not None):
-        timers.append(start(now + ms / 2000, lambda _timer: process.interrupt(reason)))
+        timers.append(start(now + ms / 2000, interrupt))
 
     def exited(_process: Process) -> None:
         del STOP_DEADLINES[process]

@@ -66,6 +66,7 @@ def main(me):
     pid = Store.start("old")
     put(pid, "new")
     hang(pid)
+    put(pid, "lost")
     yield from settle(me)
     try:
         yield from stop_service(me, pid, 1)
@@ -84,4 +85,6 @@ def main(me):
     min(timers)[1](None)
 """)
     assert ran.log == ["Store.stop timed out after 1 ms", ("begin", "new"), ("end", "new")]
-    assert ran.error == ""
+    assert ran.error == (
+        "Mesh service Store: interrupted by the shutdown timeout; queued requests dropped: 1\n"
+    )
