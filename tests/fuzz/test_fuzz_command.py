@@ -105,7 +105,7 @@ def test_unexpected_decoder_exception_is_detected(monkeypatch: pytest.MonkeyPatc
 
 
 def test_authentication_bypass_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Acceptor, "_check_proof", lambda self, payload, label: None)
+    monkeypatch.setattr(Acceptor, "_check_proof", lambda self, payload, label, *cookies: cookies[0])
     assert any("authenticated a peer" in text for text in failures_of("handshake", 300))
 
 

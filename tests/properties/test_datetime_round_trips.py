@@ -91,6 +91,11 @@ def test_corrupted_timestamps_are_rejected(moment: datetime, data: st.DataObject
     result = dates.from_iso8601(changed)
     if result == Err("invalid ISO 8601 datetime"):
         return
+    if changed[0] in "+-":
+        # An expanded year has a sign and four to six digits.
+        year, _, tail = changed[1:].partition("-")
+        assert year.isascii() and year.isdigit() and 4 <= len(year) <= 6
+        changed = f"2000-{tail}"
     date, clock, rest = changed[:10], changed[11:19], changed[19:].upper()
     assert changed.isascii() and changed[10] in "Tt "
     datetime.fromisoformat(f"{date}T{clock[:6]}{'00' if clock[6:] == '60' else clock[6:]}")
