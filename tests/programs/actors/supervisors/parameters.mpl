@@ -52,10 +52,10 @@ fn main() do
   show_next()
   let pool = spawn(Pool)
   let children = for name in ["ann", "bob"] do
-    Supervisor.start_child(pool, fn -> spawn(worker, name, boss) end)
+    let child = Supervisor.start_child(pool, fn -> spawn(worker, name, boss) end)
+    show_next()
+    child
   end
-  show_next()
-  show_next()
   for child in children do
     send(child, :stop)
     show_next()
