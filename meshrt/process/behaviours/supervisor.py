@@ -116,7 +116,7 @@ def supervising(entry: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def _prepare(process: Process) -> Server:
-    """Give `process` the role of a supervisor that has no owner yet."""
+    """Set the role of `process` to a supervisor that has no owner yet."""
     process.role = server = Server(_SERVICE, SupervisorState(None, None))
     process.at_exit(server.ended)
     return server
