@@ -6,11 +6,12 @@ Real processes execute random commands, and their observations must match the re
 from __future__ import annotations
 
 import random
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
 
+from meshrt.process.core.scheduler import QUEUE, scheduler
 from tests.unit.process.reference_model import Model
 
 Program = Callable[..., Any]
@@ -64,8 +65,7 @@ class Driver:
         for _ in range(PROCESSES):
             self.start(self.spawn)
             self.model.spawn(None)
-        while any(pid.start is not None for pid in self.pids):
-            yield from me.sleep(1)
+        yield from run_until_idle(me)
         for _ in range(self.commands):
             living = [n for n, process in enumerate(self.model.processes) if process.alive]
             if not living:
@@ -73,10 +73,7 @@ class Driver:
             a = self.random.choice(living)
             b = self.random.randrange(len(self.pids))
             self.command(a, b)
-            for _ in range(3 * len(self.pids) + 10):
-                yield me.yield_turn()
-            while any(pid.start is not None for pid in self.pids if pid.alive):
-                yield from me.sleep(1)
+            yield from run_until_idle(me)
             self.compare(names)
         for pid in self.pids:
             self.lib.exit_process(pid, "kill")
@@ -158,6 +155,15 @@ class Driver:
             return ("down", self.refs[ref], numbers[pid], reason)
         pid, reason = rest
         return (tag.name, numbers[pid], reason)
+
+
+def run_until_idle(me: Any) -> Iterator[Any]:
+    """Wait until no other process can run, including processes that were preempted."""
+    while QUEUE or scheduler.background or scheduler.starting:
+        if QUEUE:
+            yield me.yield_turn()
+        else:
+            yield from me.sleep(1)
 
 
 def crash(text: str) -> None:
