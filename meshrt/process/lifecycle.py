@@ -39,6 +39,7 @@ from meshrt.process.core.scheduler import Hooks, scheduler
 from meshrt.process.core.spawning import STOP_DEADLINES, restart_numbers, spawn
 from meshrt.process.scheduling import async_stdio, preemption, thread_offload
 from meshrt.process.scheduling.dispatcher import dispatch, in_turn
+from meshrt.system.forking import TrioSockets
 from meshrt.system.gc_tuning import set_collector
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.system.stdio import write_error
@@ -76,6 +77,7 @@ class _Program:
     async def root(self) -> None:
         """Run the program. This is Trio's root task."""
         self.token = scheduler.token = current_trio_token()
+        trio.socket.set_custom_socket_factory(TrioSockets())
         scheduler.hooks = Hooks(
             admit=assign_carrier,
             wake_task=reschedule,

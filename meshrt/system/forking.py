@@ -9,10 +9,13 @@ from __future__ import annotations
 
 import os
 import stat
-from collections.abc import Iterable
-from socket import socket
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from socket import AF_INET, SOCK_STREAM, socket
 from typing import Final, Protocol
 from weakref import WeakSet
+
+import trio
 
 
 class SocketOwner(Protocol):
@@ -23,6 +26,7 @@ class SocketOwner(Protocol):
 
 
 _owners: Final[WeakSet[socket | SocketOwner]] = WeakSet()
+_descriptors: Final[set[int]] = set()
 
 
 def close_on_fork(owner: socket | SocketOwner) -> None:
@@ -30,14 +34,37 @@ def close_on_fork(owner: socket | SocketOwner) -> None:
     _owners.add(owner)
 
 
+@contextmanager
+def closing_on_fork(descriptor: int) -> Iterator[None]:
+    """Close a socket of a C library in every child that is forked while the block runs."""
+    _descriptors.add(descriptor)
+    try:
+        yield
+    finally:
+        _descriptors.discard(descriptor)
+
+
+class TrioSockets(trio.abc.SocketFactory):
+    """A socket factory that passes the sockets of a Trio run to `close_on_fork`.
+
+    The HTTP and WebSocket client libraries reveal their sockets only after they have connected.
+    """
+
+    def socket(
+        self, family: int = AF_INET, type: int = SOCK_STREAM, proto: int = 0
+    ) -> trio.socket.SocketType:
+        """Create a socket, like `trio.socket.socket`."""
+        created = socket(family, type, proto)
+        close_on_fork(created)
+        return trio.socket.from_stdlib_socket(created)
+
+
 def _close_inherited() -> None:
-    descriptors = {
-        descriptor
-        for owner in _owners
-        for descriptor in ([owner.fileno()] if isinstance(owner, socket) else owner.descriptors())
-        if _is_socket(descriptor)
-    }
+    for owner in _owners:
+        _descriptors.update([owner.fileno()] if isinstance(owner, socket) else owner.descriptors())
+    descriptors = set(filter(_is_socket, _descriptors))
     _owners.clear()
+    _descriptors.clear()
     if not descriptors:
         return
     # The socket objects still exist and close their descriptors when they are collected, so the

@@ -1,14 +1,15 @@
-"""A forked Python child keeps none of the sockets of the node or its servers."""
+"""A forked Python child keeps none of the sockets of the node, its servers or its clients."""
 
 from __future__ import annotations
 
+import socket
 import sys
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 
-from tests.cluster.mesh_programs import COOKIE, Member, Program
+from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Member, Program
 from tests.web.http_client import Client, port_of
 
 CHILD = """
@@ -67,3 +68,46 @@ def test_child_has_no_tcp_sockets_and_the_parent_keeps_its_own(
         b.expect("sockets [4, 0]")
         assert client.request("/").status == 404
     assert a.nodes() == [name]
+
+
+CLIENTS = """
+@python("forked.compare") fn compare() -> List<Int>
+
+actor http(address :: String) do
+  HTTP.get("http://${address}")
+end
+
+actor websocket(address :: String) do
+  Ws.connect("ws://${address}", fn _, _ -> 1 end, fn _ -> 1 end)
+end
+
+actor database(address :: String) do
+  Pg.connect("postgres://user@${address}/db")
+end
+
+fn main() do
+  spawn(CLIENT, List.get(Env.args(), 0))
+  IO.read_line()
+  println("sockets ${compare()}")
+end
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="needs /proc")
+@pytest.mark.parametrize("client", ["http", "websocket", "database"])
+def test_child_does_not_keep_the_socket_of_a_client(
+    program: Callable[..., Program], tmp_path: Path, client: str
+) -> None:
+    if client == "database":
+        pytest.importorskip("psycopg", exc_type=ImportError)
+    (tmp_path / "forked.py").write_text(CHILD)
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        server.settimeout(TIMEOUT)
+        address = f"127.0.0.1:{server.getsockname()[1]}"
+        parent = program("parent", CLIENTS.replace("CLIENT", client), address)
+        with server.accept()[0] as connection:
+            connection.settimeout(TIMEOUT)
+            assert connection.recv(1)
+            parent.write("fork")
+            assert parent.match("sockets (.+)")[1] == "[1, 0]"

@@ -20,6 +20,8 @@ import trio
 from psycopg import OperationalError, pq
 from trio.lowlevel import wait_readable, wait_writable
 
+from meshrt.system.forking import closing_on_fork
+
 Options = dict[str, str]
 
 # The timeout for each address if `connect_timeout` is not set, in seconds.
@@ -210,7 +212,8 @@ async def _establish(connection: pq.abc.PGconn, timeout: float) -> bool:
             if address != (address := _current(connection)):
                 scope.deadline = trio.current_time() + timeout
             wait = wait_readable if step == pq.PollingStatus.READING else wait_writable
-            await wait(connection.socket)
+            with closing_on_fork(connection.socket):
+                await wait(connection.socket)
             step = connection.connect_poll()
         connection.nonblocking = 1
         return True
