@@ -84,7 +84,8 @@ def read_cookie(path: str) -> Any:
     """Read a cookie for `Node.start` from a file.
 
     Returns `Err` if the file cannot be read or other users can access it. Its mode must be 600 or
-    400. If root owns the file, a group of this program may also have read access.
+    400. If root owns the file, a group of this program may also have read access. A
+    Kubernetes secret volume may have its default mode, 644.
 
     Example: Node.read_cookie("/no/file") ==
     Err("cannot read cookie file /no/file: No such file or directory")

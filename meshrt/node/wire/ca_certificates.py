@@ -64,7 +64,7 @@ class Authority:
 
     def _load(self, context: ssl.SSLContext) -> None:
         with _of(KEY, self.key):
-            why = privacy_violation(os.stat(self.key))
+            why = privacy_violation(self.key, os.stat(self.key))
         if why is not None:
             raise BadCertificate(f"{KEY}: {self.key} {why}")
         with _of(CERTIFICATE, self.certificate):

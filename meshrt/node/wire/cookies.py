@@ -1,9 +1,10 @@
 """Loading of the cluster cookie from the environment or from a file.
 
 A secret file must be private, as Erlang requires for `.erlang.cookie` and ssh for its keys. A file
-that the group or other users can read or write is rejected. The exception is a file of root that
-one of this program's groups can read, which is how Kubernetes mounts secrets for an `fsGroup`.
-PostgreSQL applies the same rule to its private key.
+that the group or other users can read or write is rejected. There are two exceptions for files of
+root. One of this program's groups may read them, which PostgreSQL also allows for its private key.
+Every user may read them in a Kubernetes volume, where the default mode is 644: only the pod's
+containers can reach that volume.
 """
 
 from __future__ import annotations
@@ -11,11 +12,14 @@ from __future__ import annotations
 import os
 import stat
 from collections.abc import Callable, Mapping
+from pathlib import Path
 
 MAX_BYTES = 4096
 
 COOKIE = "MESH_CLUSTER_COOKIE"
 COOKIE_FILE = "MESH_CLUSTER_COOKIE_FILE"
+
+_MOUNTS = Path("/proc/self/mountinfo")
 
 
 class NoCookie(Exception):
@@ -31,7 +35,7 @@ def read_cookie(path: str) -> str:
             status = os.fstat(fd)
             if not stat.S_ISREG(status.st_mode):
                 raise NoCookie(f"cookie file {path} is not a file")
-            why = privacy_violation(status)
+            why = privacy_violation(path, status)
             if why is not None:
                 raise NoCookie(f"cookie file {path} {why}")
             data = file.read(MAX_BYTES + 1)
@@ -49,19 +53,39 @@ def read_cookie(path: str) -> str:
     return cookie
 
 
-def privacy_violation(status: os.stat_result) -> str | None:
-    """Return the reason why a secret file is not private, or None if it is."""
+def privacy_violation(path: str, status: os.stat_result) -> str | None:
+    """Return the reason why the secret file `path` is not private, or None if it is."""
     if os.name != "posix":
         return None
     if status.st_uid not in (os.geteuid(), 0):
         return "belongs to another user"
-    mounted = status.st_uid == 0 and status.st_gid in (os.getegid(), *os.getgroups())
-    if status.st_mode & (0o037 if mounted else 0o077):
-        return (
-            f"is accessible to other users (mode {stat.S_IMODE(status.st_mode):o}); use chmod 600, "
-            "or in Kubernetes defaultMode 0440 and an fsGroup"
-        )
-    return None
+    of_root = status.st_uid == 0
+    for_group = of_root and status.st_gid in (os.getegid(), *os.getgroups())
+    if not status.st_mode & (0o037 if for_group else 0o077):
+        return None
+    if of_root and not status.st_mode & 0o022 and _in_kubernetes_volume(path, status.st_dev):
+        return None
+    return f"is accessible to other users (mode {stat.S_IMODE(status.st_mode):o}); use chmod 600"
+
+
+def _in_kubernetes_volume(path: str, device: int) -> bool:
+    """Return whether `path` is on a read-only mount that has the layout of a Kubernetes volume.
+
+    The kubelet stores the files in a directory `..TIMESTAMP`, and links `..data` to it. A read-only
+    mount alone proves nothing: systemd makes `/etc` read-only for a service, but not private.
+    """
+    try:
+        if not os.statvfs(path).f_flag & os.ST_RDONLY:
+            return False
+        for directory in Path(os.path.realpath(path)).parents:
+            if directory.name.startswith("..") and directory.with_name("..data").is_symlink():
+                return True
+        # A `subPath` mount shows that directory only as the root of the mount. See proc(5).
+        number = b"%d:%d" % (os.major(device), os.minor(device))
+        mounts = (line.split(b" ")[2:4] for line in _MOUNTS.read_bytes().splitlines())
+        return any(found == number and root.startswith(b"/..") for found, root in mounts)
+    except OSError:
+        return False
 
 
 def cookie_from(environment: Mapping[str, str]) -> str | None:

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from meshrt.node.bootstrap import plan
+from meshrt.node.wire import cookies
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.cookies import NoCookie, cookie_from, privacy_violation, read_cookie
 from meshrt.node.wire.dialling import TransportConfig
@@ -56,7 +58,47 @@ def test_only_a_file_of_root_may_be_readable_by_a_group_of_the_program(
     monkeypatch.setattr(os, "getegid", lambda: 1000)
     monkeypatch.setattr(os, "getgroups", lambda: [2000])
     status = os.stat_result((mode, 0, 0, 1, owner, group, 0, 0, 0, 0))
-    assert (privacy_violation(status) is None) == private
+    assert (privacy_violation("/no/file", status) is None) == private
+
+
+@pytest.mark.parametrize(
+    ("name", "mount_root", "read_only", "owner", "mode", "private"),
+    [
+        ("volume/cookie", "/", True, 0, 0o644, True),
+        ("volume/cookie", "/", False, 0, 0o644, False),
+        ("volume/cookie", "/", True, 1000, 0o644, False),
+        ("volume/cookie", "/", True, 0, 0o664, False),
+        ("volume/cookie", "/", True, 0, 0o646, False),
+        ("volume/outside", "/", True, 0, 0o644, False),
+        ("cookie", "/", True, 0, 0o644, False),
+        ("cookie", "/..2026_01_02_03_04_05.678/cookie", True, 0, 0o644, True),
+        ("cookie", "/etc/cookie", True, 0, 0o644, False),
+    ],
+)
+def test_only_a_kubernetes_volume_may_be_readable_by_every_user(
+    monkeypatch: pytest.MonkeyPatch,
+    file: Path,
+    name: str,
+    mount_root: str,
+    read_only: bool,
+    owner: int,
+    mode: int,
+    private: bool,
+) -> None:
+    volume = file.with_name("volume")
+    (volume / "..2026_01_02_03_04_05.678").mkdir(parents=True)
+    (volume / "..data").symlink_to("..2026_01_02_03_04_05.678")
+    (volume / "..data/cookie").touch()
+    (volume / "cookie").symlink_to("..data/cookie")
+    (volume / "outside").symlink_to(file)
+    mounts = file.with_name("mountinfo")
+    mounts.write_text(f"1 0 0:6 /.. /sys/fs/cgroup ro\n2 0 0:7 {mount_root} /secret ro\n")
+    monkeypatch.setattr(cookies, "_MOUNTS", mounts)
+    flags = os.ST_RDONLY if read_only else 0
+    monkeypatch.setattr(os, "statvfs", lambda _path: SimpleNamespace(f_flag=flags))
+    monkeypatch.setattr(os, "geteuid", lambda: 1000)
+    status = os.stat_result((mode, 0, os.makedev(0, 7), 1, owner, 0, 0, 0, 0, 0))
+    assert (privacy_violation(str(file.parent / name), status) is None) == private
 
 
 def test_permissions_of_the_symlink_target_are_checked(file: Path, tmp_path: Path) -> None:
