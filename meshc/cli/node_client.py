@@ -11,19 +11,38 @@ import time
 from collections.abc import Callable, Sequence
 
 from meshrt.node.admin_client import AdminRequestError
-from meshrt.node.wire.cookies import COOKIE, COOKIE_FILE, NoCookie, cookie_from, read_cookie
+from meshrt.node.wire.cookies import (
+    COOKIE,
+    COOKIE_FILE,
+    CookieFiles,
+    NoCookie,
+    cookie_from,
+    read_cookie,
+)
 from meshrt.node.wire.peer_log import printable
 from meshrt.system.terminal import CLEAR_SCREEN, escape_controls, hide_passwords
 
 
-def cookie_of(options: argparse.Namespace) -> str:
-    """Return the cookie from the command line or the environment. Raises `NoCookie`."""
+def cookie_source(options: argparse.Namespace) -> Callable[[], str]:
+    """Return a function that supplies the cookie from the command line or the environment.
+
+    It reads a cookie file again for each query, so that a command survives a cookie rotation.
+    Raises `NoCookie` if there is no usable cookie now.
+    """
+    cookie: str | None
     if options.cookie_file is not None:
-        return read_cookie(options.cookie_file)
-    cookie = options.cookie if options.cookie is not None else cookie_from(os.environ)
+        cookie, path = read_cookie(options.cookie_file), options.cookie_file
+    elif options.cookie is not None:
+        cookie, path = options.cookie, ""
+    else:
+        cookie, path = cookie_from(os.environ), os.environ.get(COOKIE_FILE, "")
     if cookie is None or not cookie.strip():
         raise NoCookie(f"no cookie: set {COOKIE} or {COOKIE_FILE}, or pass --cookie-file PATH")
-    return str(cookie)
+    if not path:
+        return lambda: cookie
+    # If the previous cookie no longer works either, the failed query reports that.
+    files = CookieFiles(path, cookie, lambda _line: None)
+    return lambda: files.read()[0]
 
 
 def show_replies(
@@ -41,7 +60,7 @@ def show_replies(
         every: The polling interval in seconds, or None to query once. Ctrl-C stops polling.
     """
     try:
-        cookie = cookie_of(options)
+        cookie = cookie_source(options)
     except NoCookie as error:
         return _failure(command, str(error))
     timeout = max(options.timeout_ms, 1) / 1000
@@ -52,7 +71,7 @@ def show_replies(
         signal.signal(signal.SIGINT, lambda number, _frame: os._exit(128 + number))
     while True:
         try:
-            text = ask(cookie, timeout)
+            text = ask(cookie(), timeout)
         except AdminRequestError as error:
             if every is None or first:
                 return _failure(command, str(error))

@@ -32,7 +32,7 @@ def add_diagnostics(parser: Parser) -> None:
 
 
 def add_cookie(parser: Parser) -> None:
-    """Add `--cookie` and `--cookie-file`, which `meshc.cli.node_client.cookie_of` reads."""
+    """Add `--cookie` and `--cookie-file`, which `meshc.cli.node_client.cookie_source` reads."""
     cookie = parser.add_mutually_exclusive_group()
     cookie.add_argument(
         "--cookie", metavar="TEXT", help="the cluster's cookie (default: $MESH_CLUSTER_COOKIE)"

@@ -17,6 +17,10 @@ if TYPE_CHECKING:
 # Each function imports the cluster code when it is called. The compiler, which only reads the
 # signatures, and programs that never start a node then avoid loading Trio and TLS.
 
+# The file from which `Node.read_cookie` read each cookie. Python code may read a cookie before the
+# run that starts the node, so this is not per-run state.
+_cookie_files: dict[str, str] = {}
+
 
 def _allow_sessions() -> None:
     """Enable remote REPL sessions on this node if `MESH_REPL` is `allow`."""
@@ -41,7 +45,7 @@ def start(me: Process, name: str, cookie: str) -> Generator[Any, Any, int]:
     """
     from meshrt.node import api
 
-    code = yield from api.start(me, name, cookie)
+    code = yield from api.start(me, name, cookie, _cookie_files.get(cookie, ""))
     if code == 0:
         _allow_sessions()
     if code == 0 and DECLARED.wanted:
@@ -85,7 +89,8 @@ def read_cookie(path: str) -> Any:
 
     Returns `Err` if the file cannot be read or other users can access it. Its mode must be 600 or
     400. If root owns the file, a group of this program may also have read access. A
-    Kubernetes secret volume may have its default mode, 644.
+    Kubernetes secret volume may have its default mode, 644. A node that is started with this cookie
+    reads the file again at each handshake, which allows cookie rotation.
 
     Example: Node.read_cookie("/no/file") ==
     Err("cannot read cookie file /no/file: No such file or directory")
@@ -95,9 +100,11 @@ def read_cookie(path: str) -> Any:
     from meshrt.values import Err, Ok
 
     try:
-        return Ok(read(path))
+        cookie = read(path)
     except NoCookie as error:
         return Err(str(error))
+    _cookie_files[cookie] = path
+    return Ok(cookie)
 
 
 @mesh("Node.stop", "() -> Int", suspends=True)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import signal
+from argparse import Namespace
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import timedelta
@@ -11,6 +12,7 @@ from pathlib import Path
 import pytest
 import trio
 
+from meshc.cli.node_client import show_replies
 from meshrt.node.wire.ca_certificates import Authority
 from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.dialling import DialFailed, dial
@@ -111,13 +113,32 @@ def test_unusable_files_keep_the_first_cookie_and_revoke_the_second(tmp_path: Pa
     ]
 
 
-def test_node_from_the_environment_follows_its_cookie_file(
-    member: type[Member], program: Callable[..., Program], tmp_path: Path, port: int
+FROM_FILE = """
+fn main() do
+  case Node.read_cookie(Env.get("MESH_CLUSTER_COOKIE_FILE", "")) do
+    Ok(cookie) -> Node.start("a@127.0.0.1:0", cookie)
+    Err(text) -> panic(text)
+  end
+  println(Node.self())
+end
+"""
+FROM_ENVIRONMENT = "fn main() do\n  Node.start_from_env()\n  println(Node.self())\nend\n"
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        pytest.param(FROM_ENVIRONMENT, id="start_from_env"),
+        pytest.param(FROM_FILE, id="read_cookie", marks=pytest.mark.slow),
+    ],
+)
+def test_node_follows_its_cookie_file(
+    member: type[Member], program: Callable[..., Program], tmp_path: Path, port: int, source: str
 ) -> None:
     write_secret(tmp_path / "cookie", "old")
     a = program(
         "a",
-        "fn main() do\n  Node.start_from_env()\n  println(Node.self())\nend\n",
+        source,
         MESH_CLUSTER_COOKIE_FILE=str(tmp_path / "cookie"),
         MESH_DISCOVERY_SEED="127.0.0.1",
         MESH_NODE_HOST="127.0.0.1",
@@ -127,3 +148,29 @@ def test_node_from_the_environment_follows_its_cookie_file(
     name = a.first_line()
     write_secret(tmp_path / "cookie.also", "new")
     assert b.call("connect", name) == "0"
+
+
+@pytest.mark.parametrize("as_option", [True, False])
+def test_polling_command_follows_its_cookie_file(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, as_option: bool
+) -> None:
+    path = tmp_path / "cookie"
+    write_secret(path, "old")
+    monkeypatch.setattr(signal, "signal", lambda *_arguments: None)
+    monkeypatch.delenv("MESH_CLUSTER_COOKIE", raising=False)
+    monkeypatch.setenv("MESH_CLUSTER_COOKIE_FILE", "" if as_option else str(path))
+    file = str(path) if as_option else None
+    options = Namespace(cookie=None, cookie_file=file, timeout_ms=1, json=True)
+    used: list[str] = []
+    contents = ["", "new"]
+
+    def ask(cookie: str, _timeout: float) -> str:
+        used.append(cookie)
+        if not contents:
+            raise EOFError
+        path.write_text(contents.pop(0))
+        return ""
+
+    with pytest.raises(EOFError):
+        show_replies("cluster", options, ask, 0)
+    assert used == ["old", "old", "new"]

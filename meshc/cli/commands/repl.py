@@ -16,7 +16,7 @@ import trio
 
 from meshc.cli.commands.doc import doc
 from meshc.cli.commands.repl_remote import RemoteEvaluator
-from meshc.cli.node_client import cookie_of
+from meshc.cli.node_client import cookie_source
 from meshc.cli.report import Reporter
 from meshc.discovery import InputFile, ProjectError, discover, project_root
 from meshc.modules.project import written_entry
@@ -93,7 +93,9 @@ def repl(options: argparse.Namespace) -> int:
         if path is not None and not os.path.exists(path):
             raise ProjectError(f"'{path}' does not exist")
         session = Session(files(), secrets.randbits(40) if options.node else 0)
-        there = None if options.node is None else RemoteEvaluator(options.node, cookie_of(options))
+        there = (
+            None if options.node is None else RemoteEvaluator(options.node, cookie_source(options))
+        )
     except (ProjectError, NoCookie) as error:
         return reporter.failure(str(error))
     install({})
@@ -102,7 +104,7 @@ def repl(options: argparse.Namespace) -> int:
 
     async def connected(node: str) -> Backend:
         try:
-            machine = RemoteEvaluator(node, cookie_of(options))
+            machine = RemoteEvaluator(node, cookie_source(options))
             await machine.open()
         except (AdminRequestError, NoCookie) as error:
             raise ProjectError(str(error)) from None

@@ -5,6 +5,7 @@ from __future__ import annotations
 import getpass
 import secrets
 import socket
+from collections.abc import Callable
 from typing import Any
 
 import trio
@@ -19,9 +20,12 @@ _SECONDS = 10.0
 
 
 class RemoteEvaluator:
-    """The REPL backend that evaluates inputs on a remote node."""
+    """The REPL backend that evaluates inputs on a remote node.
 
-    def __init__(self, target: str, cookie: str) -> None:
+    `cookie` returns the cookie for each request.
+    """
+
+    def __init__(self, target: str, cookie: Callable[[], str]) -> None:
         self._target = target
         self._cookie = cookie
         self._name = secrets.token_hex(4)
@@ -76,4 +80,4 @@ class RemoteEvaluator:
 
     async def _ask(self, action: str, text: str = "", data: bytes = b"") -> tuple[Any, ...]:
         arguments = (self._name, action, text, data)
-        return await request("repl", arguments, self._target, self._cookie, _SECONDS)
+        return await request("repl", arguments, self._target, self._cookie(), _SECONDS)
