@@ -32,6 +32,7 @@ from meshrt.node.remote_pid import (
     pid_to_triple,
     reason_from_wire,
     reason_to_wire,
+    shutdown_timeout,
     triple_to_pid,
 )
 from meshrt.node.responsiveness import Responsiveness
@@ -44,6 +45,7 @@ from meshrt.node.wire import names
 from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.messages import Call, CallReply, Message, PidTriple, Request, Spawn
 from meshrt.node.wire.peer_log import Reporter
+from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.process import PROCESSES, Process, local
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Atom
@@ -452,6 +454,9 @@ class Node:
             process.send((Atom(effect.kind), effect.name))
 
     def _signal_exit(self, effect: do.SignalExit) -> None:
+        if not effect.linked and (ms := shutdown_timeout(effect.reason)) is not None:
+            shut_down(local(effect.number), self.pid(effect.sender), ms)
+            return
         reason = reason_from_wire(effect.reason, self)
         local(effect.number).exit(self.pid(effect.sender), reason, linked=effect.linked)
 

@@ -27,6 +27,9 @@ MAX_REASON_LENGTH = 4096
 The reason is copied to every link and monitor, and there may be thousands of them.
 """
 
+# The kind of the exit signal with which a supervisor stops a remote child.
+_STOP = "stop"
+
 
 class Router(Protocol):
     """The part of the node that remote pids use."""
@@ -130,6 +133,12 @@ class RemotePid(Pid):
             self.router.cluster.links.exit(sender.number, self.triple, wire, linked)
             self.router.flush()
 
+    def shut_down(self, sender: Pid, ms: int) -> None:
+        assert isinstance(sender, Process)
+        wire = WireReason(_STOP, str(ms), None)
+        self.router.cluster.links.exit(sender.number, self.triple, wire, False)
+        self.router.flush()
+
     def monitor(self, ref: int, watcher: Pid) -> None:
         if isinstance(watcher, Process):
             self.router.cluster.links.monitor(watcher.number, ref, self.triple)
@@ -185,6 +194,13 @@ def _fitting(text: str) -> str:
     if len(text) > MAX_REASON_LENGTH:
         text = text[: MAX_REASON_LENGTH - 1] + "…"
     return text.encode(errors="replace").decode()
+
+
+def shutdown_timeout(reason: WireReason) -> int | None:
+    """Return the timeout in milliseconds if `reason` is a valid stop request, or None."""
+    text = reason.text
+    valid = reason.kind == _STOP and text.isascii() and text.isdigit() and len(text) < 20
+    return int(text) if valid else None
 
 
 def reason_from_wire(reason: WireReason, router: Router) -> Reason:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 from collections.abc import Callable
 
 from tests.cluster.mesh_programs import Program
@@ -25,6 +26,14 @@ def test_remote_child_is_restarted_until_its_node_is_lost(run: Run) -> None:
     host.process.kill()
     boss.match("the boss ended: .*")
     boss.error(f"spawn on {name} failed: not connected")
+
+
+def test_remote_children_stop_in_order_at_shutdown(run: Run) -> None:
+    host = run("remote_shutdown")
+    boss = run("remote_shutdown", host.first_line())
+    boss.expect("up")
+    assert boss.end(signal.SIGTERM)[:2] == (143, ["saved [0, 1, 2, last]"])
+    host.stop()
 
 
 def test_linked_supervisor_stops_when_the_node_that_started_it_is_lost(run: Run) -> None:

@@ -9,7 +9,7 @@ from time import monotonic
 from typing import Final
 
 from meshrt.process.behaviours.stopping import terminating_service
-from meshrt.process.behaviours.supervisor import supervisor_state
+from meshrt.process.behaviours.supervisor import stop_timeout, supervisor_state
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.spawning import STOP_DEADLINES
 
@@ -36,7 +36,7 @@ def shutdown_order() -> Iterator[tuple[list[Process], int]]:
             children = tree.running() if tree.template is None else [tree.template]
             # The supervisor may already be waiting for a child, which no longer counts as running.
             busy = max(max(STOP_DEADLINES.values(), default=0) - monotonic(), 0)
-            ms = sum(child.shutdown or 0 for child in children) + int(busy * 1000)
+            ms = sum(map(stop_timeout, children)) + int(busy * 1000)
             yield [process], ms + _TREE_MARGIN
     services = [p for p in PROCESSES.values() if terminating_service(p)]
     # A service may depend on those that its `init` started, although their processes are newer.

@@ -13,7 +13,8 @@ started by a remote call is owned by the remote caller, because the process that
 as soon as the function returns.
 
 To stop a child, the supervisor sends it a `shutdown` exit signal and kills it after its shutdown
-timeout. This leaves a nested supervisor time to stop its own children.
+timeout. This leaves a nested supervisor time to stop its own children. The node of a remote
+child does the same on the supervisor's behalf.
 """
 
 from __future__ import annotations
@@ -28,17 +29,27 @@ from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.restart_policy import Child, Plan, RestartIntensity, Supervision
 from meshrt.process.behaviours.service import Server, Service, serve
 from meshrt.process.behaviours.stopping import shut_down
-from meshrt.process.core.mailbox import Signal
+from meshrt.process.core.mailbox import DOWN, Signal
 from meshrt.process.core.pid import Pid
-from meshrt.process.core.process import NULL_PID, Process
-from meshrt.process.core.reason import KILLED, NOPROC, SHUTDOWN, ExitSignal, Reason, error
+from meshrt.process.core.process import NULL_PID, TIMEOUT, Process
+from meshrt.process.core.reason import KILLED, NOPROC, ExitSignal, Reason, error
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import STARTED, spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.system.terminal import safe_line
 from meshrt.values.preemption_marks import preemptible_in_callback
 
-__all__ = ["Child", "start_supervisor", "supervise", "supervising", "supervisor_state"]
+__all__ = [
+    "Child",
+    "start_supervisor",
+    "stop_timeout",
+    "supervise",
+    "supervising",
+    "supervisor_state",
+]
+
+# The time that a remote child has in addition to its shutdown timeout, in milliseconds.
+_NETWORK_MARGIN: Final = 1000
 
 
 class _Exit(Signal):
@@ -331,20 +342,53 @@ def _stop(
     me: Process, state: SupervisorState, children: Iterable[Child]
 ) -> Generator[Any, Any, None]:
     """Stop `children` one after the other. Dynamic children have no order, and stop together."""
-    stopping: list[Process] = []
-    for child in children:
-        pid = child.pid
-        state.supervision.stopped(child)
-        if isinstance(pid, Process):
-            shut_down(pid, me, child.shutdown)
-            stopping.append(pid)
-        elif pid is not None:
-            me.unlink(pid)
-            pid.exit(me, SHUTDOWN, linked=False)
-        if stopping and state.supervision.template is None:
-            yield from _await_exit(me, stopping.pop())
-    for process in stopping:
-        yield from _await_exit(me, process)
+    together = state.supervision.template is not None
+    for group in [children] if together else [[child] for child in children]:
+        local: list[Process] = []
+        remote: dict[int, Pid] = {}
+        ms = 0
+        for child in group:
+            pid = child.pid
+            state.supervision.stopped(child)
+            if isinstance(pid, Process):
+                shut_down(pid, me, child.shutdown)
+                local.append(pid)
+            elif pid is not None:
+                remote[me.watch(pid)] = pid
+                ms = stop_timeout(child)
+                if child.shutdown is None:
+                    pid.exit(me, KILLED, linked=False)
+                else:
+                    pid.shut_down(me, child.shutdown)
+        if remote:
+            yield from _await_remote_exits(me, remote, ms)
+        for process in local:
+            yield from _await_exit(me, process)
+
+
+def stop_timeout(child: Child) -> int:
+    """Return the longest time that a supervisor waits for `child` to stop, in milliseconds."""
+    return (child.shutdown or 0) + (0 if isinstance(child.pid, Process) else _NETWORK_MARGIN)
+
+
+def _await_remote_exits(me: Process, pids: dict[int, Pid], ms: int) -> Generator[Any, Any, None]:
+    """Wait up to `ms` milliseconds for the monitors in `pids`, which maps references to pids.
+
+    A child's node enforces the shutdown timeout, so `ms` only expires if that node is unresponsive.
+    """
+    others: list[object] = []
+    me.start_timer(ms)
+    while pids and (message := (yield from me.receive())) is not TIMEOUT:
+        if message.__class__ is tuple and len(message) == 4 and message[0] is DOWN:
+            if message[1].__class__ is int:
+                pids.pop(message[1], None)
+        else:
+            others.append(message)
+    me.stop_timer()
+    me.restore_skipped(others)
+    for ref, pid in pids.items():
+        me.unwatch(ref)
+        log.write("warning", safe_line(f"the remote child {pid} did not confirm its shutdown"))
 
 
 def _await_exit(me: Process, process: Process) -> Generator[Any, Any, None]:

@@ -47,6 +47,10 @@ class Pid:
         """Deliver an exit signal. `linked` is true if `sender` exited, and false for a request."""
         raise TypeError(f"{type(self).__name__} cannot be sent exit signals")
 
+    def shut_down(self, sender: Pid, ms: int) -> None:
+        """Ask the node of this remote process to stop it within `ms` milliseconds."""
+        raise TypeError(f"{type(self).__name__} is not a remote process")
+
     def monitor(self, ref: int, watcher: Pid) -> None:
         """Call `watcher.down(ref, …)` when this process exits, or now if it already has."""
         raise TypeError(f"{type(self).__name__} cannot be monitored")
