@@ -154,4 +154,9 @@ def _start(module: ModuleContext, definition: Service) -> ast.stmt:
     state = py.call(init, list(map(py.name, leading + params)))
     if suspends:
         state = py.yield_from(state)
-    return function(leading, py.method(service_, "start", [state]))
+    if definition.definition.terminate is None:
+        return function(leading, py.method(service_, "start", [state]))
+    # The rank is taken before `init`, so that the trees that `init` starts outlive the service.
+    since = py.call(module.runtime("meshrt.process.behaviours.service", "next_rank"), [])
+    start = py.attribute(service_, "start")
+    return function(leading, py.call(start, [], [("since", since), ("state", state)]))

@@ -59,7 +59,8 @@ _SWEEPS: Final = 1 + int(CALL_TIMEOUT / 1000 / _SWEEP_INTERVAL)
 # The servers that the next sweep checks.
 _watched: Final[list[Server]] = per_run([])
 
-_ranks: Final = count()
+next_rank: Final = count().__next__
+"""Return a number that grows with time. It records the order in which services start."""
 
 
 class Request:
@@ -145,18 +146,30 @@ class Server:
             than an entry in `requests`.
         requests: The other pending calls.
         is_unwatched: Whether the next call must add the server to the timeout sweep.
-        rank: A number that grows with the time at which `init` returned. It is only set if the
-            service has a `terminate` block.
+        starter: The process that started the service.
+        rank: The `next_rank()` of the start. With a `terminate` block, it is taken after `init`.
+        since: The rank before `init`. The services that `starter` started between `since` and
+            `rank` were started by `init`.
     """
 
-    __slots__ = ("handed", "is_unwatched", "rank", "requests", "service", "state")
+    __slots__ = (
+        "handed",
+        "is_unwatched",
+        "rank",
+        "requests",
+        "service",
+        "since",
+        "starter",
+        "state",
+    )
 
-    rank: int
     state: Any
 
     def __init__(self, service: Service, state: object) -> None:
         self.service = service
         self.state = state
+        self.starter: object = scheduler.running
+        self.since = self.rank = next_rank()
         self.handed: Request | None = None
         self.requests: set[Request] = set()
         self.is_unwatched = service.limited
@@ -203,7 +216,7 @@ class Server:
         """Install the service's `terminate` block, now that there is a state to pass to it."""
         terminate = self.service.terminate
         if terminate is not None:
-            self.rank = next(_ranks)
+            self.rank = next_rank()
             process.on_terminate = lambda: terminate(process, self)
 
 
@@ -444,9 +457,14 @@ class Service:
         handler = self.handlers[name] = Handler(self, name, function, types, False, suspends)
         return handler.send
 
-    def start(self, state: object) -> Process:
-        """Start an instance of this service with the initial state `state`."""
+    def start(self, state: object, since: int | None = None) -> Process:
+        """Start an instance of this service with the initial state `state`.
+
+        `since` is the `next_rank()` from before the caller ran `init`.
+        """
         server = Server(self, state)
+        if since is not None:
+            server.since = since
         process = spawn(serve, server)
         process.role = server
         process.at_exit(server.ended)

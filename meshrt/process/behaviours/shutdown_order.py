@@ -1,13 +1,18 @@
-"""The order in which supervision trees and services stop when the program shuts down."""
+"""The order in which supervision trees and services stop when the program shuts down.
+
+A *root* is a top-level supervisor, or an unsupervised service that has a `terminate` block. Trees
+stop before services, and newer roots before older ones. A root that another root may need in a
+`terminate` block waits for that root, which is its *holder*.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from itertools import groupby
-from operator import attrgetter
+from collections.abc import Container, Iterator, Mapping
+from heapq import heapify, heappop, heappush
 from time import monotonic
 from typing import Final
 
+from meshrt.process.behaviours.service import Server
 from meshrt.process.behaviours.stopping import terminating_service
 from meshrt.process.behaviours.supervisor import stop_timeout, supervisor_state
 from meshrt.process.core.process import PROCESSES, Process
@@ -20,26 +25,92 @@ _TREE_MARGIN: Final = 1000
 
 
 def shutdown_order() -> Iterator[tuple[list[Process], int]]:
-    """Yield groups of processes that stop together, with their timeout in milliseconds.
+    """Yield groups of roots that stop together, with their timeout in milliseconds.
 
-    The top-level supervisors come first, and then the remaining services that have a `terminate`
-    block, both in reverse start order. Consecutive instances of one service form a group. The
-    caller must wait for each group before it takes the next.
+    Consecutive instances of one service form a group. The caller must wait for each group before it
+    takes the next.
     """
-    trees = {p: state for p in PROCESSES.values() if (state := supervisor_state(p))}
-    supervised = {child.pid for state in trees.values() for child in state.supervision.running()}
-    # A supervised process may need a tree that it started, so that tree stops after its owner's.
-    owned = {p: state for p, state in trees.items() if state.owner in supervised}
-    for process in [*(p for p in reversed(trees) if p not in owned), *owned]:
-        if process not in supervised:
-            tree = trees[process].supervision
-            children = tree.running() if tree.template is None else [tree.template]
-            # The supervisor may already be waiting for a child, which no longer counts as running.
-            busy = max(max(STOP_DEADLINES.values(), default=0) - monotonic(), 0)
-            ms = sum(map(stop_timeout, children)) + int(busy * 1000)
-            yield [process], ms + _TREE_MARGIN
-    services = [p for p in PROCESSES.values() if terminating_service(p)]
-    # A service may depend on those that its `init` started, although their processes are newer.
-    services.sort(key=attrgetter("role.rank"), reverse=True)
-    for _, instances in groupby(services, terminating_service):
-        yield list(instances), _SERVICE_TIMEOUT
+    done: set[Process] = set()
+    # A service may finish its `init`, or start another one, during the first pass.
+    for _ in range(2):
+        for group, ms in _current_roots():
+            if fresh := [process for process in group if process not in done]:
+                done.update(fresh)
+                yield fresh, ms
+
+
+def _current_roots() -> Iterator[tuple[list[Process], int]]:
+    servers = {p: p.role for p in PROCESSES.values() if isinstance(p.role, Server)}
+    supervisors = {
+        child.pid: process
+        for process in servers
+        if (state := supervisor_state(process))
+        for child in state.supervision.running()
+    }
+    parents = _starters(servers) | supervisors
+    # The values are the sort keys. Ranks are unique, so the processes are never compared.
+    roots: dict[object, tuple[bool, int, Process]] = {
+        p: (supervisor_state(p) is None, -server.rank, p)
+        for p, server in servers.items()
+        if (supervisor_state(p) or terminating_service(p)) and p not in supervisors
+    }
+    held: dict[object, list[tuple[bool, int, Process]]] = {}
+    for entry in roots.values():
+        is_service, _, process = entry
+        holder = _root_above(process, parents, roots)
+        # Between two services, the rank alone decides.
+        if holder is not None and is_service and roots[holder][0]:
+            holder = None
+        held.setdefault(holder, []).append(entry)
+    queue = held.pop(None, [])
+    heapify(queue)
+    while queue:
+        is_service, _, process = heappop(queue)
+        group, service = [process], servers[process].service
+        while is_service and queue and servers[queue[0][2]].service is service:
+            group.append(heappop(queue)[2])
+        yield group, _SERVICE_TIMEOUT if is_service else _tree_timeout(process)
+        for process in group:
+            for entry in held.pop(process, ()):
+                heappush(queue, entry)
+
+
+def _starters(servers: dict[Process, Server]) -> dict[object, object]:
+    """Map each service to the service whose `init` started it, or else to its starter."""
+    starters: dict[object, object] = {}
+    # For each starter, the stack of the services whose `init` may have been running in it.
+    stacks: dict[object, list[Process]] = {}
+    for process, server in sorted(servers.items(), key=lambda item: -item[1].rank):
+        stack = stacks.setdefault(server.starter, [])
+        while stack and servers[stack[-1]].since > server.rank:
+            stack.pop()
+        starters[process] = stack[-1] if stack else server.starter
+        stack.append(process)
+    return starters
+
+
+def _root_above(
+    process: Process, parents: Mapping[object, object], roots: Container[object]
+) -> object:
+    """Return the nearest root among the ancestors of `process`, or None."""
+    # A supervisor can adopt the process that started it, so `parents` may contain a cycle.
+    seen: set[object] = {process, None}
+    parent = parents.get(process)
+    while parent not in seen:
+        if parent in roots:
+            return parent
+        seen.add(parent)
+        parent = parents.get(parent)
+    return None
+
+
+def _tree_timeout(process: Process) -> int:
+    """Return the time that the supervisor `process` needs to stop, in milliseconds."""
+    state = supervisor_state(process)
+    if state is None:
+        return 0
+    tree = state.supervision
+    children = tree.running() if tree.template is None else [tree.template]
+    # The supervisor may already be waiting for a child, which no longer counts as running.
+    busy = max(max(STOP_DEADLINES.values(), default=0) - monotonic(), 0)
+    return sum(map(stop_timeout, children)) + int(busy * 1000) + _TREE_MARGIN

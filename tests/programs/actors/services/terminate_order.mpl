@@ -23,6 +23,16 @@ service Writer do
   end
 end
 
+# This service has no `receive` block, so its `init` runs in the caller.
+service Plain do
+  fn init(line :: String) = (Supervisor.child(spawn_link(Stores), "store"), line)
+
+  terminate do |state|
+    let (store, line) = state
+    Store.put(store, line)
+  end
+end
+
 supervisor Stores do
   child store do
     start: fn -> Store.start() end
@@ -33,9 +43,15 @@ supervisor Top do
   child writer do
     start: fn -> Writer.start(fn -> Supervisor.child(spawn_link(Stores), "store") end) end
   end
+
+  child plain do
+    start: fn -> Plain.start("supervised") end
+  end
 end
 
 fn main() do
   Writer.start(fn -> Store.start() end)
+  Writer.start(fn -> Supervisor.child(spawn(Stores), "store") end)
+  Plain.start("unsupervised")
   spawn_link(Top)
 end
