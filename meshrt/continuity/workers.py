@@ -10,6 +10,7 @@ import trio
 
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
+from meshrt.process.core.reason import PROGRAM_END
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import FUNCTIONS, spawn
@@ -94,7 +95,7 @@ class _Task:
         this node and retry the work.
         """
         reason = process.exit_reason
-        if not self._over and reason is not None and not scheduler.ending:
+        if not self._over and reason is not None and reason is not PROGRAM_END:
             error = f"{'panic' if reason.kind == 'error' else 'exit'}: {reason.text}"
             self.host.apply_effects(self.host.work_state.finished(self.record, error))
 

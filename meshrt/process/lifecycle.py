@@ -6,6 +6,7 @@ A program stops in any of these cases:
 * `main` has returned, no process is runnable, sleeping, in a timed wait or in a Trio operation, and
   there are no holds. A started node is a hold.
 * It receives SIGINT or SIGTERM.
+* A process calls `exit(status)`, which does not wait for in-flight requests.
 
 During shutdown, servers first finish their in-flight requests. Supervision trees and services with
 a `terminate` block then stop in order. The remaining processes receive `shutdown` and run their
@@ -29,6 +30,7 @@ import trio
 from trio.lowlevel import TrioToken, current_trio_token, reschedule
 
 from meshrt.crash_report import report
+from meshrt.process.behaviours.job import Job
 from meshrt.process.behaviours.shutdown_order import shutdown_order
 from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.carrier import TERMINATE_SECONDS, assign_carrier
@@ -72,6 +74,7 @@ class _Program:
         self.empty = trio.Event()
         self.token: TrioToken | None = None
         self.interrupted = False
+        self.requested = False
         self.signalled = 0
 
     async def root(self) -> None:
@@ -92,6 +95,10 @@ class _Program:
                 async with trio.open_nursery() as scheduler.nursery:
                     scheduler.main = self.process = spawn(self.main)
                     await self.ended.wait()
+                    if self.requested:
+                        # `exit` does not wait for requests in flight.
+                        await _stop_in_order()
+                        _interrupt_all(PROGRAM_END)
                     await _call_all(scheduler.last_hooks, _FINISHING_SECONDS)
                     await _stop_in_order()
                     await self.end_processes()
@@ -133,13 +140,24 @@ class _Program:
     def on_request(self, request: BaseException) -> None:
         """Stop the program because a process called `exit(status)` or raised SystemExit.
 
-        All processes are interrupted here, so that none in the run queue continues before Trio
-        starts the shutdown.
+        Processes are interrupted here, so that they do not continue before Trio starts the
+        shutdown. If there are trees or services to stop in order, only `main` is interrupted,
+        because their `terminate` blocks may need any other process.
         """
+        if not self.ended.is_set():
+            self.requested = True
         self.stop(_status_of(request))
-        scheduler.ending = True
-        for process in list(PROCESSES.values()):
-            process.interrupt(PROGRAM_END)
+        if scheduler.stopping or next(shutdown_order(), None) is not None:
+            scheduler.stopping = True
+            assert self.process is not None
+            self.process.interrupt(PROGRAM_END)
+            # The owner of a job would otherwise continue with an `Err`.
+            caller = scheduler.running
+            while isinstance(job := getattr(caller, "role", None), Job):
+                caller = job.owner
+                caller.interrupt(PROGRAM_END)
+        else:
+            _interrupt_all(PROGRAM_END)
 
     def on_signal(self, number: int, _frame: FrameType | None) -> None:
         """Shut down gracefully on SIGINT or SIGTERM. Exit immediately on a second signal."""
@@ -151,10 +169,8 @@ class _Program:
 
     async def end_processes(self) -> None:
         """Stop the remaining processes, and kill those whose terminate clauses time out."""
-        scheduler.ending = True
         for reason, seconds in ((PROGRAM_END, TERMINATE_SECONDS + 1), (KILLED, 1.0)):
-            for process in list(PROCESSES.values()):
-                process.interrupt(reason)
+            _interrupt_all(reason)
             with trio.move_on_after(seconds):
                 if PROCESSES:
                     await self.empty.wait()
@@ -166,8 +182,14 @@ class _Program:
         await _call_all([async_stdio.drained, *scheduler.shutdown_hooks], _FLUSH_SECONDS)
 
 
+def _interrupt_all(reason: Reason) -> None:
+    scheduler.ending = True
+    for process in list(PROCESSES.values()):
+        process.interrupt(reason)
+
+
 async def _stop_in_order() -> None:
-    """Stop the supervision trees and services, unless `exit` has interrupted them already."""
+    """Stop the supervision trees and services, unless they have been interrupted already."""
     scheduler.stopping = True
     for group, ms in shutdown_order():
         if scheduler.ending:

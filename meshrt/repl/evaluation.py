@@ -100,7 +100,7 @@ class Evaluator:
                     self._token = me.awaiting = object()
                     yield
             except ExitSignal as signal:
-                if scheduler.ending or self._closed:
+                if scheduler.stopping or scheduler.ending or self._closed:
                     raise
                 if signal.reason is not STOPPED:
                     write_error(f"Error: {_describe_signal(signal.reason)}\n", report=True)
@@ -120,7 +120,7 @@ class Evaluator:
             value = yield from self._evaluate(me, job)
             return Outcome("value", _text(value))
         except ExitSignal as signal:
-            if scheduler.ending or self._closed:
+            if scheduler.stopping or scheduler.ending or self._closed:
                 raise
             reason = signal.reason
             _recover(me)

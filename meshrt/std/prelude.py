@@ -48,7 +48,7 @@ def exit_program(status: int) -> NoReturn:
     """Exit the whole program with the given status, from any process.
 
     A status outside 0 to 255 becomes 1. Output is flushed, `terminate` blocks run, and a node
-    leaves its cluster. Other processes do not continue.
+    leaves its cluster. Supervision trees and services stop in order, as on SIGTERM.
 
     Example: (if 1 > 2 do exit(3) else 4 end) == 4
     """

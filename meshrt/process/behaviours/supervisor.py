@@ -32,7 +32,7 @@ from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.mailbox import DOWN, Signal
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, TIMEOUT, Process
-from meshrt.process.core.reason import KILLED, NOPROC, ExitSignal, Reason, error
+from meshrt.process.core.reason import KILLED, NOPROC, PROGRAM_END, ExitSignal, Reason, error
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import STARTED, spawn
 from meshrt.process.core.suspending import Suspending
@@ -187,6 +187,11 @@ def _other(
     if message.__class__ is not _Exit:
         return state
     assert isinstance(message, _Exit)
+    if message.linked and message.reason is PROGRAM_END and scheduler.stopping:
+        # The program is stopping. A child is not restarted, and this tree waits for its turn.
+        if (gone := state.supervision.child_of(message.sender)) is not None:
+            state.supervision.stopped(gone)
+        return state
     if not message.linked or _ends_with(state, message):
         yield from _stop(me, state, state.supervision.running())
         raise ExitSignal(message.reason)
@@ -197,12 +202,13 @@ def _other(
 def _ends_with(state: SupervisorState, message: _Exit) -> bool:
     """Return whether the signal stops the supervisor because its owner exited.
 
-    A normal return of `main` does not count.
+    A normal return of `main` does not count. Neither does its crash, after which the program stops
+    all trees in order.
     """
     sender = message.sender
     if sender != state.owner:
         return False
-    return sender is not scheduler.main or message.reason.kind != "normal"
+    return sender is not scheduler.main or message.reason.kind == "shutdown"
 
 
 def _count(me: Process, state: SupervisorState) -> tuple[SupervisorState, int]:

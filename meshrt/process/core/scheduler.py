@@ -84,7 +84,7 @@ class Hooks:
         wake_task: Reschedule the dispatcher's Trio task.
         in_turn: Call `action(*arguments)` from a Trio task, and step the processes that this makes
             runnable.
-        stop: Stop the program at once, because `SystemExit` or `KeyboardInterrupt` left a process.
+        stop: Stop the program, because `SystemExit` or `KeyboardInterrupt` left a process.
         end: Stop the program with an exit status, as if `main` had returned.
         check_lifetime: Stop the program if it has nothing left to do.
     """

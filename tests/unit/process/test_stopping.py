@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+import pytest
+
 Program = Callable[..., Any]
 
 STORE = """
@@ -47,6 +49,56 @@ def main(me):
     order = [(step, state) for state in ("c", "b", "a", "new") for step in ("begin", "end")]
     # `main` calls a service that has stopped, which is not reported as a panic.
     assert (ran.status, ran.log, ran.error) == (143, order, "")
+
+
+@pytest.mark.parametrize(("failure", "status"), [("SystemExit(3)", 3), ("Panic('boom')", 1)])
+def test_exit_or_crash_of_main_stops_linked_trees_in_order(
+    program: Program, failure: str, status: int
+) -> None:
+    ran = program(f"""{STORE}
+def main(me):
+    yield from start_supervisor(me, tree("one_for_one", "a", "b"), True)
+    yield from start_supervisor(me, tree("one_for_one", "c"), True)
+    put(Store.start("old"), "new")
+    raise {failure}
+""")
+    order = [(step, state) for state in ("c", "b", "a", "new") for step in ("begin", "end")]
+    assert (ran.status, ran.log) == (status, order)
+
+
+def test_child_that_calls_exit_is_not_restarted(program: Program) -> None:
+    ran = program(f"""{STORE}
+def leaver(me):
+    log.append("started")
+    yield from receive(me)
+    raise SystemExit(3)
+
+def main(me):
+    child = Child("leaver", lambda: spawn(leaver), "permanent", 600_000)
+    old = lambda me: supervise(me, "Old", "one_for_one", 9, 1, [child])
+    yield from start_supervisor(me, old, True)
+    yield from start_supervisor(me, tree("one_for_one", "a"), True)
+    child.pid.send(())
+    yield from receive(me)
+""")
+    assert (ran.status, ran.log, ran.error) == (3, ["started", ("begin", "a"), ("end", "a")], "")
+
+
+def test_owner_of_a_job_that_calls_exit_does_not_continue(program: Program) -> None:
+    ran = program(f"""{STORE}
+from meshrt.process.behaviours import job
+
+def leave():
+    raise SystemExit(3)
+
+def owner(me):
+    log.append((yield from job.wait(me, job.start(me, leave))))
+
+def main(me):
+    Store.start("a")
+    spawn(owner)
+""")
+    assert (ran.status, ran.log) == (3, [("begin", "a"), ("end", "a")])
 
 
 def test_dynamic_children_stop_together(program: Program) -> None:
