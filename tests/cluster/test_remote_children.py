@@ -33,7 +33,7 @@ def test_remote_children_stop_in_order_at_shutdown(run: Run) -> None:
     boss = run("remote_shutdown", host.first_line())
     boss.expect("up")
     assert boss.end(signal.SIGTERM)[:2] == (143, ["saved [0, 1, 2, last]"])
-    host.stop()
+    assert host.end(signal.SIGTERM)[:2] == (143, [])
 
 
 def test_linked_supervisor_stops_when_the_node_that_started_it_is_lost(run: Run) -> None:

@@ -155,7 +155,7 @@ class Carrier:
             if reason is not NORMAL:
                 # The process may have been in a `receive` with a timeout.
                 process.stop_timer()
-            if process.on_terminate is not None and reason is not KILLED:
+            if process.on_terminate is not None and reason.kind != "killed":
                 yield from terminate(process)
             process.close()
             if self.cancelled or len(_pool) >= _POOL_SIZE:

@@ -32,6 +32,8 @@ actor stubborn() do
   end
 end
 
+fn start_idle() -> Pid = Store.start()
+
 fn start_store() do
   let store = Store.start()
   Process.register("store", store)
@@ -53,6 +55,12 @@ supervisor Top(host :: String) do
   child stubborn do
     start: fn -> Node.spawn(host, stubborn) end
     shutdown: 1
+  end
+
+  # A killed child does not run its `terminate` block, so the host prints nothing.
+  child killed do
+    start: fn -> Node.call(host, start_idle).unwrap() end
+    shutdown: brutal_kill
   end
 end
 
