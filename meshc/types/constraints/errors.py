@@ -10,8 +10,10 @@ from meshc.diagnostics.suggest import change
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.terms.print import show
+from meshc.types.terms.print import show, show_annotation
+from meshc.types.terms.service_pids import unchecked
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
+from meshc.types.terms.unify import Failure
 
 
 class Origin(NamedTuple):
@@ -66,16 +68,35 @@ def _listed(source: Source, nodes: Sequence[tree.Node]) -> str:
     return ", ".join(source.text[node.span.start : node.span.end] for node in nodes)
 
 
-def service_help(expected: Type, found: Type) -> list[str]:
-    """Return help if the two types are pids of different services."""
-    if not (isinstance(expected, TCon) and isinstance(found, TCon)):
+def service_help(failure: Failure, found: Type, written: str, annotation: str | None) -> list[str]:
+    """Return help if unification failed for pids of different services.
+
+    Args:
+        failure: The unification failure.
+        found: The type of the rejected expression.
+        written: The source text of that expression.
+        annotation: Advice on annotating the declaration that receives the value. The default is to
+            annotate the value itself.
+    """
+    left, right = failure.left, failure.right
+    if not (
+        isinstance(left, TCon) and isinstance(right, TCon) and left.services and right.services
+    ):
         return []
-    if not expected.services or not found.services:
-        return []
+    if annotation is None:
+        value = "…" if "\n" in written else written
+        annotation = f"bind the value first: `let value :: {pid_annotation(found)} = {value}`"
     return [
-        "these pids belong to different services; pass the pid that this service's `start` "
-        "returned, or annotate a value that can belong to any service as `Pid`"
+        (
+            "these pids belong to different services; pass the pid of the expected service, or, "
+            f"to skip this check, {annotation}"
+        )
     ]
+
+
+def pid_annotation(type_: Type) -> str:
+    """Format an annotation for `type_` that accepts the pids of every service."""
+    return show_annotation(unchecked(type_))
 
 
 def number_help(expected: Type, text: str) -> list[str]:

@@ -36,8 +36,9 @@ from meshc.types.environment.refs import Ref
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms import unify as unification
 from meshc.types.terms.print import show_inside, show_pair
-from meshc.types.terms.schemes import generalise, instantiate
-from meshc.types.terms.term import Bound, Mixed, Scheme, TCon, TFun, TVar, Type, prune, widen
+from meshc.types.terms.schemes import generalise, instantiate, instantiate_mapped
+from meshc.types.terms.service_pids import widen
+from meshc.types.terms.term import Bound, Scheme, TCon, TFun, TVar, Type, prune
 from meshc.types.terms.unify import Failure, Triggered, lower_level
 from meshc.types.typed import TypedModule
 
@@ -52,6 +53,9 @@ class Context:
         level: The current `let` depth.
         values: The module-level names in scope, excluding the prelude.
         services: The services in scope.
+        has_services: Whether a type in this module can contain the pid of a known service.
+        type_arguments: The variables that instantiate each use of a generic name.
+        result_hints: The expected result type of each call, keyed by its callee.
         open: Constraints that are waiting for a type to become known.
         deferred: Checks to run after all types in the module are known.
         owner: The function being checked: a top-level function, a method or a local function.
@@ -82,6 +86,11 @@ class Context:
         self.refs: dict[tree.Node, Ref] = typed.refs
         self.values: dict[str, Value] = {}
         self.services: dict[str, ServiceInfo] = {}
+        self.has_services = any(
+            isinstance(item, tree.ServiceDef) for item in scope.tree.items
+        ) or any(other.services for other in world.others.values())
+        self.type_arguments: dict[tree.Node, tuple[Type, ...]] = {}
+        self.result_hints: dict[tree.Node, Type | None] = {}
         self.level = 0
         self.defining: list[str] = []
         self.open: list[Deferred] = []
@@ -147,11 +156,13 @@ class Context:
         label: str = "",
         labels: Iterable[Label] = (),
         helps: Iterable[str] | None = None,
+        *,
+        annotation: str | None = None,
     ) -> None:
         """Report a unification failure as E0001, E0002 or E0003.
 
         In `label`, `{expected}` and `{found}` are replaced by the printed types. `helps` overrides
-        the default conversion suggestions.
+        the default conversion suggestions. `annotation` is passed to `service_help`.
         """
         wanted, got = show_pair(expected, found)
         if failure.kind != "infinite":
@@ -185,7 +196,8 @@ class Context:
             )
             return
         suggestions = list(helps) if helps is not None else self.suggestions(expected, found, span)
-        suggestions = service_help(failure.left, failure.right) or suggestions
+        written = self.source.text[span.start : span.end]
+        suggestions = service_help(failure, found, written, annotation) or suggestions
         if _LOADED in (prune(failure.left), prune(failure.right)):
             suggestions = [
                 "a row with preloaded associations has values of several types; declare such a "
@@ -228,19 +240,27 @@ class Context:
     def instance(self, scheme: Scheme | Type) -> Type:
         return instantiate(scheme, self.level)
 
+    def instance_at(
+        self, node: tree.Node, scheme: Scheme | Type
+    ) -> tuple[Type, dict[TVar, Type] | None]:
+        """Instantiate a scheme with `instantiate_mapped`, and record the type arguments."""
+        type_, mapping = instantiate_mapped(scheme, self.level)
+        self.type_arguments[node] = tuple(mapping.values()) if mapping else ()
+        return type_, mapping
+
     def generalise(self, type_: Type) -> Scheme | Type:
         return generalise(type_, self.level, self.source)
 
     def unify(
-        self, expected: Type, found: Type, span: Span, mixed: Mixed | None = None
+        self, expected: Type, found: Type, span: Span, *, mixes: bool = False
     ) -> Failure | None:
         """Unify two types, and solve the constraints on the variables that become bound.
 
-        Errors from constraints without their own span are reported at `span`. If `mixed` is given,
-        it collects the pids of different services, which are otherwise a failure.
+        Errors from constraints without their own span are reported at `span`. If `mixes` is true,
+        pids of different services unify.
         """
         triggered: Triggered = []
-        failure = unification.unify(expected, found, triggered, span, mixed)
+        failure = unification.unify(expected, found, triggered, span, mixes=mixes)
         if triggered:
             self._settle(triggered, span)
         return failure
@@ -250,9 +270,8 @@ class Context:
 
         Return the failure or None, and a type that covers the values of both.
         """
-        mixed: Mixed = []
-        failure = self.unify(first, second, span, mixed)
-        return failure, widen(first, mixed) if failure is None else first
+        failure = self.unify(first, second, span, mixes=True)
+        return failure, widen(first, second) if failure is None and self.has_services else first
 
     def _settle(self, triggered: Triggered, span: Span) -> None:
         for bounds, type_ in triggered:

@@ -38,7 +38,6 @@ from meshc.types.environment.refs import (
 )
 from meshc.types.environment.traits import TraitInfo
 from meshc.types.terms.print import show
-from meshc.types.terms.schemes import instantiate_mapped
 from meshc.types.terms.term import (
     ERROR,
     Scheme,
@@ -213,7 +212,7 @@ def needs_evidence(cx: Context, trait: TraitInfo, name: str) -> bool:
 
 def use_generic(cx: Context, node: tree.Node, subject: Generic, of: Type | None = None) -> Type:
     """Instantiate a generic definition at `node`. `of` is a method's explicit receiver type."""
-    type_, mapping = instantiate_mapped(subject.type, cx.level)
+    type_, mapping = cx.instance_at(node, subject.type)
     if mapping is not None and isinstance(subject, Overload) and of is not None:
         cx.unify(substitute(subject.of or of, mapping), of, node.span)
     _note_use(cx, node, subject, subject.type, mapping)
@@ -222,7 +221,7 @@ def use_generic(cx: Context, node: tree.Node, subject: Generic, of: Type | None 
 
 def use_local(cx: Context, node: Node, type_: Scheme | Type) -> Type:
     """Instantiate the type of a local name at `node`."""
-    used, mapping = instantiate_mapped(type_, cx.level)
+    used, mapping = cx.instance_at(node, type_)
     _, function = cx.local_functions.get(id(type_), (type_, None))
     _note_use(cx, node, function, type_, mapping)
     return used
@@ -230,7 +229,7 @@ def use_local(cx: Context, node: Node, type_: Scheme | Type) -> Type:
 
 def use_library(cx: Context, node: Node, info: LibraryInfo, span: Span) -> Type:
     """Instantiate the type of a standard library function at `node`. `span` covers its name."""
-    type_, mapping = instantiate_mapped(info.type, cx.level)
+    type_, mapping = cx.instance_at(node, info.type)
     evidence = evidence_parameters(info.type)
     if evidence and mapping is not None:
         passed = cx.typed.dictionaries[node] = _of_types(evidence, mapping)

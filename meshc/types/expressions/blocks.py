@@ -7,7 +7,7 @@ from typing import Literal
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.errors import Origin, labelled
+from meshc.types.constraints.errors import Origin, labelled, pid_annotation
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import written_type
@@ -226,7 +226,11 @@ def unify_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
             frame.returned = span
         return
     labels = result_origin(frame)
-    cx.mismatch(failure, frame.result, found, span, "this has type {found}", labels)
+    annotation = None
+    if frame.kind == "function" and frame.declared is None:
+        annotation = f"declare the result type: `-> {pid_annotation(found)}`"
+    label = "this has type {found}"
+    cx.mismatch(failure, frame.result, found, span, label, labels, annotation=annotation)
 
 
 def is_wrapped_unit(result: Type) -> bool:

@@ -60,6 +60,7 @@ def _call(cx: Context, env: Env, node: tree.Call, hint: Type | None) -> Type:
         result = infer(cx, env, spawn)
         _note_callee(cx, node, "Process.spawn_link", result)
         return result
+    cx.result_hints[node.callee] = hint
     return apply(cx, env, node.span, node.callee, arguments_of(node))
 
 
@@ -131,6 +132,7 @@ def _field(cx: Context, env: Env, node: tree.Field, hint: Type | None) -> Type:
 
 @rule(tree.Pipe)
 def _pipe(cx: Context, env: Env, node: tree.Pipe, hint: Type | None) -> Type:
+    cx.result_hints[node.right.callee if isinstance(node.right, tree.Call) else node.right] = hint
     spine = [node]
     left = node.left
     while isinstance(left, tree.Pipe):

@@ -29,6 +29,7 @@ from meshc.types.expressions.try_operator import settle_exits
 from meshc.types.expressions.unused_values import RETURNED, UNUSED, check_effect, drop_lists
 from meshc.types.matching.exhaustiveness import check_arms, check_no_arms
 from meshc.types.resolution.process_callbacks import report_outside_actor
+from meshc.types.terms.service_pids import has_service_pid
 from meshc.types.terms.term import (
     ERROR,
     INT,
@@ -37,7 +38,6 @@ from meshc.types.terms.term import (
     TFun,
     TVar,
     Type,
-    has_service_pid,
     prune,
 )
 

@@ -13,6 +13,7 @@ from meshc.types.constraints.fields import (
 )
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.type_arguments import TypeArguments
 from meshc.types.declarations.annotations import declared_struct
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.environment.scopes import Env
@@ -41,6 +42,7 @@ def _struct_literal(cx: Context, env: Env, node: tree.StructLiteral, hint: Type 
         known = prune(hint)
         if isinstance(known, TCon) and known.name == info.name and known.module == info.module:
             cx.unify(known, type_, node.span)
+    type_arguments = TypeArguments(cx, mapping.values(), type_, hint)
     given: set[str] = set()
     for field in node.fields:
         declared = info.fields.get(field.name)
@@ -57,7 +59,7 @@ def _struct_literal(cx: Context, env: Env, node: tree.StructLiteral, hint: Type 
             )
         given.add(field.name)
         wanted = substitute(declared, mapping) if mapping else declared
-        _check_field(cx, env, info, field, wanted)
+        _check_field(cx, env, info, field, wanted, type_arguments)
     # Skip fields that come from an already reported missing `::`, as in `age Int`.
     for name, declared in info.fields.items():
         if name in given or declared is ERROR:
@@ -76,9 +78,16 @@ def _struct_literal(cx: Context, env: Env, node: tree.StructLiteral, hint: Type 
 
 
 def _check_field(
-    cx: Context, env: Env, info: StructInfo | None, field: tree.FieldInit, wanted: Type
+    cx: Context,
+    env: Env,
+    info: StructInfo | None,
+    field: tree.FieldInit,
+    wanted: Type,
+    type_arguments: TypeArguments | None = None,
 ) -> None:
     found = infer(cx, env, field.value, wanted)
+    if type_arguments is not None:
+        found = type_arguments.accept(wanted, found, field.value.span)
     failure = cx.unify(wanted, found, field.value.span)
     if failure is None or coerce_to_body(cx, wanted, found, field.value):
         return

@@ -10,13 +10,14 @@ from meshc.diagnostics.other_language_methods import suggest_for_arity
 from meshc.diagnostics.suggest import did_you_mean, suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.errors import count, labelled
+from meshc.types.constraints.errors import count, labelled, pid_annotation
 from meshc.types.constraints.origins import overload_of
 from meshc.types.constraints.preload_columns import column_type
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.stdlib_signatures import library_function
 from meshc.types.constraints.tuples import ComponentBound
+from meshc.types.constraints.type_arguments import TypeArguments
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import (
     ActorRef,
@@ -32,20 +33,19 @@ from meshc.types.resolution.duplicate_keys import check_keys
 from meshc.types.resolution.process_callbacks import runs_callbacks_in_process
 from meshc.types.resolution.sendable import note_captured, note_sent
 from meshc.types.terms.print import show
+from meshc.types.terms.service_pids import has_service_pid
 from meshc.types.terms.term import (
     ANYTHING,
     ATOM,
     ERROR,
     INT,
     STRING,
-    Mixed,
     TCon,
     TFun,
     TVar,
     Type,
     map_of,
     prune,
-    widen,
 )
 
 # Library functions that send their last argument to another process.
@@ -96,7 +96,7 @@ def _keyword_map(
     first = infer(cx, env, keywords[0].value, wanted)
     for keyword in keywords[1:]:
         found = infer(cx, env, keyword.value, wanted)
-        failure = cx.unify(first, found, keyword.value.span)
+        failure, first = cx.join(first, found, keyword.value.span)
         if failure is not None:
             cx.mismatch(
                 failure,
@@ -133,16 +133,12 @@ def check_arguments(
             infer_all(cx, env, arguments)
             return known.result
         ref = cx.refs.get(callee)
-        mixed: Mixed = []
-        is_library = isinstance(ref.target if isinstance(ref, MethodRef) else ref, LibraryRef)
         if not (
             isinstance(ref, LibraryRef) and _are_swapped(cx, env, ref, arguments, known.params)
         ):
+            type_arguments = _type_arguments(cx, callee, known)
             for at, (argument, parameter) in enumerate(zip(arguments, known.params, strict=True)):
-                # A library function can store pids of different services together. It must not
-                # pass them to a callback that needs one service.
-                may_mix = is_library and not isinstance(prune(parameter), TFun)
-                check_argument(cx, env, callee, at, argument, parameter, mixed if may_mix else None)
+                check_argument(cx, env, callee, at, argument, parameter, type_arguments)
         _check_choices(cx, ref, arguments, known.params)
         _check_literals(cx, ref, arguments)
         library = ref.function.name if isinstance(ref, LibraryRef) else ""
@@ -156,7 +152,7 @@ def check_arguments(
             _take_component(cx, arguments, known)
         if _is_map_get(ref):
             return column_type(cx, known.result, callee.span)
-        return widen(known.result, mixed)
+        return known.result
     types = infer_all(cx, env, arguments)
     if isinstance(known, TVar):
         result = cx.fresh()
@@ -169,6 +165,16 @@ def check_arguments(
     if not (isinstance(known, TCon) and known.name in ANYTHING):
         _report_no_function(cx, callee, known, arguments)
     return ERROR
+
+
+def _type_arguments(cx: Context, callee: tree.Expr, function: TFun) -> TypeArguments:
+    variables = cx.type_arguments.get(callee, ())
+    type_arguments = TypeArguments(cx, variables, function.result, cx.result_hints.get(callee))
+    whole = cx.types.get(callee)
+    if isinstance(whole, TFun) and len(whole.params) > len(function.params):
+        # The receiver of a method is already checked.
+        type_arguments.note_consumers(whole.params[0])
+    return type_arguments
 
 
 def _suggest_on_variant(
@@ -306,13 +312,15 @@ def check_argument(
     at: int,
     argument: Argument,
     parameter: Type,
-    mixed: Mixed | None = None,
+    type_arguments: TypeArguments | None = None,
 ) -> None:
-    """Check the argument at index `at` against its parameter. See `Context.unify` for `mixed`."""
+    """Check the argument at index `at` against the type of its parameter."""
     if isinstance(argument.node, tree.Closure) and runs_callbacks_in_process(cx, callee):
         env = env.in_new_process()
     found = infer_argument(cx, env, argument, parameter)
-    failure = cx.unify(parameter, found, argument.span, mixed)
+    if type_arguments is not None:
+        found = type_arguments.accept(parameter, found, argument.span)
+    failure = cx.unify(parameter, found, argument.span)
     if (
         failure is not None
         and not _is_process_number(cx, callee, found)
@@ -326,7 +334,33 @@ def check_argument(
             f"argument {at + 1} has type {{found}}, expected {{expected}}",
             _parameter_label(cx, callee, at),
             cx.suggestions(parameter, found, argument.span) or _heading(cx, callee, parameter),
+            annotation=_annotate_parameters(cx, callee, at, argument.node, found),
         )
+
+
+def _annotate_parameters(
+    cx: Context, callee: tree.Expr, at: int, argument: tree.Expr | None, found: Type
+) -> str | None:
+    """Return advice on annotating the parameters that limit argument `at` to one service."""
+    pairs: list[tuple[tree.Param, Type]] = []
+    ref, known, owner = cx.refs.get(callee), prune(found), "the closure's parameters"
+    if isinstance(argument, tree.Closure) and isinstance(known, TFun):
+        pairs = list(zip(argument.clauses[0].params, known.params, strict=False))
+    elif isinstance(ref, ClientRef):
+        handler = cx.world.modules[ref.module].services[ref.service].clients[ref.name].handler
+        if handler is not None and at > 0:
+            pairs, owner = [(handler.params[at - 1], found)], f"the parameter of `{handler.name}`"
+    elif (overload := overload_of(cx.world, ref)) is not None:
+        pairs = [(overload.clauses[0].clause.params[at], found)]
+        owner = f"the parameter of `{overload.ref.name}`"
+    annotations = ", ".join(
+        f"{param.pattern.name} :: {pid_annotation(type_)}"
+        for param, type_ in pairs
+        if param.annotation is None
+        and isinstance(param.pattern, tree.PName)
+        and has_service_pid(type_)
+    )
+    return f"annotate {owner}: `{annotations}`" if annotations else None
 
 
 # A parameter with one of these types is usually generic in the declared signature.

@@ -161,7 +161,7 @@ def use(
         return use_generic(cx, node, overload)
     if isinstance(value, VariantInfo):
         cx.refs[node] = value.ref
-        return cx.instance(value.scheme)
+        return cx.instance_at(node, value.scheme)[0]
     if isinstance(value, LibraryInfo):
         if value.function.name in _ONLY_CALLED:
             name = value.function.name
@@ -186,7 +186,7 @@ def use(
     cx.refs[node] = value.ref
     if isinstance(value, ActorInfo | GlobalInfo):
         return use_generic(cx, node, value)
-    return cx.instance(value.type)
+    return cx.instance_at(node, value.type)[0]
 
 
 def select(functions: Functions, hint: Type | None, arity: int | None) -> Overload:

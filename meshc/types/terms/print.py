@@ -41,6 +41,19 @@ def show_pair(first: Type, second: Type) -> tuple[str, str]:
     return texts
 
 
+def show_annotation(type_: Type) -> str:
+    """Format a type in the syntax of annotations, with `…` for the parts that are unknown."""
+    type_ = prune(type_)
+    if isinstance(type_, TFun):
+        return f"Fun{show_annotation(TTuple(type_.params))} -> {show_annotation(type_.result)}"
+    if isinstance(type_, TTuple):
+        return f"({', '.join(map(show_annotation, type_.items))})"
+    if isinstance(type_, TVar) or type_ is ERROR:
+        return "…"
+    args = ", ".join(map(show_annotation, type_.args))
+    return f"{type_.name}<{args}>" if args else type_.name
+
+
 def show_inside(part: Type, whole: Type) -> tuple[str, str]:
     """Format a type and a type that contains it, with letters for variables: `A`, `List<A>`."""
     printer = _Printer(_display_name, _letters(TTuple((part, whole)), ()))

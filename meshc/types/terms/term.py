@@ -15,7 +15,7 @@ part of the scheme.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from itertools import count
 
 from meshc.source import Source
@@ -237,11 +237,11 @@ def resolve(type_: Type, memo: dict[int, Type] | None = None) -> Type:
             stack.extend(waiting)
             continue
         stack.pop()
-        done[id(top)] = _rebuilt(top, tuple(done.get(id(part), part) for part in parts))
+        done[id(top)] = rebuilt(top, tuple(done.get(id(part), part) for part in parts))
     return done[id(type_)]
 
 
-def _rebuilt(type_: Type, parts: tuple[Type, ...]) -> Type:
+def rebuilt(type_: Type, parts: tuple[Type, ...]) -> Type:
     """Return `type_` with the direct subterms `parts`, or `type_` itself if they are unchanged."""
     if all(new is old for new, old in zip(parts, children(type_), strict=True)):
         return type_
@@ -250,44 +250,6 @@ def _rebuilt(type_: Type, parts: tuple[Type, ...]) -> Type:
     if type_.__class__ is TTuple:
         return TTuple(parts)
     return TFun(parts[:-1], parts[-1])
-
-
-def has_service_pid(type_: Type) -> bool:
-    """Return whether `type_` contains the pid of a known service."""
-    seen: set[int] = set()
-    stack = [type_]
-    while stack:
-        part = prune(stack.pop())
-        if isinstance(part, TCon) and part.services:
-            return True
-        if id(part) not in seen:
-            seen.add(id(part))
-            stack.extend(children(part))
-    return False
-
-
-Mixed = list[tuple[TCon, TCon]]
-"""Pairs of pid types that belong to different services and occur in the same position."""
-
-
-def widen(type_: Type, mixed: Mixed) -> Type:
-    """Return `type_` with each pid of a pair in `mixed` belonging to the services of both."""
-    if not mixed:
-        return type_
-    done: dict[int, Type] = {}
-
-    def visit(part: Type) -> Type:
-        part = prune(part)
-        if id(part) not in done:
-            new = _rebuilt(part, tuple(map(visit, children(part))))
-            for left, right in mixed:
-                both = left.services | right.services
-                if isinstance(new, TCon) and not both.isdisjoint(new.services):
-                    new = replace(new, services=new.services | both)
-            done[id(part)] = new
-        return done[id(part)]
-
-    return visit(type_)
 
 
 class TypeTooLarge(Exception):
@@ -329,7 +291,7 @@ def substitute(type_: Type, mapping: dict[TVar, Type]) -> Type:
             mapping.get(part, part) if part.__class__ is TVar else done.get(id(part), part)
             for part in pruned
         )
-        done[id(top)] = _rebuilt(top, replaced)
+        done[id(top)] = rebuilt(top, replaced)
         if len(done) > _MAX_TYPE_SIZE:
             raise TypeTooLarge
     return done[id(type_)]

@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from meshc.syntax.tree import Span
-from meshc.types.terms.term import ANYTHING, Mixed, TCon, TFun, TTuple, TVar, Type, children, prune
+from meshc.types.terms.term import ANYTHING, TCon, TFun, TTuple, TVar, Type, children, prune
 
 Triggered = list[tuple[list[Any], Type]]
 """The constraints of newly bound variables, each list with the type that it now applies to."""
@@ -46,13 +46,14 @@ def unify(
     right: Type,
     triggered: Triggered,
     span: Span | None = None,
-    mixed: Mixed | None = None,
+    *,
+    mixes: bool = False,
 ) -> Failure | None:
     """Unify `left` and `right`. Return None on success, or else a `Failure`.
 
     Each newly bound variable records `span`. Its constraints are appended to `triggered` for the
-    caller to solve. Bindings are not undone after a failure. If `mixed` is given, pids of different
-    services are appended to it instead of causing a failure.
+    caller to solve. Bindings are not undone after a failure. If `mixes` is true, pids of different
+    services unify.
     """
     if prune(left) is prune(right):
         return None
@@ -76,7 +77,7 @@ def unify(
         elif right.__class__ is TVar:
             failure = _bind(right, left, triggered, span)
         else:
-            failure = _unify_heads(left, right, stack, mixed)
+            failure = _unify_heads(left, right, stack, mixes)
         if failure is not None:
             because = [reason(part) for part in written]
             return Failure(failure.kind, failure.left, failure.right, *because)
@@ -97,14 +98,12 @@ _MEMO_THRESHOLD = 1000
 
 
 def _unify_heads(
-    left: Type, right: Type, stack: list[tuple[Type, Type]], mixed: Mixed | None
+    left: Type, right: Type, stack: list[tuple[Type, Type]], mixes: bool
 ) -> Failure | None:
     """Compare two known head constructors, and push their argument pairs onto `stack`."""
     if left.__class__ is TCon and right.__class__ is TCon:
-        if left.services and right.services and left.services != right.services:
-            if mixed is None:
-                return Failure("mismatch", left, right)
-            mixed.append((left, right))
+        if left.services and right.services and left.services != right.services and not mixes:
+            return Failure("mismatch", left, right)
         if left.name == right.name and same_module(left, right):
             if len(left.args) == len(right.args):
                 stack.extend(zip(reversed(left.args), reversed(right.args), strict=True))

@@ -1,0 +1,73 @@
+"""Operations on the services that pid types record (`TCon.services`).
+
+The pid of one service is a subtype of a pid of several services. A pid that records no service,
+such as a written `Pid`, is unchecked, and stays unchecked when it is mixed with other pids.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from meshc.types.terms.term import TCon, TFun, TTuple, Type, children, prune, rebuilt
+
+
+def has_service_pid(type_: Type) -> bool:
+    """Return whether `type_` contains the pid of a known service."""
+    seen: set[int] = set()
+    stack = [type_]
+    while stack:
+        part = prune(stack.pop())
+        if isinstance(part, TCon) and part.services:
+            return True
+        if id(part) not in seen:
+            seen.add(id(part))
+            stack.extend(children(part))
+    return False
+
+
+def same_shape(left: Type, right: Type) -> bool:
+    """Return whether two pruned types have the same constructor and number of subterms."""
+    if isinstance(left, TCon) and isinstance(right, TCon):
+        if (left.name, left.module) != (right.name, right.module):
+            return False
+    elif not (isinstance(left, TTuple | TFun) and left.__class__ is right.__class__):
+        return False
+    return len(children(left)) == len(children(right))
+
+
+def widen(type_: Type, other: Type, *, mixes: bool = True) -> Type:
+    """Return `type_` with each pid also covering the pid at the same position in `other`.
+
+    If `mixes` is false, only the unchecked pids of `other` have an effect.
+    """
+    if not has_service_pid(type_):
+        return type_
+    done: dict[tuple[int, int], Type] = {}
+
+    def visit(written: Type, other: Type) -> Type:
+        part, other = prune(written), prune(other)
+        key = (id(part), id(other))
+        if key not in done:
+            new = part
+            if part is not other and same_shape(part, other):
+                new = rebuilt(part, tuple(map(visit, children(part), children(other))))
+            if isinstance(new, TCon) and new.services and isinstance(other, TCon):
+                if other.name == "Pid" and not other.services:
+                    new = replace(new, services=frozenset())
+                elif mixes and not other.services <= new.services:
+                    new = replace(new, services=new.services | other.services)
+            done[key] = new
+        # An unchanged variable keeps the span that bound it, which diagnostics show.
+        return written if done[key] is part else done[key]
+
+    return visit(type_, other)
+
+
+def unchecked(type_: Type) -> Type:
+    """Return `type_` with a plain `Pid` in place of each pid of a known service."""
+    type_ = prune(type_)
+    if isinstance(type_, TCon) and type_.services:
+        return TCon("Pid")
+    if not has_service_pid(type_):
+        return type_
+    return rebuilt(type_, tuple(map(unchecked, children(type_))))
