@@ -84,7 +84,11 @@ def _default(cx: Context, trait: TraitInfo, name: str) -> MethodChecking:
     if method.has_self or own in free_variables([signature]):
         bound.attach(cx, own, method.span)
     names = {key: substitute(type_, mapping) for key, type_ in trait_params(trait).items()}
+    letters = zip(method.variable_names, method.variables, strict=True)
+    names.update((letter, mapping[variable]) for letter, variable in letters)
     frame = Frame("function", signature.result, type_params=names, level=cx.level)
+    assert trait.definition is not None
+    frame.rigid = (*trait.definition.type_params, *method.variable_names)
     frame.declared = overload.clauses[0].result
     return MethodChecking(overload, frame, signature, name, None)
 
@@ -95,6 +99,7 @@ def _method(cx: Context, impl: ImplInfo, name: str, overload: Overload) -> Metho
     params = first.clause.params
     names = {**impl.names_in_scope, **{name: cx.fresh() for name in first.type_params}}
     frame = Frame("function", cx.fresh(), type_params=names, level=cx.level)
+    frame.rigid = first.type_params
     wanted = _wanted(impl, name)
     if first.result is not None:
         frame.declared = first.result

@@ -31,6 +31,7 @@ from meshc.types.expressions.functions import (
 )
 from meshc.types.expressions.patterns import check_pattern
 from meshc.types.expressions.try_operator import settle_exits
+from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.expressions.unused_values import UNUSED
 from meshc.types.resolution.sendable import holds_python_objects
 from meshc.types.terms.term import (
@@ -205,6 +206,8 @@ class ServiceChecking:
 
     def generalise(self, cx: Context) -> None:
         """Generalize the types of the client functions."""
+        if self.service.init:
+            check_type_parameters(cx, self._frames["start"], self.service.init[0])
         for client in self.service.clients.values():
             client.type = cx.generalise(client.type)  # type: ignore[arg-type]
 

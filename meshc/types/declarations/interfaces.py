@@ -133,6 +133,7 @@ def _method(
         tuple(own.values()),
         signature.result is not None,
         signature.name_span,
+        tuple(own),
     )
 
 

@@ -37,6 +37,7 @@ class Frame:
         level: The `let` depth outside the body.
         returned: The span of the first returned value.
         used: Whether the value of the last statement is used. It is unused in `main` and in actors.
+        rigid: The names in `type_params` that this function must be generic in.
     """
 
     kind: Literal["function", "closure", "init", "handler", "actor", "module"]
@@ -52,6 +53,7 @@ class Frame:
     level: int = 0
     returned: Span | None = None
     used: bool = True
+    rigid: tuple[str, ...] = ()
 
 
 class Env:

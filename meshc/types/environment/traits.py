@@ -31,6 +31,7 @@ class TraitMethod:
         variables: The method's own type variables.
         written: Whether the result type is annotated.
         span: The span of the method's name.
+        variable_names: The names of `variables` in a project's interface.
     """
 
     name: str
@@ -40,6 +41,7 @@ class TraitMethod:
     variables: tuple[TVar, ...] = ()
     written: bool = True
     span: Span | None = None
+    variable_names: tuple[str, ...] = ()
 
 
 @dataclass(slots=True, eq=False)

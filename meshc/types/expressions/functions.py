@@ -25,6 +25,7 @@ from meshc.types.expressions.operators import expect_bool
 from meshc.types.expressions.patterns import check_pattern
 from meshc.types.expressions.reserved_names import binds_constant
 from meshc.types.expressions.try_operator import settle_exits
+from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.expressions.unused_values import RETURNED, UNUSED
 from meshc.types.matching.exhaustiveness import check_clauses
 from meshc.types.terms.term import ERROR, TCon, TFun, TVar, Type, pid_of, prune
@@ -103,6 +104,7 @@ def function_frame(
     params: dict[str, Type] = dict(outer.type_params) if outer is not None else {}
     params.update((name, cx.fresh()) for name in first.type_params)
     frame = Frame("function", cx.fresh(), type_params=params, level=cx.level)
+    frame.rigid = first.type_params
     if first.result is not None:
         frame.declared = first.result
         frame.result = written_type(cx, first.result, params)
@@ -221,5 +223,6 @@ class FunctionState:
 
     def generalise(self, cx: Context) -> None:
         if isinstance(self.subject, Overload):
+            check_type_parameters(cx, self.frame, self.subject.clauses[0])
             self.subject.because = reasons(self.type)
         self.subject.type = cx.generalise(self.type)

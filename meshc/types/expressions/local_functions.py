@@ -27,6 +27,7 @@ from meshc.types.expressions.functions import (
     infer_bodies,
     require_bounds,
 )
+from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.resolution.names import global_value
 from meshc.types.terms.term import UNIT, Scheme, TFun, Type
 from meshc.types.typed import Function
@@ -102,8 +103,9 @@ def _infer_together(
     cx.level = level
     uses = settle_group(cx, frozenset(owners))
     cx.group = group
-    for at, signature, owner in zip(members, signatures, owners, strict=True):
+    for at, frame, signature, owner in zip(members, frames, signatures, owners, strict=True):
         first = run[at][0]
+        check_type_parameters(cx, frame, first)
         types[at] = scheme = cx.generalise(signature)
         bind_local(cx, owner, scheme)
         closed = scheme if isinstance(scheme, Scheme) else Scheme((), scheme)

@@ -1,0 +1,38 @@
+"""Check that a function is generic in the type parameters that it declares.
+
+A declared type parameter is inferred as an ordinary variable, so that the body can add constraints
+to it. After inference it must still be a variable, and differ from the other type parameters.
+"""
+
+from __future__ import annotations
+
+from meshc.diagnostics.diagnostic import Label
+from meshc.syntax import tree
+from meshc.types.constraints.solver import Context
+from meshc.types.environment.scopes import Frame
+from meshc.types.terms.print import show
+from meshc.types.terms.term import ERROR, TVar, prune
+from meshc.types.terms.unify import reason
+
+
+def check_type_parameters(cx: Context, frame: Frame, first: tree.FunctionDef) -> None:
+    """Report E0001 for each of the frame's own type parameters that the body has narrowed."""
+    params = frame.type_params
+    earlier = [name for name in params if name not in frame.rigid]
+    for name in dict.fromkeys(frame.rigid):
+        known = prune(params[name])
+        same = next((other for other in earlier if prune(params[other]) is known), None)
+        earlier.append(name)
+        if known is ERROR or (isinstance(known, TVar) and same is None):
+            continue
+        found, span = show(known), reason(params[name])
+        if isinstance(known, TVar) and same is not None:
+            found, span = same, span or reason(params[same])
+        cx.error(
+            "E0001",
+            f"expected {name}, found {found}",
+            span or first.name_span,
+            label=f"this requires `{name}` to be {found}",
+            labels=[Label(first.name_span, f"the caller of `{first.name}` chooses `{name}`")],
+            helps=[f"make the body work for every `{name}`, or replace `{name}` with {found}"],
+        )
