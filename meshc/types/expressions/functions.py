@@ -21,6 +21,7 @@ from meshc.types.environment.functions import Overload
 from meshc.types.environment.scopes import Env, ExitPoint, Frame
 from meshc.types.expressions.blocks import expect_result, infer_block, tail_span
 from meshc.types.expressions.duplicate_bindings import check_bound_once
+from meshc.types.expressions.guards import check_guard
 from meshc.types.expressions.operators import expect_bool
 from meshc.types.expressions.patterns import check_pattern
 from meshc.types.expressions.reserved_names import binds_constant
@@ -79,6 +80,7 @@ def infer_clause(
         check_pattern(cx, inner, param.pattern, ERROR if is_misused else type_, origin)
     if clause.guard is not None:
         expect_bool(cx, clause.guard, infer(cx, inner, clause.guard), "guard")
+        check_guard(cx, clause.guard, of_clause=True)
     if env.frame.declared is None and (hint is None or isinstance(prune(hint), TVar)):
         hint = RETURNED
     body = infer_block(cx, inner, clause.body, hint)

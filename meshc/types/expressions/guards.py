@@ -1,4 +1,4 @@
-"""Side effect check for the guards of `case` and `receive` arms (E0013).
+"""Side effect check for guards (E0013).
 
 A guard may run for an arm that is not selected, and may run more than once. It must therefore not
 print, send messages or return from the function. Calls to user-defined functions are not checked.
@@ -20,12 +20,15 @@ _EFFECTS: dict[type, str] = {
 _LEAVING: dict[type, str] = {tree.Return: "`return`", tree.Try: "`?`"}
 
 
-def check_guard(cx: Context, guard: tree.Expr) -> None:
-    """Schedule a check that reports the first side effect in `guard`, once names are resolved."""
-    cx.deferred.append(lambda: _check(cx, guard))
+def check_guard(cx: Context, guard: tree.Expr, *, of_clause: bool = False) -> None:
+    """Schedule a check that reports the first side effect in `guard`, once names are resolved.
+
+    The guard of a function or closure clause can be any Bool expression, so it gets only a warning.
+    """
+    cx.deferred.append(lambda: _check(cx, guard, of_clause))
 
 
-def _check(cx: Context, guard: tree.Expr) -> None:
+def _check(cx: Context, guard: tree.Expr, of_clause: bool) -> None:
     # Entries are (node, whether it is inside a closure).
     stack: list[tuple[tree.Node, bool]] = [(guard, False)]
     while stack:
@@ -33,6 +36,16 @@ def _check(cx: Context, guard: tree.Expr) -> None:
         effect = _EFFECTS.get(type(node)) or _effect_of_use(cx, node)
         if effect is None and not inner:
             effect = _LEAVING.get(type(node))
+        if effect is not None and of_clause:
+            cx.error(
+                "E0013",
+                f"side effect in a guard: {effect}",
+                node.span,
+                label="this also runs if the clause is not selected",
+                helps=["move this into the body of the clause"],
+                warning=True,
+            )
+            return
         if effect is not None:
             cx.error(
                 "E0013",
