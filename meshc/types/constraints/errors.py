@@ -96,7 +96,8 @@ def service_help(failure: Failure, found: Type, written: str, annotation: str | 
 
 def pid_annotation(type_: Type) -> str:
     """Format an annotation for `type_` that accepts the pids of every service."""
-    return show_annotation(unchecked(type_))
+    is_abbreviated = show(type_).endswith("…")
+    return "…" if is_abbreviated else show_annotation(unchecked(type_))
 
 
 def number_help(expected: Type, text: str) -> list[str]:

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
-from meshc.types.constraints.errors import count, labelled
+from meshc.types.constraints.errors import count, labelled, service_help
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import ActorInfo, SupervisorInfo
@@ -153,12 +153,14 @@ def _send(cx: Context, env: Env, node: tree.Send, hint: Type | None) -> Type:
     failure = cx.unify(accepted, found, message.span)
     if failure is not None:
         labels = [Label(target.span, f"this Pid accepts {show(accepted)}")]
+        written = cx.source.text[message.span.start : message.span.end]
         cx.error(
             "E0014",
             f"message type mismatch: expected {show(accepted)}, found {show(found)}",
             message.span,
             label=f"this message has type {show(found)}",
             labels=cx.origins.labels(failure, found, message.span, labels),
+            helps=service_help(failure, found, written, None),
         )
     return UNIT
 

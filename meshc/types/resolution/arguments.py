@@ -342,6 +342,8 @@ def _annotate_parameters(
     cx: Context, callee: tree.Expr, at: int, argument: tree.Expr | None, found: Type
 ) -> str | None:
     """Return advice on annotating the parameters that limit argument `at` to one service."""
+    if not has_service_pid(found):
+        return None
     pairs: list[tuple[tree.Param, Type]] = []
     ref, known, owner = cx.refs.get(callee), prune(found), "the closure's parameters"
     if isinstance(argument, tree.Closure) and isinstance(known, TFun):

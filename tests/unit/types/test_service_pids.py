@@ -83,7 +83,7 @@ ANNOTATED = [
 ]
 
 
-@pytest.mark.parametrize("pid", ["Pid", "Pid<()>"])
+@pytest.mark.parametrize("pid", ["Pid", pytest.param("Pid<()>", marks=pytest.mark.slow)])
 @pytest.mark.parametrize(("definitions", "body"), ANNOTATED)
 def test_annotated_pids_can_mix(check: Check, definitions: str, body: str, pid: str) -> None:
     checked = check(program(definitions, body).replace("PID", pid))
@@ -155,6 +155,13 @@ def test_wrong_service_is_rejected(check: Check, definitions: str, body: str) ->
             "{}",
         ),
         ("fn add(HERE) = List.append(xs, A.start())", "add([b])", "xs", "xs :: List<Pid>", "{}"),
+        (
+            "fn f(to, b :: Pid<B>) do\nsend(to, A.start())\nHERE\nend",
+            "",
+            "send(to, b)",
+            "let value :: Pid = b",
+            "{}\nsend(to, value)",
+        ),
         ("fn f(0) HERE = [A.start()]\nfn f(_) = [B.start()]", "", "", "-> List<Pid>", "{}"),
         (
             "",
