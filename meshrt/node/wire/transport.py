@@ -8,7 +8,7 @@ burst of thousands costs two system calls. Calls and replies are also written af
 `PIPELINE_DEPTH` messages, so that the peer works on one batch while this node prepares the next.
 
 The reader polls briefly, once per iteration of Trio's loop, if that has recently paid off
-(`busy_polling`). Then it sleeps.
+(`busy_polling`). Then it sleeps, outside of Trio if the node has no other work (`direct_wait`).
 
 For backpressure, a connection is `full` above `HIGH_WATER` queued bytes, and senders that can block
 should wait for `drained`. OTP similarly suspends a sender whose distribution buffer is busy.
@@ -29,6 +29,7 @@ from trio.lowlevel import ParkingLot
 from meshrt.node.wire.busy_polling import Polling
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import ConnectionOwner, PeerInfo
+from meshrt.node.wire.direct_wait import DirectWait
 from meshrt.node.wire.framing import FrameReader, FrameWriter
 from meshrt.node.wire.messages import Message, ProtocolError, Send
 from meshrt.node.wire.outbox import Outbox
@@ -82,6 +83,7 @@ class TlsConnection:
         self._writer = FrameWriter(codec)
         self._reader: FrameReader | None = FrameReader(codec, self._on_unknown)
         self._polling = Polling()
+        self._direct = DirectWait(stream.fileno())
         self._owner: ConnectionOwner | None = None
         self._in_flight = 0
         self._unsent = b""
@@ -311,7 +313,9 @@ class TlsConnection:
                 polling.record_hit()
             if data is not None:
                 return data
-        data = await self._stream.receive_later()
+        data = receive() if self._direct.wait(now) else None
+        if data is None:
+            data = await self._stream.receive_later()
         polling.slept(monotonic() - began)
         return data
 
@@ -321,6 +325,7 @@ class TlsConnection:
             return
         messages = reader.receive(data)
         if messages and self._owner is not None:
+            self._direct.own_turns += 1
             self._owner.messages_received(self, messages)
 
     def _on_unknown(self, name: str, message: Message) -> None:
