@@ -32,7 +32,13 @@ from meshrt.node.wire.messages import (
 from meshrt.node.wire.names import NodeName, parse
 from meshrt.node.wire.self_signed import client_context, make_credentials
 from meshrt.node.wire.terms import Unsendable
-from meshrt.node.wire.transport import HIGH_WATER, LOW_WATER, PIPELINE_DEPTH, TlsConnection
+from meshrt.node.wire.transport import (
+    HIGH_WATER,
+    LOW_WATER,
+    PIPELINE_DEPTH,
+    RECEIVED_BURST,
+    TlsConnection,
+)
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Some
 from tests.cluster.connected_nodes import TWO, Node, connect, nodes, run, run_with_mock_clock
@@ -68,6 +74,37 @@ def test_burst_of_replies_is_written_before_the_writer_runs() -> None:
             assert connection.sent_bytes - before > 100 * PIPELINE_DEPTH
             await b.owner.until(lambda: len(b.owner.messages) > len(replies))
             assert b.owner.messages[1:] == replies
+
+    run(test)
+
+
+@pytest.mark.parametrize("size", [1, 100_000])
+def test_responses_to_a_received_burst_are_written_after_it_is_handled(size: int) -> None:
+    async def test() -> None:
+        async with nodes(*TWO) as ((a, b), nursery):
+            connection = await connect(a, b, nursery)
+            connection.send(Ping(0))
+            await b.owner.until(lambda: bool(b.owner.messages))
+            await trio.testing.wait_all_tasks_blocked()
+            replies = [CallReply(n, True, "x" * size, "") for n in range(RECEIVED_BURST)]
+            written_early = []
+
+            def respond(server: TlsConnection, _messages: object) -> None:
+                before = server.sent_bytes
+                for reply in replies:
+                    server.send(reply, 1)
+                written_early.append(server.sent_bytes - before)
+
+            b.owner.on_messages = respond
+            # Queue the burst without waking the writer, so that it leaves in one write.
+            for number in range(RECEIVED_BURST):
+                connection._writer.put(Ping(number))
+            connection.push()
+            await a.owner.until(lambda: len(a.owner.messages) == len(replies))
+            assert a.owner.messages == replies
+            assert written_early == [0]
+            b.connections[0].send(Ping(9))
+            await a.owner.until(lambda: a.owner.messages[-1] == Ping(9))
 
     run(test)
 

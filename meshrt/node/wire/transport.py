@@ -6,6 +6,8 @@ immediately. A second message wakes the writer, which sends everything that is q
 iteration of Trio's loop, in writes of up to 64 KiB. A single message thus needs no wakeup, and a
 burst of thousands costs two system calls. Calls and replies are also written after every
 `PIPELINE_DEPTH` messages, so that the peer works on one batch while this node prepares the next.
+While a received burst is handled, the first message is not written immediately, because more
+responses will follow.
 
 The reader polls briefly, once per iteration of Trio's loop, if that has recently paid off
 (`busy_polling`). Then it sleeps, outside of Trio if the node has no other work (`direct_wait`).
@@ -46,6 +48,9 @@ PIPELINE_DEPTH: Final = 64
 
 A `Send` does not count, because its sender does not wait for a reply.
 """
+
+RECEIVED_BURST: Final = 8
+"""The number of messages in one read from which their responses are written together."""
 
 _WRITE_TIMEOUT: Final = 60.0
 _LINGER: Final = 5.0
@@ -93,6 +98,8 @@ class TlsConnection:
         self._turn = -1
         # The progress of the current burst towards `PIPELINE_DEPTH`.
         self._burst = 0
+        # Whether a received burst is being handled.
+        self._corked = False
         self._unknown_types: set[str] = set()
         self._scope = trio.CancelScope()
         self._write_scope = trio.CancelScope()
@@ -121,7 +128,7 @@ class TlsConnection:
         if self._ended_because is not None:
             return
         self._writer.put(message, sender)
-        if self._writer_parked:
+        if self._writer_parked and not self._corked:
             self._burst = 0
             self._send_or_queue()
         elif message.__class__ is not Send:
@@ -324,9 +331,20 @@ class TlsConnection:
         if reader is None:
             return
         messages = reader.receive(data)
-        if messages and self._owner is not None:
-            self._direct.own_turns += 1
+        if not messages or self._owner is None:
+            return
+        self._direct.own_turns += 1
+        if len(messages) < RECEIVED_BURST:
             self._owner.messages_received(self, messages)
+            return
+        if self._writer_parked:
+            self._burst = 0
+        self._corked = True
+        self._owner.messages_received(self, messages)
+        self._corked = False
+        if self.queued_bytes:
+            # The writer runs after the next reads, so small batches merge again.
+            self._writer_parked.unpark()
 
     def _on_unknown(self, name: str, message: Message) -> None:
         if name not in self._unknown_types and len(self._unknown_types) < _DROPS_REPORTED:
