@@ -78,17 +78,11 @@ def start_call(host: Host, connection: Connection | None, call: Call) -> None:
         reject_call(host, connection, call, text)
         return
     task = _CallTask(host, connection, call.request, 0)
+    task.requester = call.requester
     process = spawn(_perform, task, found, call.args)
     task.number = process.number
-    process.role = CallWorker(_caller(host, connection, call))
+    process.role = task
     process.at_exit(task.ended)
-
-
-def _caller(host: Host, connection: Connection | None, call: Call) -> Pid:
-    if connection is None:
-        return local(call.requester)
-    peer = connection.peer
-    return host.pid(PidTriple(peer.name, peer.creation, call.requester))
 
 
 def reject_call(host: Host, connection: Connection | None, call: Call, text: str) -> None:
@@ -154,15 +148,28 @@ class _Caller:
         self._host.handle_call(self._connection, reply, self.number)
 
 
-class _CallTask(_Caller):
-    """The caller of a function that runs on this node."""
+class _CallTask(_Caller, CallWorker):
+    """The role of a process that runs a function for the caller with the number `requester`.
 
-    __slots__ = ()
+    The role is released at the end, because a stored pid would otherwise retain the connection.
+    """
+
+    __slots__ = ("requester",)
+
+    requester: int
+
+    @property
+    def caller(self) -> Pid:
+        if self._connection is None:
+            return local(self.requester)
+        peer = self._connection.peer
+        return self._host.pid(PidTriple(peer.name, peer.creation, self.requester))
 
     def ended(self, process: Process) -> None:
         """Reply with an error, because the process exited before the function returned."""
         reason = process.exit_reason
         assert reason is not None
+        process.role = None
         word = "panic" if reason.kind == "error" else "exit"
         self.fail(f"{word}: {reason.text}")
 
@@ -178,3 +185,4 @@ def _perform(
     task.wait_for_room()
     task.reply(value)
     me.cancel_at_exit(task.ended)
+    me.role = None

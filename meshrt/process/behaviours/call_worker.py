@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+from abc import ABC, abstractmethod
+
 from meshrt.process.core.mailbox import EXIT
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.reason import Reason
 
 
-class CallWorker:
-    """The role of a call worker. `caller` is the waiting process, which may be on another node."""
+class CallWorker(ABC):
+    """The base class for the role of a call worker."""
 
-    __slots__ = ("caller",)
+    __slots__ = ()
 
-    def __init__(self, caller: Pid) -> None:
-        self.caller = caller
+    @property
+    @abstractmethod
+    def caller(self) -> Pid:
+        """The waiting process, which may be on another node."""
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
         """Convert a trapped exit signal to a message."""

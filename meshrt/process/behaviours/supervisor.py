@@ -141,7 +141,7 @@ def start_supervisor(
     The supervisor is linked to its owner if `link` is set or the caller is a supervisor. If a child
     fails to start, the returned process has already exited.
     """
-    owner = me.role.caller if me.role.__class__ is CallWorker else me
+    owner = me.role.caller if isinstance(me.role, CallWorker) else me
     state = SupervisorState(owner, me)
     process = spawn(entry, *arguments)
     process.role = server = Server(_SERVICE, state)
