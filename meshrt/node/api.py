@@ -17,6 +17,7 @@ from meshrt.node.bootstrap import BadEnvironment, describe_bind, plan
 from meshrt.node.driver import ALREADY_STARTED, CANNOT_BIND, STARTED, Node
 from meshrt.node.remote_pid import RemotePid, pid_to_triple
 from meshrt.node.state.calls import TIMEOUT
+from meshrt.node.state.effects import NOCONNECTION
 from meshrt.node.state.name_table import is_global_name
 from meshrt.node.state.session import CONNECTED, REFUSED
 from meshrt.node.wire import names
@@ -175,14 +176,19 @@ def call(
     seconds, and None selects the node's default.
     """
     node = program_node()
-    seconds = node.cluster.settings.call_time if timeout is None else timeout
-    if node.cluster.sessions.find(where) is None:
+    cluster = node.cluster
+    seconds = cluster.settings.call_time if timeout is None else timeout
+    session = cluster.sessions.find(where)
+    if session is None and not (cluster.started and where == cluster.name):
         end = _now() + seconds
         in_time = yield from _reach(me, node, where, seconds)
         if not in_time:
             return Err(TIMEOUT)
+        session = cluster.sessions.find(where)
+        if session is None:
+            return Err(NOCONNECTION.text)
         seconds = max(0.0, end - _now())
-    reply: CallReply = yield from node.call_function(me, where, function, args, seconds)
+    reply: CallReply = yield from node.call_function(me, session, function, args, seconds)
     return Ok(reply.value) if reply.ok else Err(reply.text)
 
 

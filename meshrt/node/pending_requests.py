@@ -148,24 +148,15 @@ class Requests:
     def call_function(
         self,
         me: Process,
-        node: str,
+        session: Session | None,
         function: tuple[str, int, str, str],
         args: tuple[Any, ...],
         timeout: float,
     ) -> Generator[Any, Any, CallReply]:
-        """Call a function on any node, including this one. `timeout` is in seconds."""
-        cluster = self._host.cluster
-        end = self._now() + timeout
-        session = cluster.sessions.find(node)
-        if session is not None and session.connection.full:
-            if not self._host.wait_for_room(session.connection, timeout):
-                return CallReply(0, False, None, TIMEOUT)
-            session = cluster.sessions.find(node)
-        if session is None and not (cluster.started and node == cluster.name):
-            return CallReply(0, False, None, NOCONNECTION.text)
+        """Call a function on a peer, or on this node if `session` is None."""
         name, arity, signature, result = function
         call = Call(next(self._keys), me.number, name, arity, signature, result, args)
-        return (yield from self._exchange(me, session, call, end))
+        return self._exchange(me, session, call, timeout)
 
     def ask(
         self,
@@ -178,20 +169,15 @@ class Requests:
         """Call a remote service. Return `(reply, None)` or `(None, reason)`."""
         cluster = self._host.cluster
         timeout = inf if ms is None else ms / 1000 if ms > 0 else 0.0
-        end = self._now() + timeout
         triple = pid.triple
         session = cluster.session_with(triple)
-        if session is not None and session.connection.full:
-            if not self._host.wait_for_room(session.connection, timeout):
-                return None, timeout_message(handler, ms or 0)
-            session = cluster.session_with(triple)
         if session is None:
             return None, (NOPROC if triple.node == cluster.name else NOCONNECTION).text
         service, name, types = handler
         request = Request(
             next(self._keys), me.number, triple.number, triple.creation, service, name, types, args
         )
-        reply = yield from self._exchange(me, session, request, end)
+        reply = yield from self._exchange(me, session, request, timeout)
         if reply.ok:
             return reply.value, None
         # A local timeout has request number 0. An error from the peer has the real number.
@@ -199,16 +185,23 @@ class Requests:
         return None, timeout_message(handler, ms or 0) if timed_out else reply.text
 
     def _exchange(
-        self, me: Process, session: Session | None, message: Call | Request, end: float
+        self, me: Process, session: Session | None, message: Call | Request, timeout: float
     ) -> Generator[Any, Any, CallReply]:
-        """Send a call, and suspend `me` until it is answered or fails, at the latest at `end`.
+        """Send a call, and suspend `me` until it is answered, fails or `timeout` seconds pass.
 
         `session` is None for a function call to this node. Panics if the call cannot be serialized.
         """
         host, key = self._host, message.request
+        end = self._now() + timeout
         if session is not None:
+            connection = session.connection
+            if connection.full:
+                if not host.wait_for_room(connection, timeout):
+                    return CallReply(0, False, None, TIMEOUT)
+                if host.cluster.sessions.of(connection) is None:
+                    return CallReply(0, False, None, NOCONNECTION.text)
             try:
-                session.connection.send(message)
+                connection.send(message)
             except Exception as error:
                 raise Panic(unsendable_message(error)) from None
         host.cluster.calls.expect(key, session, end)
