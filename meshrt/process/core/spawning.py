@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from itertools import count
+from types import CodeType
 from typing import Any, Final
 
 from meshrt.process.core.entry_points import call_plain
@@ -24,6 +25,9 @@ STARTED: Final[dict[Process, list[Process]]] = per_run({})
 
 # For each process that is being shut down, the monotonic time at which it is killed.
 STOP_DEADLINES: Final[dict[Process, float]] = per_run({})
+
+# The code of all actors that have a terminate clause.
+TERMINATING: Final[set[CodeType]] = set()
 
 
 _numbers = count(1)
@@ -55,6 +59,7 @@ def terminating(entry: Callable[..., Any]) -> Callable[..., Any]:
     Its terminate clause runs even if an exit signal arrives before the actor has started.
     """
     entry.mesh_terminates = True  # type: ignore[attr-defined]
+    TERMINATING.add(entry.__code__)
     return entry
 
 

@@ -38,6 +38,7 @@ from meshrt.process.core.greenlet_guard import may_switch
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.scheduler import PREEMPTED, QUEUE, Posted, Sockets, scheduler
+from meshrt.process.core.spawning import TERMINATING
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.stall_detector import note_python_code, note_signal
 from meshrt.values.preemption_marks import (
@@ -252,7 +253,22 @@ def can_preempt(frame: FrameType | None) -> bool:
 
     This needs as much stack as `preempt`. If one function calls both, a stack overflow therefore
     happens here, before any state has changed."""
-    return _is_computing(scheduler.running) and is_safepoint(frame) and may_switch()
+    process = scheduler.running
+    return (
+        _is_computing(process)
+        and is_safepoint(frame)
+        and not _is_before_begin(process, frame)
+        and may_switch()
+    )
+
+
+def _is_before_begin(process: object, frame: FrameType | None) -> bool:
+    """Return whether an actor has yet to install its terminate clause.
+
+    An exit signal that is raised there would skip the clause.
+    """
+    assert isinstance(process, Process) and frame is not None
+    return process.on_terminate is None and frame.f_code in TERMINATING
 
 
 def _is_computing(process: object) -> bool:

@@ -307,6 +307,23 @@ def main(me):
     assert (ran.log, ran.error) == ([0, 1], "")
 
 
+def test_timer_signal_at_the_start_of_an_actor_does_not_skip_its_terminate_clause(
+    program: Program,
+) -> None:
+    ran = program("""
+import sys
+
+@terminating
+def closing(me):
+    preemption._on_tick(0, sys._getframe())
+    me.begin(lambda: log.append("closed"))
+
+def main(me):
+    spawn(closing).interrupt(SHUTDOWN)
+""")
+    assert (ran.log, ran.error) == (["closed"], "")
+
+
 def test_cpu_bound_processes_share_the_cpu(program: Program) -> None:
     ran = program("""
 turns = [0, 0, 0]

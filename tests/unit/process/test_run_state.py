@@ -29,7 +29,7 @@ PROCESS_WIDE = {
     "process.observe.process_info": {"_NAMES"},
     "web.http.routes": {"_NO_PARAMETERS"},
     # `restart_numbers` resets the counter.
-    "process.core.spawning": {"FUNCTIONS", "_numbers"},
+    "process.core.spawning": {"FUNCTIONS", "TERMINATING", "_numbers"},
     "process.core.run_state": {"REGISTERED"},
     # Python code may create a client before the run that uses it.
     "web.client.pool": {"POOLS", "_contexts"},
