@@ -168,7 +168,7 @@ async def _dispatch() -> None:
     scheduler.main_greenlet = getcurrent()
     scheduler.worker = greenlet(_worker)
     computed = looked = monotonic()
-    computing = False
+    computing = postponed = False
     while True:
         scheduler.turn += 1
         if QUEUE:
@@ -186,6 +186,15 @@ async def _dispatch() -> None:
             computed = now
             computing = False
         if due is not None and due <= now:
+            if scheduler.starting and not postponed:
+                # After a pause of the OS process, a timeout would otherwise overtake processes that
+                # were spawned before it began. Trio runs ready tasks in any order, so their
+                # carriers have certainly started only after two iterations.
+                postponed = True
+                await cancel_shielded_checkpoint()
+                await cancel_shielded_checkpoint()
+                continue
+            postponed = False
             timers.fire(now)
             due = timers.next_due()
         if background and (not QUEUE or now - computed > preemption.TICK):

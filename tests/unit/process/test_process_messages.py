@@ -108,6 +108,20 @@ def main(me):
     assert ran.log == [[2, 3, 4]]
 
 
+def test_new_process_runs_before_an_overdue_timeout_fires(program: Program) -> None:
+    ran = program("""
+def hold_up():
+    while monotonic() <= scheduler.timers.next_due():
+        pass
+
+def main(me):
+    spawn(lambda _: me.send("in time"))
+    scheduler.post(hold_up)
+    log.append((yield from select(me, lambda _: True, 1)))
+""")
+    assert (ran.log, ran.error) == (["in time"], "")
+
+
 def test_process_with_a_large_mailbox_yields_to_others(program: Program) -> None:
     ran = program("""
 def eater(me, name):
