@@ -104,6 +104,7 @@ def test_program_prints_the_documented_output(
             text=True,
             timeout=TIMEOUT,
             finalize=False,
+            late_preemption=True,
         )
     assert done.stdout == output.text, done.stderr
     assert done.returncode == 0

@@ -114,6 +114,20 @@ SLOW = {
 """Programs that take about a second or more."""
 
 
+PREEMPTED = {
+    "actors/behaviour/busy_and_waiting.mpl",
+    "actors/behaviour/stack_overflow.mpl",
+    "actors/fairness.mpl",
+    "actors/preemption.mpl",
+    "actors/preemption_in_callbacks.mpl",
+    "actors/services/busy_service.mpl",
+    "actors/services/infinite_to_string.mpl",
+    "data/regex_long_search.mpl",
+    "python/processes/with_busy_processes.mpl",
+}
+"""Programs that test preemption. All others run with `tests.support.late_preemption`."""
+
+
 def _cases() -> list[object]:
     return [
         pytest.param(program, marks=pytest.mark.slow if _name(program) in SLOW else ())
@@ -128,7 +142,9 @@ def _run(
     stdin = _expected(program, ".in") or ""
     command = ["run", *options, program.name, "--", *arguments]
     if forked:
-        return forking.meshc(command, program.parent, _environment(cache_home), stdin)
+        late = _name(program) not in PREEMPTED
+        environment = _environment(cache_home)
+        return forking.meshc(command, program.parent, environment, stdin, late_preemption=late)
     return _meshc(command, program.parent, cache_home, stdin)
 
 
@@ -233,5 +249,6 @@ def test_check_command_reports_expected_diagnostics(name: str, tmp_path: Path) -
 
 def test_programs_are_discovered() -> None:
     assert len(_programs(".out")) >= 40
-    assert {_name(program) for program in _programs(".out")} >= SLOW | NEED_THE_OPTIMIZER
+    names = {_name(program) for program in _programs(".out")}
+    assert names >= SLOW | PREEMPTED | NEED_THE_OPTIMIZER
     assert len(_programs(".codes")) >= 180

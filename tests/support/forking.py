@@ -57,11 +57,14 @@ class Popen(subprocess.Popen[Any]):
 
     The forked process is not a child of this one, so its exit status arrives over a socket. With
     `finalize=False` it exits without destroying its modules, which saves a third of a short run.
+    With `late_preemption=True` it uses `tests.support.late_preemption`.
     """
 
     _status_socket: socket.socket | None = None
 
-    def __init__(self, command: Any, *, finalize: bool = True, **options: Any) -> None:
+    def __init__(
+        self, command: Any, *, finalize: bool = True, late_preemption: bool = False, **options: Any
+    ) -> None:
         environment = os.environ if options.get("env") is None else options["env"]
         self._request = None
         if (
@@ -76,6 +79,7 @@ class Popen(subprocess.Popen[Any]):
                 "environment": dict(environment),
                 "new_session": options.get("start_new_session", False),
                 "finalize": finalize,
+                "late_preemption": late_preemption,
             }
         super().__init__(command, **options)
 
@@ -154,7 +158,12 @@ def run(
 
 
 def meshc(
-    arguments: list[str], directory: Path, environment: Mapping[str, str], input: str = ""
+    arguments: list[str],
+    directory: Path,
+    environment: Mapping[str, str],
+    input: str = "",
+    *,
+    late_preemption: bool = False,
 ) -> subprocess.CompletedProcess[str]:
     """Run `meshc ARGUMENTS` in `directory` and capture its output as text."""
     return run(
@@ -166,6 +175,7 @@ def meshc(
         encoding="utf-8",
         timeout=120,
         finalize=False,
+        late_preemption=late_preemption,
     )
 
 
@@ -201,6 +211,10 @@ def _preload() -> None:
 
 def _serve() -> bool:
     """Fork for each request. In the process that is to run the command, return `finalize`."""
+    from meshrt.process.scheduling import preemption
+    from tests.support.late_preemption import late_tick_handler
+
+    late_tick = late_tick_handler()
     requests = socket.socket(fileno=os.dup(0))
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     signal.signal(signal.SIGINT, signal.SIG_IGN)
@@ -235,6 +249,8 @@ def _serve() -> bool:
     os.environ.update(request["environment"])
     sys.path[0] = os.getcwd()
     sys.argv[1:] = request["arguments"]
+    if request["late_preemption"]:
+        preemption._on_tick = late_tick
     return bool(request["finalize"])
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import faulthandler
+import re
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
@@ -10,6 +11,8 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import pytest
+
+from tests.support.late_preemption import late_tick_handler
 
 # Definitions available to every test program. `receive` is the generated code for a receive with
 # one irrefutable arm, and `select` for a selective receive with `after`. `forever` and `burn` are
@@ -118,16 +121,35 @@ def load(source: str) -> dict[str, Any]:
     return names
 
 
+PREEMPTED = {
+    "test_preemption",
+    "test_process_model",
+    "test_recursion",
+    "test_services_under_fire",
+    "test_shared_values_under_fire",
+    "test_turns",
+}
+"""The modules that test programs under preemption."""
+
+
 @pytest.fixture
-def program(capfd: pytest.CaptureFixture[str]) -> Callable[..., RunResult]:
-    """Return a function that runs `main` in this OS process and captures status, log and stderr."""
+def program(
+    capfd: pytest.CaptureFixture[str], request: pytest.FixtureRequest
+) -> Callable[..., RunResult]:
+    """Return a function that runs `main` in this OS process and captures status, log and stderr.
+
+    Preemption starts late, unless the program is CPU-bound or the test is in `PREEMPTED`.
+    """
 
     def start(source: str, *, halt: bool = False, **given: Any) -> RunResult:
         from meshrt.process import run
 
         names = load(source)
         names.update(given)
-        status = run(names["main"], halt=halt)
+        with pytest.MonkeyPatch.context() as patch:
+            if request.path.stem not in PREEMPTED and not re.search(r"forever|burn\(", source):
+                patch.setattr("meshrt.process.scheduling.preemption._on_tick", late_tick_handler())
+            status = run(names["main"], halt=halt)
         return RunResult(status, names["log"], capfd.readouterr().err, names)
 
     return start
