@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from hypothesis import HealthCheck, settings
+from hypothesis.internal.conjecture import providers
 
 from tests.support import tiers
 
@@ -35,11 +36,19 @@ def pytest_xdist_auto_num_workers() -> int:
 
 def pytest_configure(config: pytest.Config) -> None:
     tiers.ALL = config.getoption("all")
-    # No result may depend on the speed of the machine.
+    # No result may depend on chance or on the speed of the machine.
+    repeatable = config.getoption("hypothesis_seed") is None
+    if repeatable:
+        # Hypothesis also draws literals from the imported modules, which depend on the tests that
+        # this worker has run before.
+        pytest.MonkeyPatch().setattr(
+            providers, "_get_local_constants", lambda: providers._local_constants
+        )
     settings.register_profile(
         "mesh",
         max_examples=tiers.examples(100),
         deadline=None,
+        derandomize=repeatable,
         suppress_health_check=[HealthCheck.too_slow],
     )
     settings.load_profile("mesh")
