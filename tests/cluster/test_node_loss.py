@@ -47,11 +47,11 @@ def test_suspended_node_does_not_drop_its_peers_on_resume(member: type[Member]) 
 
     The peer has a long tick time, so only the suspended node could close the connection.
     """
-    a, b = member("a", ticktime=0.5), member("b", ticktime=60.0)
+    a, b = member("a", ticktime=1.0), member("b", ticktime=60.0)
     assert a.call("connect", b.name) == "0"
     a.watch(b)
     a.process.send_signal(signal.SIGSTOP)
-    time.sleep(1.2)
+    time.sleep(1.6)
     a.process.send_signal(signal.SIGCONT)
     # The overdue heartbeat check runs before this round trip to `b` completes.
     a.agent("x")
@@ -61,7 +61,7 @@ def test_suspended_node_does_not_drop_its_peers_on_resume(member: type[Member]) 
 
 
 def test_infinite_loop_in_an_actor_does_not_delay_heartbeats(member: type[Member]) -> None:
-    a, b = watching_pair(member, ticktime=1.0)
+    a, b = watching_pair(member, ticktime=1.5)
     b.agent("x")
     b.call("register", "x", "x")
     b.call("spin")

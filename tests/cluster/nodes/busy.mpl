@@ -15,7 +15,7 @@ fn main() do
   Node.connect("worker@localhost:4001")
   Node.spawn("worker@localhost:4001", spinner)
   let pid = Node.spawn("worker@localhost:4001", echo)
-  Timer.sleep(1500)
+  Timer.sleep(2200)
   println("nodes: ${Node.list()}")
   send(pid, (self(), "hello"))
   receive do

@@ -37,9 +37,9 @@ fn main() do
     Timer.sleep(n)
     send(me, "slept ${n}")
   end
-  spawn(task, 20)
   spawn(task, 2)
   show()
+  spawn(task, 20)
   show()
   Process.monitor(spawn(fails))
   receive do

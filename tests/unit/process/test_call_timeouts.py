@@ -76,9 +76,12 @@ def test_timeout_sweep_stops_when_no_call_is_pending(store: Program) -> None:
 def main(me):
     pids = [Store.start(0) for _ in range(3)]
     for _ in range(2):
+        # A breakpoint postpones the sweep, which could otherwise run between these calls.
+        scheduler.at_breakpoint = 1
         for pid in pids:
             yield from slow(me, pid, 0)
         log.append(len(service._watched))
+        scheduler.at_breakpoint = 0
         while service._watched:
             yield from me.sleep(1)
         log.append(len(scheduler.timers))

@@ -193,6 +193,7 @@ def main(me):
         ran = program("""
 def busy(me):
     try:
+        scheduler.main.send("started")
         forever(me)
     finally:
         log.append("stopped")
@@ -200,11 +201,11 @@ def busy(me):
 def main(me):
     spawn(busy)
     spawn(idle)
-    yield from me.sleep(2)
+    yield from receive(me)
     raise Panic("boom")
 """)
         assert (ran.status, ran.log) == (1, ["stopped"])
-        assert ran.error == "Mesh panic at program.mpl:12: boom\n"
+        assert ran.error == "Mesh panic at program.mpl:13: boom\n"
 
     @pytest.mark.parametrize(
         ("reason", "status", "text"),

@@ -257,7 +257,7 @@ def main(me):
         child = yield from S.child(me, pid, random.choice("ab"))
         child.interrupt(KILLED)
         log.append(1)
-        yield from me.sleep(2)
+        yield from settle(me)
     log.append(pid.exit_reason.text)
     log.append(len(PROCESSES))
 """)

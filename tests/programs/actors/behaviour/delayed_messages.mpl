@@ -15,10 +15,10 @@ end
 
 fn main() do
   let pid = spawn(collector, 4)
-  Timer.send_after(pid, 60, shown("third"))
-  Timer.send_after(pid, 30, shown("second"))
   Timer.send_after(pid, -10, shown("first"))
-  Timer.send_after(pid, 120, "fourth, after main has returned")
+  Timer.send_after(pid, 500, shown("third"))
+  Timer.send_after(pid, 1, shown("second"))
+  Timer.send_after(pid, 501, "fourth, after main has returned")
   Timer.send_after(Process.whereis("nobody"), 1, "lost")
   println("main ends")
 end

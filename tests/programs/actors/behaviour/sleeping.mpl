@@ -16,11 +16,16 @@ actor sleeper() do
 end
 
 fn main() do
-  send(spawn(sleeper), "kept")
-  spawn(slow)
+  let pid = spawn(sleeper)
+  Process.monitor(pid)
+  send(pid, "kept")
   spawn(fast)
   Timer.sleep(0)
   Timer.sleep(-5)
-  Timer.sleep(100)
-  println("awake")
+  receive do
+    (:down, _, _, _) -> Process.monitor(spawn(slow))
+  end
+  receive do
+    (:down, _, _, _) -> println("awake")
+  end
 end
