@@ -131,6 +131,9 @@ PREEMPTED = {
 }
 """The modules that test programs under preemption."""
 
+CPU_BOUND = re.compile(r"forever|burn\(|while True: me\.")
+"""The marks of a program that needs preemption to make progress."""
+
 
 @pytest.fixture
 def program(
@@ -147,7 +150,7 @@ def program(
         names = load(source)
         names.update(given)
         with pytest.MonkeyPatch.context() as patch:
-            if request.path.stem not in PREEMPTED and not re.search(r"forever|burn\(", source):
+            if request.path.stem not in PREEMPTED and not CPU_BOUND.search(source):
                 patch.setattr("meshrt.process.scheduling.preemption._on_tick", late_tick_handler())
             status = run(names["main"], halt=halt)
         return RunResult(status, names["log"], capfd.readouterr().err, names)
