@@ -16,6 +16,7 @@ from meshrt.crash_report import system_text
 from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.reactor import NEVER, READ, Reactor
 from meshrt.sockets.tls import Handshake
+from meshrt.system.descriptors import connection_limit, is_exhausted
 from meshrt.system.stdio import write_error
 from meshrt.values.panic import StartupFailure
 
@@ -28,8 +29,8 @@ _ACCEPT_BATCH: Final = 64
 
 _NO_IPV6: Final = {errno.EAFNOSUPPORT, errno.EADDRNOTAVAIL}
 
-# The errors that `accept` raises when file descriptors or memory are exhausted.
-_EXHAUSTED: Final = {errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM}
+# The minimum time between two warnings about the connection limit, in seconds.
+_WARNING_INTERVAL: Final = 60.0
 
 
 def listen(port: int, address: str = "") -> socket.socket:
@@ -84,7 +85,8 @@ def announce(
 class Listener:
     """A listening socket that calls `connected(socket)` for each accepted connection.
 
-    With `tls`, the call happens after the TLS handshake.
+    With `tls`, the call happens after the TLS handshake. While the reactor has as many sockets as
+    `connection_limit` allows, new connections wait in the accept queue.
     """
 
     def __init__(
@@ -99,6 +101,9 @@ class Listener:
         self._stream = stream
         self._connected = connected
         self._tls = tls
+        self._sockets = reactor.descriptors()
+        self._limit = connection_limit()
+        self._next_warning = 0.0
         # Use the C socket type: the Python wrappers `accept` and `socket` add 10 % to a request.
         kind = socket.SocketType if tls is None else socket.socket
         self._socket: Callable[[int], Any] = partial(kind, stream.family, stream.type, 0)
@@ -117,15 +122,16 @@ class Listener:
     def ready(self, _events: int) -> None:
         """Accept a batch of pending connections."""
         for _ in range(_ACCEPT_BATCH):
+            if len(self._sockets) >= self._limit and self._is_full():
+                self._pause()
+                return
             try:
                 descriptor, _address = self._stream._accept()  # type: ignore[attr-defined]
             except BlockingIOError:
                 return
             except OSError as failure:
-                if failure.errno in _EXHAUSTED:
-                    # Pause accepting, or the level-triggered event would cause a busy loop.
-                    self._reactor.change(self._stream.fileno(), 0)
-                    self.due = monotonic()
+                if is_exhausted(failure):
+                    self._pause()
                     return
                 # The client disconnected while it was in the accept queue.
                 continue
@@ -135,6 +141,26 @@ class Listener:
                 self._connected(stream)
             else:
                 self._start_handshake(stream, self._tls.current())
+
+    def _is_full(self) -> bool:
+        """Return whether the connection limit is reached, and log a warning if so."""
+        # An operator may have raised the limit of the running program.
+        self._limit = connection_limit()
+        if len(self._sockets) < self._limit:
+            return False
+        if monotonic() >= self._next_warning:
+            self._next_warning = monotonic() + _WARNING_INTERVAL
+            write_error(
+                f"[mesh-rt] connection limit of {self._limit} reached, so new clients must wait; "
+                "raise the limit on open files (ulimit -n) to accept more\n",
+                report=True,
+            )
+        return True
+
+    def _pause(self) -> None:
+        """Stop accepting for now, or the level-triggered event would cause a busy loop."""
+        self._reactor.pause(self._stream.fileno())
+        self.due = monotonic()
 
     def _start_handshake(self, stream: socket.socket, tls: ssl.SSLContext) -> None:
         try:

@@ -11,7 +11,7 @@ On systems without `epoll`, each socket has its own Trio task. This is slower bu
 from __future__ import annotations
 
 import select
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from math import inf
 from time import monotonic
 from typing import Any, Final, Protocol
@@ -64,10 +64,11 @@ class Reactor:
         self._watched: dict[int, Handler] = {}
         self._waiting: _Epoll | _Tasks = _Epoll(self) if hasattr(select, "epoll") else _Tasks(self)
         self._sweeping: Timer | None = None
+        self._paused: set[int] = set()
         close_on_fork(self)
 
-    def descriptors(self) -> Iterable[int]:
-        """Return the file descriptors of all registered sockets."""
+    def descriptors(self) -> Collection[int]:
+        """Return a live view of the file descriptors of all registered sockets."""
         return self._watched.keys()
 
     def add(self, descriptor: int, handler: Handler, events: int) -> None:
@@ -89,6 +90,14 @@ class Reactor:
         """Unregister a socket. It must still be open."""
         del self._watched[descriptor]
         self._waiting.remove(descriptor)
+        while self._paused:
+            if (listener := self._paused.pop()) != descriptor:
+                self._waiting.change(listener, READ)
+
+    def pause(self, descriptor: int) -> None:
+        """Ignore a listening socket until any socket is removed, or until `change` is called."""
+        self._waiting.change(descriptor, 0)
+        self._paused.add(descriptor)
 
     def serve(self, events: Iterable[tuple[int, int]]) -> None:
         """Dispatch each `(descriptor, event mask)` pair to its handler."""

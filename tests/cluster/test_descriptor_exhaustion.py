@@ -1,15 +1,18 @@
-"""A node survives while it cannot open any file or socket."""
+"""A node survives while it cannot open any file or socket, and web clients cannot cause that."""
 
 from __future__ import annotations
 
 import resource
 import signal
+import socket
 import sys
 from collections.abc import Callable
+from contextlib import ExitStack
 
 import pytest
 
 from tests.cluster.mesh_programs import Program
+from tests.web.http_client import Client, port_of
 
 SOURCE = """
 fn double(n :: Int) -> Int = n * 2
@@ -52,3 +55,36 @@ def test_errors_are_reported_without_free_file_descriptors(
     status, _, errors = node.end(signal.SIGTERM)
     assert status == 128 + signal.SIGTERM
     assert "internal error" not in errors
+
+
+SERVER = """
+actor reader() do
+  let _ = IO.read_line()
+  println("${File.read("/dev/null").is_ok()}")
+end
+
+fn main() do
+  println("started")
+  let _ = IO.read_line()
+  spawn(reader)
+  HTTP.router() |> HTTP.serve(0, "127.0.0.1")
+end
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="needs prlimit(2)")
+def test_web_clients_leave_file_descriptors_free(program: Callable[..., Program]) -> None:
+    server = program("crowded", SERVER)
+    server.expect("started")
+    resource.prlimit(server.process.pid, resource.RLIMIT_NOFILE, (100, 100))
+    server.write("listen")
+    port = port_of(server)
+    with ExitStack() as clients:
+        for _ in range(110):
+            clients.enter_context(socket.create_connection(("127.0.0.1", port)))
+        server.error("connection limit of 75 reached")
+        server.write("read")
+        server.expect("true")
+    with Client(port) as client:
+        assert client.request("/").status == 404
