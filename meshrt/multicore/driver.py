@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 import sys
 from collections import deque
+from math import inf
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
@@ -18,6 +19,7 @@ from meshrt.multicore.pool import Batch, Pool
 from meshrt.multicore.protocol import WorkerExited
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
+from meshrt.system.descriptors import is_exhausted
 
 if TYPE_CHECKING:
     from meshrt.multicore.fork_server import ForkServer, Worker
@@ -30,6 +32,9 @@ _IDLE: Final = 60.0
 
 # Offloading is disabled after this many consecutive workers die without completing a batch.
 _MAX_FAILURES: Final = 3
+
+# The delay before workers are started again after a lack of file descriptors, in seconds.
+_RETRY: Final = 1.0
 
 # The number of concurrent jobs that counts as a burst.
 _BURST: Final = 300
@@ -54,6 +59,7 @@ class Cores:
         self._serving = False
         self._idle = trio.lowlevel.ParkingLot()
         self._failures = 0
+        self._retry_at = -inf
         self._timer: Any = None
         self._cancel_scopes: dict[Batch, trio.CancelScope] = {}
 
@@ -126,14 +132,16 @@ class Cores:
 
         fork_server = None
         try:
+            if self._retry_at > trio.current_time():
+                await trio.sleep_until(self._retry_at)
             fork_server = ForkServer()
             await fork_server.load()
             self.pool.starting = False
             async with trio.open_nursery() as nursery:
                 for _ in range(self.count):
                     nursery.start_soon(self._run_worker, fork_server, nursery, name="worker")
-        except (WorkerExited, OSError):
-            self._fail()
+        except (WorkerExited, OSError) as error:
+            self._fail(error)
         finally:
             self._serving = self.pool.starting = False
             if fork_server is not None:
@@ -142,8 +150,14 @@ class Cores:
             self._start_workers()
             scheduler.hooks.in_turn(self.run_due_batches)
 
-    def _fail(self) -> None:
-        """Count a worker failure, and disable offloading after repeated failures."""
+    def _fail(self, error: Exception) -> None:
+        """Count a worker failure, and disable offloading after repeated failures.
+
+        A lack of file descriptors is temporary, so it only delays the next start.
+        """
+        if is_exhausted(error):
+            self._retry_at = trio.current_time() + _RETRY
+            return
         self._failures += 1
         if self._failures >= _MAX_FAILURES:
             self.count = 0
@@ -155,16 +169,16 @@ class Cores:
             while self.count and (batch := await self._next()) is not None:
                 try:
                     worker = fork_server.fork()
-                except (WorkerExited, OSError):
+                except (WorkerExited, OSError) as error:
                     # A worker's sockets cannot be created without free file descriptors.
-                    self._fail()
+                    self._fail(error)
                     self._do_here(batch)
                     break
                 try:
                     await self._supply(worker, batch)
                 except WorkerExited as loss:
                     if not loss.wanted:
-                        self._fail()
+                        self._fail(loss)
                 finally:
                     worker.end()
         finally:
