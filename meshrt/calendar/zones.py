@@ -35,8 +35,8 @@ class Zone:
             raise LookupError(name)
         try:
             self._info = ZoneInfo(name)
-        except (KeyError, ValueError, OSError):
-            raise LookupError(name) from None
+        except (KeyError, ValueError, OSError) as error:
+            raise LookupError(name) from error
 
     def moment(self, instant: Instant) -> Moment:
         """Return the local date and time of an instant in this zone."""

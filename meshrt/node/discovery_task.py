@@ -13,6 +13,7 @@ from meshrt.node.discovery import Discovery
 from meshrt.node.state.session import Outcome
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.names import NodeName
+from meshrt.system.descriptors import real_cause
 
 if TYPE_CHECKING:
     from meshrt.node.state.cluster import Cluster
@@ -157,6 +158,8 @@ async def _resolve(seed: str) -> list[str]:
     """Return the sorted addresses of a host name. Raises OSError."""
     try:
         found = await trio.socket.getaddrinfo(seed, None, type=socket.SOCK_STREAM)
+    except socket.gaierror as error:
+        raise real_cause(error) from None
     except UnicodeError:
         raise OSError(f"not a host name: {seed}") from None
     return sorted({str(address[0]) for *_, address in found})

@@ -21,6 +21,7 @@ from meshrt.calendar.civil import (
 )
 from meshrt.calendar.iso8601 import format_instant, parse_instant
 from meshrt.library import mesh
+from meshrt.system.descriptors import is_exhausted
 from meshrt.values import NONE, Atom, Err, Ok, Panic, Some, Variant
 
 TYPE_CHECKING = False
@@ -383,21 +384,28 @@ def offset(instant: Instant, zone: str) -> Variant:
 
     Example: DateTime.new(2024, 7, 1)?.offset("Europe/Berlin") == Some(120)
     """
-    from meshrt.calendar.zones import Zone
-
-    try:
-        return Some(int(Zone(zone).moment(instant).offset / 60))
-    except LookupError:
-        return NONE
+    found = _find_zone(zone, "offset")
+    return NONE if found is None else Some(int(found.moment(instant).offset / 60))
 
 
 def _zone(name: str, function: str) -> Zone:
+    found = _find_zone(name, function)
+    if found is None:
+        raise Panic(f'DateTime.{function}: unknown time zone "{name}"')
+    return found
+
+
+def _find_zone(name: str, function: str) -> Zone | None:
+    """Return a time zone, or None if it is unknown. Panics if no file descriptor is free."""
     from meshrt.calendar.zones import Zone
 
     try:
         return Zone(name)
-    except LookupError:
-        raise Panic(f'DateTime.{function}: unknown time zone "{name}"') from None
+    except LookupError as error:
+        if isinstance(cause := error.__cause__, OSError) and is_exhausted(cause):
+            text = f'DateTime.{function}: cannot read the time zone "{name}": {cause.strerror}'
+            raise Panic(text) from None
+        return None
 
 
 def _unit(unit: Atom, function: str) -> int:

@@ -10,11 +10,13 @@ import os
 from errno import EXDEV
 from stat import S_ISDIR
 
+from meshrt.crash_report import system_text
 from meshrt.library import mesh
 from meshrt.std.blocking_calls import attempt
+from meshrt.system.descriptors import real_cause
 from meshrt.system.offload import OFFLOAD
 from meshrt.system.os_strings import from_os, to_os
-from meshrt.values import Err, List, Ok, Variant
+from meshrt.values import Err, List, Ok, Panic, Variant
 from meshrt.values.collections.iter import Iter
 
 __mesh_preemptible__ = True
@@ -48,6 +50,9 @@ def read_encoded(path: str, encoding: str) -> Variant:
         known = codecs.lookup(encoding)._is_text_encoding
     except (LookupError, ValueError):
         known = False
+    except OSError as error:
+        # Python imports a codec on first use, which needs a file descriptor.
+        return Err(system_text(error))
     return attempt(_read, path, encoding) if known else Err(f"unknown encoding {encoding}")
 
 
@@ -217,7 +222,7 @@ def glob(pattern: str) -> List:
 
     `*` matches any part of a name, `?` one character, `[ab]` one of the listed characters, and `**`
     any number of directories, as in `"src/**/*.mpl"`. A hidden name matches only if the pattern
-    includes its leading dot.
+    includes its leading dot. Panics if no file descriptor is free.
 
     Example: File.glob("/de[uv]/nul?") == ["/dev/null"]
     """
@@ -225,10 +230,12 @@ def glob(pattern: str) -> List:
 
 
 def _matching(pattern: str) -> List:
-    from glob import iglob
+    from meshrt.system.globbing import matching
 
     try:
-        return List.adopt(sorted({*map(from_os, iglob(to_os(pattern), recursive=True))}))
+        return List.adopt(sorted({*map(from_os, matching(to_os(pattern)))}))
+    except OSError as error:
+        raise Panic(f"File.glob: {system_text(error)}") from None
     except ValueError:
         # The pattern contains a NUL, which cannot occur in a name.
         return List.of()
@@ -332,4 +339,7 @@ def temporary_directory() -> Variant:
 def _temporary_directory() -> str:
     from tempfile import mkdtemp
 
-    return from_os(mkdtemp(prefix="mesh-"))
+    try:
+        return from_os(mkdtemp(prefix="mesh-"))
+    except FileNotFoundError as error:
+        raise real_cause(error) from None

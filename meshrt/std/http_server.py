@@ -165,6 +165,8 @@ def static(router: Router, prefix: str, folder: str) -> Router:
 def file(path: str) -> Response:
     """Create a response that sends a file. The status is 404 if the file does not exist.
 
+    The status is 503 if no file descriptor is free.
+
     Example: HTTP.dispatch(HTTP.on_get(HTTP.router(), "/a",
         fn r -> HTTP.file("no such file") end), "GET", "/a", "").status == 404
     """

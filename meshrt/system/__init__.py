@@ -5,6 +5,8 @@ terminal         escapes untrusted text for terminals and logs; ANSI styles
 redaction        hides the credentials in URLs
 offload          the hook that runs blocking calls in a thread
 forking          closes the runtime's sockets in forked children
+descriptors      file descriptor exhaustion, and the connection limit
+globbing         glob patterns
 ownership        file ownership checks
 os_strings       file names, arguments and environment variables that are not UTF-8
 gc_tuning        garbage collector thresholds

@@ -42,6 +42,7 @@ from meshrt.node.wire.renewal import Renewable
 from meshrt.node.wire.self_signed import Credentials, client_context
 from meshrt.node.wire.tls import StreamBroken, TlsStream
 from meshrt.node.wire.transport import TlsConnection
+from meshrt.system.descriptors import is_exhausted, real_cause
 from meshrt.system.forking import close_on_fork
 
 HANDSHAKE_DEADLINE: Final = 10.0
@@ -326,7 +327,7 @@ class Listener:
             except OSError as error:
                 if listening.fileno() == -1:
                     return
-                if error.errno in (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM):
+                if is_exhausted(error):
                     await trio.sleep(_PAUSE_WITHOUT_DESCRIPTORS)
                 continue
             close_on_fork(sock)
@@ -509,6 +510,8 @@ def _os_text(error: Exception) -> str:
         if not isinstance(cause, Exception):
             break
         error = cause
+    if isinstance(error, socket.gaierror):
+        error = real_cause(error)
     if isinstance(error, OSError) and error.strerror:
         if error.errno and not isinstance(error, ssl.SSLError | socket.gaierror):
             # Trio's message would repeat the address.

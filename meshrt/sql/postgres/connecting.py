@@ -20,6 +20,7 @@ import trio
 from psycopg import OperationalError, pq
 from trio.lowlevel import wait_readable, wait_writable
 
+from meshrt.system.descriptors import real_cause
 from meshrt.system.forking import closing_on_fork
 
 Options = dict[str, str]
@@ -191,7 +192,7 @@ async def _addresses(options: Options) -> list[_Address]:
         try:
             found = await trio.socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
         except OSError as error:
-            reason = str(error.strerror)
+            reason = str(real_cause(error).strerror)
         except UnicodeError:
             reason = "invalid host name"
         else:

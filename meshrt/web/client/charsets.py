@@ -42,14 +42,18 @@ class TextDecoder:
     """An incremental decoder for a body. A missing or unknown charset means UTF-8."""
 
     def __init__(self, content_type: str) -> None:
-        self._charset = _find_codec(content_type)
+        self._content_type = content_type
+        self._charset = ""
         self._decoder: codecs.IncrementalDecoder | None = None
         self._start = b""
 
     def decode(self, data: bytes, is_last: bool) -> str:
-        """Return the characters that `data` completes. Raises RequestError for invalid bytes."""
+        """Return the characters that `data` completes. Raises RequestError for invalid bytes.
+
+        Raises OSError if no file descriptor is free to import the codec.
+        """
         if self._decoder is None:
-            name = self._charset
+            name = self._charset = _find_codec(self._content_type)
             if marks := _BYTE_ORDER_MARKS.get(name):
                 data = self._start = self._start + data
                 if len(data) < len(marks[0]) and not is_last:

@@ -11,6 +11,7 @@ import ssl
 from collections.abc import Iterator
 
 from meshrt.crash_report import system_text
+from meshrt.system.descriptors import real_cause
 from meshrt.system.redaction import redact_url
 
 INVALID_HANDLE = "invalid request handle"
@@ -43,6 +44,8 @@ def text_of(failure: BaseException) -> str:
         if isinstance(cause, TimeoutError):
             return f"TIMEOUT: {system_text(cause)}"
         if isinstance(cause, socket.gaierror):
+            if (real := real_cause(cause)) is not cause:
+                return system_text(real)
             return f"DNS_FAILURE: {cause.strerror or cause}"
         if isinstance(cause, UnicodeError) and "idna" in str(cause):
             return "DNS_FAILURE: invalid host name"

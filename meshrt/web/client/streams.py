@@ -91,7 +91,7 @@ class Stream:
             with trio.CancelScope() as self._waiting:
                 try:
                     piece = await self._read_chunk()
-                except (httpx2.HTTPError, httpx2.StreamError, RequestError) as failure:
+                except (httpx2.HTTPError, httpx2.StreamError, RequestError, OSError) as failure:
                     self.failure = text_of(failure)
                     self.outcome = Err(self.failure)
         return "" if self._is_cancelled else piece

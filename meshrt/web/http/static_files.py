@@ -20,6 +20,7 @@ from urllib.parse import quote, unquote_to_bytes
 from trio import to_thread
 
 from meshrt.library import parks
+from meshrt.system.descriptors import is_exhausted
 from meshrt.system.offload import OFFLOAD
 from meshrt.web.http.response import Deferred, Response
 from meshrt.web.http.response_writer import GZIP_FIELDS, plain, start_of
@@ -84,7 +85,7 @@ class FileResponse(Deferred):
     __slots__ = ("_packed", "_path", "_request", "_root", "_version")
 
     def __init__(
-        self, path: str, root: str | None = None, version: tuple[int, int] | None = None
+        self, path: str, root: str | None = None, version: tuple[int, int] | int | None = None
     ) -> None:
         super().__init__(200, "", ())
         self._path = path
@@ -115,22 +116,27 @@ class FileResponse(Deferred):
         return made
 
     def preview(self) -> Response:
-        if self._request is None:
+        if self._request is None or self._version is None:
             return self
-        if self._version is None:
-            return plain(404, self._added)
+        if isinstance(self._version, int):
+            return self._failure(self._version)
         return self._select(self._request, *self._version)[0]
+
+    def _failure(self, status: int) -> Response:
+        # The program's fields may allow caching, which would make a temporary failure last.
+        dropped = ("cache-control", "expires") if status == 503 else ()
+        return plain(status, tuple(each for each in self._added if each[0].lower() not in dropped))
 
     def follow(
         self, me: Process, connection: HttpConnection, request: Request
     ) -> Generator[Any, Any, object]:
-        """Send the requested part of the file, or 404 if the file cannot be opened."""
+        """Send the requested part of the file, or an error if the file cannot be opened."""
         try:
             file, size, changed = yield from me.trio(
                 to_thread.run_sync, _open, self._path, self._root
             )
-        except (OSError, ValueError):
-            connection.respond(request, plain(404, self._added))
+        except (OSError, ValueError) as error:
+            connection.respond(request, self._failure(_status_of(error)))
             return False
         with file:
             response, part = self._select(request, size, changed)
@@ -205,14 +211,19 @@ def _open(path: str, root: str | None) -> tuple[BinaryIO, int, int]:
     return os.fdopen(descriptor, "rb", buffering=0), status.st_size, status.st_mtime_ns
 
 
-def _version_of(path: str, root: str | None) -> tuple[int, int] | None:
-    """Return the size and modification time that `_open` finds, or None if it fails."""
+def _version_of(path: str, root: str | None) -> tuple[int, int] | int:
+    """Return the size and modification time that `_open` finds, or a status if it fails."""
     try:
         file, size, changed = _open(path, root)
-    except (OSError, ValueError):
-        return None
+    except (OSError, ValueError) as error:
+        return _status_of(error)
     file.close()
     return size, changed
+
+
+def _status_of(error: Exception) -> int:
+    """Return the HTTP status for a file that cannot be opened."""
+    return 503 if is_exhausted(error) else 404
 
 
 def _open_below(root: str, path: str) -> int:

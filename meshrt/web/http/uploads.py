@@ -11,7 +11,9 @@ from typing import TYPE_CHECKING, Any, BinaryIO
 from trio import to_thread
 
 from meshrt.process.core.suspending import call
+from meshrt.system.descriptors import is_exhausted, real_cause
 from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.web.http.response_writer import plain
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
@@ -28,7 +30,12 @@ class Upload:
     @preemptible_in_callback
     def answer(self, me: Process, request: Request) -> Generator[Any, Any, Response]:
         """Write the body to a temporary file, call the handler, and remove the file."""
-        descriptor, path = yield from me.trio(to_thread.run_sync, tempfile.mkstemp, ".upload")
+        try:
+            descriptor, path = yield from me.trio(to_thread.run_sync, _create)
+        except OSError as error:
+            if is_exhausted(error):
+                return plain(503)
+            raise
         try:
             with os.fdopen(descriptor, "wb") as file:
                 connection = request.origin
@@ -45,6 +52,13 @@ class Upload:
             raise
         yield from me.trio(to_thread.run_sync, _remove, path)
         return response
+
+
+def _create() -> tuple[int, str]:
+    try:
+        return tempfile.mkstemp(".upload")
+    except FileNotFoundError as error:
+        raise real_cause(error) from None
 
 
 def _write(file: BinaryIO, data: bytes) -> None:
