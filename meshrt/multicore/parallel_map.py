@@ -17,8 +17,10 @@ from meshrt.multicore.pool import Batch, new_key
 from meshrt.multicore.portable_functions import is_portable
 from meshrt.process.behaviours import job
 from meshrt.process.core.process import Process
+from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
+from meshrt.process.core.timers import Timer
 from meshrt.values import Err, Ok
 from meshrt.values.collections.list import List
 
@@ -106,25 +108,46 @@ class _Mapping:
         # The size at most doubles, because the first items may be cheaper than the rest.
         last = self.next = min(first + max(1, min(size, first)), len(self.items))
         began = thread_time()
+        measured = last - first
+        timer: Timer
 
         def measure() -> float:
             seconds = thread_time() - began
-            known.here = seconds / (last - first)
+            known.here = seconds / measured
             return seconds
+
+        def cut_short(_timer: Timer) -> None:
+            """Withdraw the jobs that have not started, because their items may be expensive."""
+            nonlocal measured, timer
+            if jobs[0].start is not None:
+                timer = scheduler.timers.start(monotonic() + _BATCH, cut_short)
+            elif not known.stays:
+                while jobs[-1].start is not None:
+                    jobs.pop().interrupt(KILLED)
+                if first + len(jobs) < last:
+                    self.next = first + len(jobs)
+                    measured = sum(pid.alive and not is_blocked(pid) for pid in jobs) or len(jobs)
 
         jobs = [job.start(self.me, self.function, item) for item in self.items[first:last]]
         due = monotonic() + _BATCH
-        for at, pid in enumerate(jobs, first):
-            while True:
-                outcome = yield from job.wait(self.me, pid, int((due - monotonic()) * 1000))
-                if pid.role is None:
-                    self.outcomes[at] = outcome
-                    break
-                if is_blocked(pid) or (measure() >= _BATCH and self.should_parallelize()):
-                    # Let the job continue concurrently with the next items.
-                    self.late.append((at, pid))
-                    break
-                due = monotonic() + _BATCH
+        timer = scheduler.timers.start(due, cut_short)
+        try:
+            for at, pid in enumerate(jobs, first):
+                while True:
+                    outcome = yield from job.wait(self.me, pid, int((due - monotonic()) * 1000))
+                    if at >= self.next:
+                        # The job was withdrawn.
+                        break
+                    if pid.role is None:
+                        self.outcomes[at] = outcome
+                        break
+                    if is_blocked(pid) or (measure() >= _BATCH and self.should_parallelize()):
+                        # Let the job continue concurrently with the next items.
+                        self.late.append((at, pid))
+                        break
+                    due = monotonic() + _BATCH
+        finally:
+            scheduler.timers.cancel(timer)
         seconds = measure()
         if seconds > MIN_SECONDS:
             self.cores.missed += seconds

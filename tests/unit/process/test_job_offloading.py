@@ -116,3 +116,20 @@ def main(me):
 """)[0]
         == 1
     )
+
+
+def test_map_offloads_long_jobs_after_many_short_ones(started_locally: Program) -> None:
+    (count,) = started_locally("""
+def work(me, seconds):
+    if seconds:
+        started.append(me)
+        clock.now += seconds
+        # The time for the batch runs out during this job.
+        parallel_map.scheduler.timers.fire(monotonic() + 0.03)
+        yield me.yield_turn()
+
+def main(me):
+    clock.step = 0.0000001
+    yield from map_jobs(me, [0] * 64 + [0.1] * 64, work)
+""")
+    assert count < 64
