@@ -8,8 +8,6 @@ from __future__ import annotations
 
 import pickle
 import re
-import select
-import socket
 import subprocess
 import sys
 import types
@@ -28,7 +26,6 @@ from trio.testing import wait_all_tasks_blocked
 
 from meshc.syntax import peg_engine
 from meshc.syntax.token_kinds import ALPHABET
-from meshrt.node.wire.direct_wait import trio_work
 from meshrt.regex import re2_binding
 from meshrt.web.client import h11_limits, trailing_bytes
 
@@ -109,27 +106,6 @@ def test_trio_cancels_a_stepped_task_through_its_original_abort_function(
 
     run_with_timeout(main)
     assert stepped.log == ["first", "abort", resumed_with]
-
-
-def test_trio_exposes_its_run_queue_and_epoll_descriptor() -> None:
-    async def main() -> None:
-        runnable, epoll = trio_work()
-        assert (epoll is not None) == (sys.platform == "linux")
-        own, peer = socket.socketpair()
-        with own, peer:
-            async with trio.open_nursery() as nursery:
-                await wait_all_tasks_blocked()
-                assert not runnable
-                nursery.start_soon(trio.lowlevel.wait_readable, own)
-                assert len(runnable) == 1
-                await wait_all_tasks_blocked()
-                peer.send(b"x")
-                if epoll is not None:
-                    watched = select.poll()
-                    watched.register(epoll, select.POLLIN)
-                    assert watched.poll(0)
-
-    run_with_timeout(main)
 
 
 @pytest.mark.parametrize(("trailing", "connections"), [(b"", 1), (b"surplus", 2)])

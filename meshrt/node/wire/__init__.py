@@ -11,7 +11,6 @@ renewal             certificate renewal and expiry warnings
 connection          the interface of a connection
 tls, transport      its implementation on Trio
 busy_polling        adaptive busy polling
-direct_wait         waiting for a single peer outside of Trio
 admission           fair limits on unauthenticated connections
 dialling            connecting and accepting
 peer_log            the rate-limited log of misbehaving peers

@@ -57,10 +57,6 @@ class TlsStream:
             readable.register(self._socket, select.POLLIN)
             self._poll = readable.poll
 
-    def fileno(self) -> int:
-        """Return the socket's file descriptor."""
-        return self._socket.fileno()
-
     async def handshake(self) -> None:
         """Perform the TLS handshake. Raises `StreamBroken`."""
         await self._retry(self._socket.do_handshake)

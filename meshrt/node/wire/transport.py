@@ -10,7 +10,7 @@ While a received burst is handled, the first message is not written immediately,
 responses will follow.
 
 The reader polls briefly, once per iteration of Trio's loop, if that has recently paid off
-(`busy_polling`). Then it sleeps, outside of Trio if the node has no other work (`direct_wait`).
+(`busy_polling`). Then it sleeps.
 
 For backpressure, a connection is `full` above `HIGH_WATER` queued bytes, and senders that can block
 should wait for `drained`. OTP similarly suspends a sender whose distribution buffer is busy.
@@ -31,7 +31,6 @@ from trio.lowlevel import ParkingLot
 from meshrt.node.wire.busy_polling import Polling
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import ConnectionOwner, PeerInfo
-from meshrt.node.wire.direct_wait import DirectWait
 from meshrt.node.wire.framing import FrameReader, FrameWriter
 from meshrt.node.wire.messages import Message, ProtocolError, Send
 from meshrt.node.wire.outbox import Outbox
@@ -88,7 +87,6 @@ class TlsConnection:
         self._writer = FrameWriter(codec)
         self._reader: FrameReader | None = FrameReader(codec, self._on_unknown)
         self._polling = Polling()
-        self._direct = DirectWait(stream.fileno())
         self._owner: ConnectionOwner | None = None
         self._in_flight = 0
         self._unsent = b""
@@ -320,9 +318,7 @@ class TlsConnection:
                 polling.record_hit()
             if data is not None:
                 return data
-        data = receive() if self._direct.wait(now) else None
-        if data is None:
-            data = await self._stream.receive_later()
+        data = await self._stream.receive_later()
         polling.slept(monotonic() - began)
         return data
 
@@ -333,7 +329,6 @@ class TlsConnection:
         messages = reader.receive(data)
         if not messages or self._owner is None:
             return
-        self._direct.own_turns += 1
         if len(messages) < RECEIVED_BURST:
             self._owner.messages_received(self, messages)
             return
