@@ -1,0 +1,1 @@
+"""The store of entities and leases. `interface` defines its operations."""

@@ -1,0 +1,81 @@
+"""`Entity`: operations that apply to every durable entity."""
+
+from __future__ import annotations
+
+from meshrt.library import mesh
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
+    from typing import Any
+
+    from meshrt.process import Process
+
+
+@mesh("Entity.attempt", "(() -> T) -> Result<T, EntityError>", suspends=True)
+def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
+    """Call a function, and return `Err` instead of panicking if an entity call in it fails.
+
+    The function runs in the calling process and stops at the first failed call. After
+    `Panicked(text)`, `Refused(text)`, `Overloaded` or `Unavailable`, that call had no effect. After
+    `Unknown` it may have had one. Any other panic still crashes the caller.
+
+    Example: Entity.attempt(fn -> 1 end) == Ok(1)
+    """
+    from meshrt.entities.errors import catch_failed_entity_call
+
+    return (yield from catch_failed_entity_call(me, function))
+
+
+@mesh("Entity.key", "() -> K", process=True)
+def key() -> Any:
+    """Return the key of the entity whose handler is running. Panics outside of a handler."""
+    from meshrt.entities.turn import current_turn
+
+    return current_turn("Entity.key").key
+
+
+@mesh("Entity.delete", "() -> ()", process=True)
+def delete() -> None:
+    """Delete the state and the named timers of the entity whose handler is running.
+
+    The deletion takes effect when the handler returns, and the state that the handler returns is
+    discarded. The next request starts from `init`. Panics outside of a handler.
+    """
+    from meshrt.entities.turn import current_turn
+
+    current_turn("Entity.delete").delete()
+
+
+@mesh("Entity.cancel", "(String) -> ()", process=True)
+def cancel(timer: str) -> None:
+    """Cancel a named timer of the entity whose handler is running, even if it is already due.
+
+    Does nothing if there is no such timer. Panics outside of a handler.
+    """
+    from meshrt.entities.turn import current_turn
+
+    current_turn("Entity.cancel").cancel(timer)
+
+
+@mesh("Entity.advance", "(Int) -> ()", suspends=True)
+def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
+    """Advance the clock of entity timers by `ms` milliseconds, in a test.
+
+    Returns when all stored casts and all timers that are due have run, so `Entity.advance(0)` waits
+    for the casts between entities. Panics outside of a test, or if `ms` is negative.
+    """
+    from meshrt.entities import testing
+
+    yield from testing.advance(me, ms)
+
+
+@mesh("Entity.restart", "() -> ()", suspends=True)
+def restart(me: Process) -> Generator[Any, Any, None]:
+    """Discard all entities from memory, in a test, so that they are loaded from the store again.
+
+    Panics outside of a test.
+    """
+    from meshrt.entities import testing
+
+    yield from testing.restart(me)
