@@ -30,7 +30,7 @@ from meshc.lower.dictionaries.references import (
 )
 from meshc.lower.expressions.blocks import let
 from meshc.lower.expressions.functions import actor, function
-from meshc.lower.expressions.remote_entry_points import entry_of, wire_name
+from meshc.lower.expressions.remote_entry_points import entry_of, entry_points, wire_name
 from meshc.lower.json.decoders import derived_functions
 from meshc.lower.loops.mutual_recursion import cycle_name, cycles, merge_cycle
 from meshc.lower.pyast.builder import AstBuilder
@@ -52,7 +52,6 @@ from meshc.types.environment.refs import (
     PartialRef,
     StaticRef,
     StructRef,
-    SupervisorRef,
     TraitRef,
     VariantRef,
 )
@@ -320,31 +319,15 @@ def _registration(module: ModuleContext) -> list[ast.stmt]:
     """Return code that registers the actors and functions that other nodes may start."""
     typed, py = module.typed, module.python
     f = Lowerer(module, Locals(module.names, None), None, False)
-    wanted: dict[ActorRef | SupervisorRef | FunctionRef, tuple[str, str]] = {}
-    for actor_ in typed.actors:
-        node = actor_.definition
-        signature = show_signature(actor_.scheme)
-        wanted[ActorRef(typed.name, node.name, len(node.params))] = (signature, "")
-    for info in typed.interface.supervisors.values():
-        wanted[info.ref] = (show_signature(info.type), "")
-    started = {
-        remote.target
-        for other in module.effects.modules.values()
-        for remote in other.remote_starts.values()
-    }
-    for function_ in typed.functions:
-        called = FunctionRef(typed.name, function_.name, function_.arity)
-        needs_dictionaries = any(each.method for each in function_.dictionaries)
-        if (function_.public or called in started) and not needs_dictionaries:
-            scheme = function_.scheme
-            wanted[called] = (show_signature(scheme), show_result(scheme))
+    wanted = entry_points(typed, module.effects.modules.values())
     if not wanted:
         return []
     keys: list[ast.expr] = []
     values: list[ast.expr] = []
-    for ref, (signature, result) in wanted.items():
+    for ref, type_ in wanted.items():
+        result = show_result(type_) if isinstance(ref, FunctionRef) else ""
         keys.append(py.tuple_([py.constant(ref.name), py.constant(ref.arity)]))
-        printed = [py.constant(signature), py.constant(result)]
+        printed = [py.constant(show_signature(type_)), py.constant(result)]
         values.append(py.tuple_([entry_of(f, ref), *printed]))
     table = ast.Dict(list(keys), values, **py.place)
     register = module.runtime("meshrt.process", "register_functions")

@@ -3,10 +3,35 @@
 from __future__ import annotations
 
 import ast
+from collections.abc import Iterable
 
 from meshc.lower.core import Lowerer
 from meshc.lower.dictionaries.references import suspends, target
 from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef
+from meshc.types.terms.term import Scheme, Type
+from meshc.types.typed import TypedModule
+
+
+def entry_points(
+    typed: TypedModule, program: Iterable[TypedModule]
+) -> dict[ActorRef | SupervisorRef | FunctionRef, Scheme | Type]:
+    """Return the definitions in `typed` that other nodes may start, with their types.
+
+    A private function is included if a module of `program` starts it on another node.
+    """
+    found: dict[ActorRef | SupervisorRef | FunctionRef, Scheme | Type] = {}
+    for actor in typed.actors:
+        node = actor.definition
+        found[ActorRef(typed.name, node.name, len(node.params))] = actor.scheme
+    for info in typed.interface.supervisors.values():
+        found[info.ref] = info.type
+    started = {remote.target for other in program for remote in other.remote_starts.values()}
+    for function in typed.functions:
+        ref = FunctionRef(typed.name, function.name, function.arity)
+        needs_dictionaries = any(each.method for each in function.dictionaries)
+        if (function.public or ref in started) and not needs_dictionaries:
+            found[ref] = function.scheme
+    return found
 
 
 def wire_name(ref: ActorRef | SupervisorRef | FunctionRef) -> str:
