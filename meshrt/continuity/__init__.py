@@ -3,7 +3,6 @@
 docs/how-to/cluster.md describes the guarantees.
 
     record         the replicated record of one unit of work
-    placement      the mapping from keys to nodes
     event_log      recent events, for operators
     state_machine  replication and failover, without I/O or a clock
     workers        the processes that run the work

@@ -25,7 +25,6 @@ from dataclasses import dataclass, replace
 from typing import Any, Final
 
 from meshrt.continuity.event_log import EventLog
-from meshrt.continuity.placement import ranked
 from meshrt.continuity.record import (
     COMPLETED,
     LOST,
@@ -36,6 +35,7 @@ from meshrt.continuity.record import (
     node_of,
     to_wire,
 )
+from meshrt.node.placement import ranked
 
 MAX_REQUESTS: Final = 1000
 """The number of finished requests that are retained for operators."""

@@ -7,8 +7,8 @@ from itertools import islice
 from typing import TYPE_CHECKING, Any
 
 from meshrt.continuity.event_log import CAPACITY
-from meshrt.continuity.placement import ranked
 from meshrt.continuity.record import COMPLETED, LOST, REJECTED, SUBMITTED, Record, node_of
+from meshrt.node.placement import ranked
 from meshrt.values.structs.continuity import ContinuityAuthorityStatus, ContinuityRecord
 
 if TYPE_CHECKING:

@@ -8,9 +8,9 @@ from itertools import combinations
 from random import Random
 from typing import Any
 
-from meshrt.continuity.placement import ranked
 from meshrt.continuity.record import Record
 from meshrt.continuity.state_machine import Deliver, Effects, Run, SendToNode, WorkState
+from meshrt.node.placement import ranked
 
 JOINED, LEFT = "joined", "left"
 WORKS = ("work", "answer")

@@ -6,9 +6,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.continuity.placement import ranked
 from meshrt.continuity.record import COMPLETED, REJECTED, SUBMITTED
 from meshrt.continuity.state_machine import ALWAYS, MAX_REQUESTS, NO_CONNECTION, Run, WorkState
+from meshrt.node.placement import ranked
 from tests.unit.continuity.state_machine_lab import Lab
 
 NAMES = ("a", "b", "c")

@@ -12,9 +12,9 @@ import pytest
 import trio
 
 from meshrt.continuity.driver import current_driver
-from meshrt.continuity.placement import ranked
 from meshrt.node import api, responsiveness
 from meshrt.node.driver import Node
+from meshrt.node.placement import ranked
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.messages import CallReply, Message, PidTriple, Request, Send
 from meshrt.node.wire.outbox import NO_OUTBOX
