@@ -348,16 +348,19 @@ def _cluster_declarations(module: ModuleContext) -> list[ast.stmt]:
         isinstance(ref, LibraryRef) and ref.function.name.startswith("Continuity.")
         for ref in typed.refs.values()
     )
-    if not (works or routes or uses_continuity):
-        return []
-    table = ast.Dict(
-        [py.constant(name) for name in works],
-        [py.tuple_([py.constant(arity), py.constant(count)]) for arity, count in works.values()],
-        **py.place,
-    )
-    declare = module.runtime("meshrt.process.cluster_functions", "declare_works")
-    names = py.tuple_([py.constant(name) for name in routes])
-    return [py.expression(py.call(declare, [table, names]))]
+    declarations: dict[str, ast.expr] = {}
+    if works or uses_continuity:
+        declarations["declare_works"] = ast.Dict(
+            [py.constant(name) for name in works],
+            [py.tuple_([py.constant(each) for each in work]) for work in works.values()],
+            **py.place,
+        )
+    if routes:
+        declarations["declare_routes"] = py.tuple_([py.constant(name) for name in routes])
+    return [
+        py.expression(py.call(module.runtime("meshrt.process.cluster_functions", name), [value]))
+        for name, value in declarations.items()
+    ]
 
 
 def _start(module: ModuleContext) -> list[ast.stmt]:

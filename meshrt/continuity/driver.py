@@ -14,6 +14,7 @@ from functools import partial
 from time import monotonic
 from typing import Any, Final
 
+from meshrt.continuity.event_log import EVENTS
 from meshrt.continuity.state_machine import Deliver, Effects, Run, SendToNode, WorkState
 from meshrt.continuity.status import events_as_json, records_as_json
 from meshrt.continuity.workers import start_work
@@ -36,7 +37,7 @@ _RESEND_INTERVAL: Final = 1.0
 # The time in seconds that a membership change is assumed to need to reach all nodes.
 _SETTLED: Final = 1.0
 
-_UP, _DOWN, _REVIEW, _OFFER = Atom("nodeup"), Atom("nodedown"), Atom("review"), Atom("offer")
+_UP, _DOWN, _REVIEW = Atom("nodeup"), Atom("nodedown"), Atom("review")
 
 # The delay in milliseconds before name registration is retried.
 _PAUSE: Final = 100
@@ -58,15 +59,14 @@ class ContinuityDriver:
     def __init__(self, node: str, creation: int) -> None:
         self.node = node
         self.creation = creation
-        self.work_state = WorkState(f"{node}#{creation}", DECLARED.works, DECLARED.routes)
+        self.work_state = WorkState(f"{node}#{creation}", DECLARED.works)
+        self.work_state.event_log = EVENTS
         self.api: Any = sys.modules["meshrt.node.api"]
         self._limit = _limit(os.environ.get("MESH_CLUSTER_ANSWER_MS", "")) / 1000
         self._waiters: dict[str, _Waiter] = {}
         self._review: Timer | None = None
         self.listening = False
         self.process = spawn(_serve, self)
-        DECLARED.served_changed = _offer_routes
-        self.process.send(_OFFER)
         QUERY_HANDLERS["continuity"] = partial(records_as_json, self.work_state)
         QUERY_HANDLERS["diagnostics"] = partial(events_as_json, self.work_state)
 
@@ -152,8 +152,6 @@ class ContinuityDriver:
                     self.meet(node)
                 elif kind is _DOWN:
                     self.apply_effects(self.work_state.left(node))
-            case Atom() if message is _OFFER:
-                self.apply_effects(self.work_state.offer(DECLARED.served))
             case Atom():
                 self.apply_effects(self.work_state.review())
             case _:
@@ -190,13 +188,6 @@ def _serve(me: Process, driver: ContinuityDriver) -> Generator[Any, Any, None]:
 
 
 _driver: RunLocal[ContinuityDriver] = RunLocal()
-
-
-def _offer_routes() -> None:
-    """Make the driver announce the served routes. Its process keeps the announcements in order."""
-    if _driver.value is not None:
-        _driver.value.process.send(_OFFER)
-        scheduler.wake()
 
 
 def current_driver() -> ContinuityDriver | None:

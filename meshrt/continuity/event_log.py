@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections import deque
 from typing import Final, NamedTuple
 
+from meshrt.process.core.run_state import per_run
+
 CAPACITY: Final = 256
 
 
@@ -21,6 +23,10 @@ class EventLog:
     """The most recent events. `total` also counts those that have been discarded."""
 
     def __init__(self) -> None:
+        self.clear()
+
+    def clear(self) -> None:
+        """Discard all events."""
         self.entries: deque[Entry] = deque(maxlen=CAPACITY)
         self.total = 0
 
@@ -28,3 +34,7 @@ class EventLog:
         """Append an event."""
         self.total += 1
         self.entries.append(Entry(self.total, what, key, tuple(metadata.items())))
+
+
+EVENTS: Final = per_run(EventLog())
+"""The events of this node."""

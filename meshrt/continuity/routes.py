@@ -1,19 +1,32 @@
-"""Clustered routes: HTTP handlers that may run on any node of the cluster.
+"""Clustered routes: HTTP handlers that may run on any node that serves them.
 
-Middleware runs on the node that received the request. So does the handler if no other node takes
-part.
+A node offers a handler by registering a global name, and other nodes run it with `Node.call`. No
+store is involved. Middleware runs on the node that received the request. So does the handler if no
+other node offers it.
 """
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Generator
 from itertools import count as numbers
+from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.continuity.driver import ContinuityDriver, current_driver
-from meshrt.continuity.http_codec import named, request_to_wire, response_of
-from meshrt.continuity.record import COMPLETED
+import trio
+
+from meshrt.continuity import http_codec
+from meshrt.continuity.event_log import EVENTS
+from meshrt.node import api
+from meshrt.node.placement import ranked
+from meshrt.node.state.effects import NOCONNECTION
+from meshrt.process.cluster_functions import DECLARED
+from meshrt.process.core.reason import PROGRAM_END, SHUTDOWN
+from meshrt.process.core.run_state import per_run
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.process.core.suspending import Suspending, call
+from meshrt.values import Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Response
 
@@ -21,7 +34,25 @@ if TYPE_CHECKING:
     from meshrt.process.core.process import Process
     from meshrt.web.http.request_parser import Request
 
+TIMEOUT: Final = 5000
+"""The default timeout of a request in milliseconds. `MESH_CLUSTER_ANSWER_MS` overrides it."""
+
+# The name, arity, signature and result type under which peers call `_handle`.
+_FUNCTION: Final = ("HTTP.clustered", 3, "(String, Bool, Request)", "Response")
+
+# The errors of `Node.call` after which another node is tried.
+_LOST: Final = (NOCONNECTION.text, f"exit: {PROGRAM_END.text}")
+
+# The delay in milliseconds before a name registration is retried.
+_PAUSE: Final = 100
+
 _numbers: Final = numbers(1)
+
+# For each offered handler, the process that holds its global name.
+_offers: Final[dict[str, Process]] = per_run({})
+
+# The processes that are handling requests.
+_handling: Final[dict[Process, None]] = per_run({})
 
 
 def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..., Any]:
@@ -32,30 +63,101 @@ def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..
 
     @preemptible_in_callback
     def answer(me: Process, request: Request) -> Generator[Any, Any, Any]:
-        driver = current_driver()
-        if driver is not None and not driver.alone:
-            return (yield from _ask(me, driver, name, count, request))
+        if _peers(name):
+            return (yield from _forward(me, name, count, request))
         return (yield from call(me, handler, request))
 
     answer.clustered_name = name  # type: ignore[attr-defined]
     return Suspending(answer)
 
 
-def _ask(
-    me: Process, driver: ContinuityDriver, name: str, count: int, request: Request
+def _global_name(handler: str, node: str) -> str:
+    return f"HTTP.clustered {handler} {node}"
+
+
+def _peers(handler: str) -> list[str]:
+    """Return the other nodes that offer `handler`."""
+    return [node for node in api.nodes() if api.whereis(_global_name(handler, node)).maybe_alive]
+
+
+def _forward(
+    me: Process, handler: str, count: int, request: Request
 ) -> Generator[Any, Any, Response]:
-    """Run the handler on the node chosen for the request. Respond with 503 if that fails."""
-    work_state = driver.work_state
-    key = f"http-route::{name}::{next(_numbers)}"
-    asked = work_state.request(key, name, request_to_wire(request), count)
-    reason = "timeout"
-    try:
-        answer = yield from driver.outcome(me, asked)
-    finally:
-        work_state.give_up(asked[0], key)
-    if answer is not None and answer.record is not None:
-        if answer.record.phase == COMPLETED:
-            return response_of(answer.result, key)
-        # The panic message is for operators and must not reach the client.
-        reason = answer.record.error.partition(":")[0]
-    return Response(503, f'{{"error":"{reason}"}}', (named(key),))
+    """Run the handler on the nodes in their order for the request. Respond with 503 on failure."""
+    key = f"http-route::{handler}::{next(_numbers)}"
+    own, values = api.self_name(), http_codec.request_to_wire(request)
+    deadline = monotonic() + _timeout()
+    for node in ranked(key, [own, *_peers(handler)]):
+        arguments = (handler, node == own, values)
+        reply = yield from api.call(me, node, max(deadline - monotonic(), 0), _FUNCTION, arguments)
+        if reply.__class__ is Ok:
+            if reply._0:
+                return http_codec.response_of(reply._0, key)
+            # The node has withdrawn its offer. The handler has not run, so this is no attempt.
+            continue
+        error = NOCONNECTION.text if reply._0 in _LOST else reply._0
+        count -= 1
+        if error != NOCONNECTION.text or not count or node == own:
+            break
+        EVENTS.note("lost", key, node=node)
+    EVENTS.note("rejected", key, node=node, error=error)
+    # The panic message is for operators and must not reach the client.
+    return Response(503, f'{{"error":"{error.partition(":")[0]}"}}', (http_codec.named(key),))
+
+
+def _timeout() -> float:
+    """Return the timeout of a request in seconds. An invalid setting is ignored."""
+    text = os.environ.get("MESH_CLUSTER_ANSWER_MS", "").strip()
+    return (int(text) if text.isascii() and text.isdigit() and int(text) else TIMEOUT) / 1000
+
+
+@preemptible_in_callback
+def _handle(me: Process, handler: str, is_local: bool, values: Any) -> Generator[Any, Any, Any]:
+    """Return the serialized response to a request, or `()` if the handler is not offered."""
+    if not is_local and handler not in DECLARED.served:
+        return ()
+    _handling[me] = None
+    me.at_exit(_handling.pop)
+    response = yield from http_codec.answer(me, FUNCTIONS[handler, 1][0], values)
+    return http_codec.response_to_wire(response)
+
+
+def start() -> None:
+    """Offer the handlers of this node's servers from now on. Call this when the node starts."""
+    FUNCTIONS[_FUNCTION[:2]] = (_handle, *_FUNCTION[2:])
+    if _finish_requests not in scheduler.last_hooks:
+        scheduler.before_shutdown(_finish_requests)
+    # The names from an earlier start contain the node's earlier name.
+    while _offers:
+        _offers.popitem()[1].interrupt(SHUTDOWN)
+    DECLARED.served_changed = _update_offers
+    _update_offers()
+
+
+def _update_offers() -> None:
+    for handler in [each for each in _offers if each not in DECLARED.served]:
+        _offers.pop(handler).interrupt(SHUTDOWN)
+    for handler in DECLARED.served:
+        if handler not in _offers:
+            _offers[handler] = spawn(_offer, _global_name(handler, api.self_name()))
+
+
+def _offer(me: Process, name: str) -> Generator[Any, Any, None]:
+    """Hold the global name `name` until this process is stopped."""
+    while (yield from api.register(me, name, me)) and api.whereis(name) is not me:
+        # The registration timed out, or the node's previous incarnation still holds the name.
+        yield from me.sleep(_PAUSE)
+    while True:
+        yield from me.receive()
+
+
+async def _finish_requests() -> None:
+    """Wait for in-flight requests during graceful shutdown, as the HTTP server does."""
+    for process in list(_handling):
+        await _exit_of(process)
+
+
+async def _exit_of(process: Process) -> None:
+    exited = trio.Event()
+    process.at_exit(lambda _process: exited.set())
+    await exited.wait()

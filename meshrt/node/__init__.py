@@ -9,6 +9,7 @@ sending, receiving          messages to and from remote processes
 responsiveness              early detection of a hung peer
 pending_requests            requests of local processes that wait for another node
 rpc_server                  spawns and calls on behalf of other nodes
+placement                   rendezvous hashing of keys to nodes
 bootstrap                   node configuration from environment variables
 preload                     imports at start-up, so that a running node needs none
 discovery, discovery_task   DNS discovery: its rules and its Trio task

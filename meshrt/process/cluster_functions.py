@@ -18,7 +18,7 @@ class DeclaredWork:
         routes: The names of the clustered route handlers.
         served: The clustered route handlers of the listening servers, once for each route.
         served_changed: The callback that announces a change of `served` to other nodes.
-        wanted: Whether the program takes part in clustered work when it runs as a node.
+        wanted: Whether the program has `@cluster` functions or uses `Continuity`.
         begin: The callback that starts the work when a server begins to listen, because `main` does
             not return in that case.
     """
@@ -41,11 +41,15 @@ def _nothing() -> None:
 DECLARED: Final = DeclaredWork()
 
 
-def declare_works(works: Mapping[str, tuple[int, int]], routes: tuple[str, ...]) -> None:
-    """Register the `@cluster` functions and clustered routes of a module."""
+def declare_works(works: Mapping[str, tuple[int, int]]) -> None:
+    """Register a module that has the `@cluster` functions `works` or uses `Continuity`."""
     DECLARED.works.update(works)
-    DECLARED.routes.update(routes)
     DECLARED.wanted = True
+
+
+def declare_routes(routes: tuple[str, ...]) -> None:
+    """Register the handlers of a module's clustered routes."""
+    DECLARED.routes.update(routes)
 
 
 @contextmanager

@@ -22,14 +22,18 @@ if TYPE_CHECKING:
 _cookie_files: dict[str, str] = {}
 
 
-def _allow_sessions() -> None:
-    """Enable remote REPL sessions on this node if `MESH_REPL` is `allow`."""
+def _node_started() -> None:
+    """Enable clustered routes, and remote REPL sessions if `MESH_REPL` is `allow`."""
     from os import environ
 
     if environ.get("MESH_REPL") == "allow":
         from meshrt.repl.remote import allow
 
         allow()
+    if DECLARED.routes:
+        from meshrt.continuity import routes
+
+        routes.start()
 
 
 @mesh("Node.start", "(String, String) -> Int", suspends=True)
@@ -47,7 +51,7 @@ def start(me: Process, name: str, cookie: str) -> Generator[Any, Any, int]:
 
     code = yield from api.start(me, name, cookie, _cookie_files.get(cookie, ""))
     if code == 0:
-        _allow_sessions()
+        _node_started()
     if code == 0 and DECLARED.wanted:
         from meshrt.continuity.driver import current_driver
 
@@ -71,8 +75,8 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
     from meshrt.node import api
 
     status = yield from api.start_from_env(me)
-    if api.self_name():
-        _allow_sessions()
+    if api.self_name() and status.__class__ is Ok:
+        _node_started()
     if DECLARED.wanted and api.self_name() and status.__class__ is Ok:
         from meshrt.continuity.driver import current_driver
         from meshrt.continuity.startup import await_main

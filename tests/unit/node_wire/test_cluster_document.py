@@ -11,7 +11,7 @@ import pytest
 import yaml
 
 from meshc.cli.commands.cluster import as_text
-from meshrt.continuity import driver, state_machine
+from meshrt.continuity import routes, state_machine
 from meshrt.node import bootstrap, discovery, discovery_task, remote_pid
 from meshrt.node.state import (
     calls,
@@ -144,7 +144,7 @@ def test_documented_defaults_match_the_code() -> None:
         f"`Node.call` times out after {defaults.call_time:g} seconds",
         f'Err("{calls.TIMEOUT}")',
         f"the last {state_machine.MAX_WORKS:,} finished records",
-        f"No response arrived within {driver.LIMIT} ms",
+        f"No response arrived within {routes.TIMEOUT} ms",
         f"{bootstrap.DEFAULT_PORT} unless you set `MESH_CLUSTER_PORT`",
     ):
         assert mentions(HOW_TO, phrase), phrase
