@@ -201,6 +201,16 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
             ),
         ),
         LibraryType(
+            "EntityError",
+            tuple(
+                f"meshrt.values.entity_error.{name}"
+                for name in (
+                    *("Panicked", "Refused", "OverloadedVariant"),
+                    *("UnavailableVariant", "UnknownVariant"),
+                )
+            ),
+        ),
+        LibraryType(
             "Json",
             ("builtins.str",),
             traits=_ORDERED | _JSON | {"Concat", "JsonKey", "Data"},

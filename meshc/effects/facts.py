@@ -120,6 +120,8 @@ class ProgramFacts:
 
 
 _PROCESS_NODES = frozenset({tree.Send, tree.SelfPid, tree.Link})
+# These functions need the runtime, but no process of their own.
+_TURN_OPERATIONS = frozenset({"Entity.key", "Entity.delete", "Entity.cancel"})
 _LOOPS = frozenset({tree.While, tree.For})
 
 
@@ -164,13 +166,18 @@ class Collector:
             self.visit(let.value, Facts(), {})
 
     def service(self, service: Service) -> None:
-        facts = self.facts(service.start.unit)
-        for definition in service.init:
+        # The `init` and `upgrade` functions of an entity are never generators.
+        facts = Facts() if service.start is None else self.facts(service.start.unit)
+        for definition in service.definition.functions:
             self.visit_all(children(definition.clause), facts, {})
         # The helper that runs `init` in the new process drives it as a generator.
         facts.suspends = facts.suspends or service.init_in_child
+        for client in self.module.interface.services[service.definition.name].clients.values():
+            if service.entity is not None or (client.handler and client.handler.kind == "call"):
+                self.facts(client.ref.unit).suspends = True
+            elif client.handler is not None:
+                self.facts(client.ref.unit)
         for handler in service.handlers:
-            self.facts(handler.client.unit).suspends = handler.definition.kind == "call"
             self.visit(handler.definition.body, self.facts(handler.definition), {})
             self.program.handlers.append(handler.definition)
         messages = service.definition.messages
@@ -377,7 +384,8 @@ class Collector:
             if ref.traits:
                 facts.value_calls.add(ref.arity)
         elif isinstance(ref, ClientRef):
-            facts.calls.add(ref.unit)
+            if callee not in self.module.stored_casts:
+                facts.calls.add(ref.unit)
             facts.is_local = True
             self.needs_processes(facts)
         elif isinstance(ref, LibraryRef):
@@ -385,7 +393,8 @@ class Collector:
                 facts.suspends |= ref.function.suspends
             else:
                 facts.suspends_with_processes = True
-            facts.is_slow |= ref.function.process or ref.function.parks
+            if ref.function.name not in _TURN_OPERATIONS:
+                facts.is_slow |= ref.function.process or ref.function.parks
             facts.is_local |= not is_portable_stdlib_function(ref.function)
             self.program.uses_jobs |= ref.function.name.startswith("Job.")
             # Be conservative: in a pipe, the argument types are not available here.

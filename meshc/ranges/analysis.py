@@ -156,10 +156,10 @@ class _Analysis:
         return found
 
     def _definitions(self) -> list[tree.FunctionDef]:
-        """Return the clauses that may receive any arguments: methods and service initializers."""
+        """Return the clauses that may receive any arguments: methods, `init` and `upgrade`."""
         module = self.module
         found = [d for method in module.methods for d in method.clauses]
-        return found + [d for service in module.services for d in service.init]
+        return found + [d for service in module.services for d in service.definition.functions]
 
     def _blocks(self) -> list[tuple[tuple[tree.Param, ...], tree.Block]]:
         """Return the bodies of actors and handlers, with their parameters."""

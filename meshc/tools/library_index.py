@@ -63,6 +63,7 @@ SUMMARIES: Final = {
     "Response": "the response that HTTP middleware receives",
     "Result": "values or errors",
     "Service": "stopping services and handling failed calls",
+    "Entity": "the current entity, failed entity calls, and tests of entities",
     "Set": "immutable sets, in insertion order",
     "Sql": "NULL, binary data and timestamps in SQL parameters and rows",
     "Sqlite": "SQLite connections",

@@ -5,8 +5,9 @@ nodes are the same objects, the types of its dependencies print the same, and it
 unchanged. The environment consists of the declared types that the group uses, all interfaces and
 impls, and the imported names.
 
-A group is always inferred again if it has diagnostics, if later uses determine its types, or if its
-types have bounds. The diagnostics are therefore identical to those of an uncached check.
+A group is always inferred again if it has diagnostics, if later uses determine its types, if its
+types have bounds, or if it contains an entity. The diagnostics are therefore identical to those of
+an uncached check.
 """
 
 from __future__ import annotations
@@ -270,7 +271,12 @@ def _shown(subject: Subject) -> object:
         texts.append(f"{shown}{kinds}")
     dictionaries = len(subject.dictionaries) if isinstance(subject, Overload) else 0
     names = list(subject.clients) if isinstance(subject, ServiceInfo) else _roots(subject)[0].name  # type: ignore[attr-defined]
-    return f"{names}{texts}{dictionaries}"
+    # The keyword arguments that a client function accepts depend on these properties.
+    requests: list[object] = []
+    if isinstance(subject, ServiceInfo):
+        definition = subject.definition
+        requests = [definition.is_entity, *(handler.kind for handler in definition.handlers)]
+    return f"{names}{texts}{dictionaries}{requests}"
 
 
 def _cache_entry(
@@ -279,7 +285,7 @@ def _cache_entry(
     """Return the cache entry for a newly inferred group, or None if it is not cacheable."""
     shown = [_shown(subject) for subject in subjects]
     texts = [text for text in shown if isinstance(text, str)]
-    if len(texts) < len(shown):
+    if len(texts) < len(shown) or any(isinstance(s, ServiceInfo) and s.entity for s in subjects):
         return None
     spans = [root.span for root in roots]
 

@@ -12,7 +12,7 @@ from typing import Literal
 
 from meshc.source import Source
 from meshc.syntax import tree as syntax
-from meshc.types.environment.declarations import ClusteredRoute, Interface
+from meshc.types.environment.declarations import ClusteredRoute, EntityInfo, Interface
 from meshc.types.environment.refs import (
     ActorRef,
     ClientRef,
@@ -95,7 +95,7 @@ class Service:
 
     Attributes:
         init: The clauses of `init`, or an empty tuple.
-        start: The client function that runs `init` and starts the service.
+        start: The client function that runs `init` and starts the service. None for an entity.
         init_in_child: Whether `init` runs in the new process. It does if the service receives
             messages, or if its state contains Python objects, which belong to the process that
             creates them.
@@ -103,9 +103,10 @@ class Service:
 
     definition: syntax.ServiceDef
     init: tuple[syntax.FunctionDef, ...]
-    start: ClientRef
+    start: ClientRef | None
     handlers: tuple[Handler, ...]
     init_in_child: bool
+    entity: EntityInfo | None
 
 
 @dataclass(slots=True, eq=False)
@@ -148,7 +149,8 @@ class TypedModule:
         open_sends: The sends whose message type is known only at run time.
         near_sends: The sends whose message contains a Python object, with its class name. They
             cannot go to another node.
-        timed_calls: The callees of service calls that have a timeout.
+        timed_calls: The callees of requests that have options, such as `timeout:`.
+        stored_casts: The callees of casts to entities that are directly in an entity's handler.
         bodies: The HttpResponse expressions that are coerced to their body.
         instances: The type arguments at each use of a generic function.
         foreign: The declared type of each `@python` function.
@@ -182,6 +184,7 @@ class TypedModule:
     open_sends: set[syntax.Send] = field(default_factory=set)
     near_sends: dict[syntax.Send, str] = field(default_factory=dict)
     timed_calls: set[syntax.Expr] = field(default_factory=set)
+    stored_casts: set[syntax.Expr] = field(default_factory=set)
     bodies: set[syntax.Expr] = field(default_factory=set)
     instances: dict[syntax.Node, dict[TVar, Type]] = field(default_factory=dict)
     foreign: dict[syntax.PythonCode, TFun] = field(default_factory=dict)

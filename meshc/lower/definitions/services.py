@@ -14,11 +14,18 @@ contains Python objects, `init` runs in the service's own process:
     Watch = ReceivingService("Main.Watch", Watch_on_message)
     def Watch_start(me, workers):
         return (yield from begin(Watch, me, Watch_init, workers))
+
+An entity has no `start`. The runtime calls its `init` and `upgrade` functions:
+
+    def Cart_init(me, key): …
+    Cart = EntityType("Main.Cart", Cart_init, key_type="String", state_type="Int", upgrades={})
+    Cart_keys = Cart.keys
 """
 
 from __future__ import annotations
 
 import ast
+from collections.abc import Sequence
 
 from meshc.lower.core import RETURN, Local, Lowerer, ModuleContext, Statements
 from meshc.lower.expressions.functions import clauses_as, process_function
@@ -26,7 +33,7 @@ from meshc.lower.expressions.receive import take
 from meshc.lower.pyast.names import Locals
 from meshc.lower.pyast.rewriting import as_generator
 from meshc.syntax import tree
-from meshc.types.terms.print import show_handler
+from meshc.types.terms.print import show_handler, show_stored
 from meshc.types.typed import Handler, Service
 
 
@@ -36,6 +43,10 @@ def service(module: ModuleContext, definition: Service) -> Statements:
     name = definition.definition.name
     before = py.at(definition.definition.span)
     out: Statements = []
+    if definition.start is None:
+        out += _entity(module, definition)
+        py.back(before)
+        return out
     if definition.init:
         title = f"{name}.init/{definition.start.arity}"
         clauses = [d.clause for d in definition.init]
@@ -61,6 +72,46 @@ def service(module: ModuleContext, definition: Service) -> Statements:
     return out
 
 
+def _entity(module: ModuleContext, definition: Service) -> Statements:
+    py, names, entity = module.python, module.own.names, definition.entity
+    assert entity is not None
+    name = definition.definition.name
+
+    def function(own: str, definitions: Sequence[tree.FunctionDef]) -> ast.stmt:
+        first = definitions[0]
+        title = f"{name}.{first.name}/{len(first.clause.params)}"
+        before = py.at(first.span)
+        result = process_function(module, own, [d.clause for d in definitions], first, title=title)
+        py.back(before)
+        return result
+
+    init = names[("init", name)]
+    if definition.init:
+        out = [function(init, definition.init)]
+    else:
+        out = [py.function(init, py.arguments(["me"]), [py.return_(py.constant(0))])]
+    upgrades = ast.Dict([], [], **py.place)
+    for index, upgrade in enumerate(entity.upgrades):
+        own = names[("upgrade", name, index)]
+        out.append(function(own, upgrade.clauses))
+        upgrades.keys.append(py.constant(show_stored(upgrade.old)))
+        upgrades.values.append(py.name(own))
+    out.extend(_handler(module, name, handler) for handler in definition.handlers)
+    options = [
+        ("key_type", py.constant(entity.key and show_stored(entity.key))),
+        ("state_type", py.constant(show_stored(entity.state))),
+        ("upgrades", upgrades),
+    ]
+    entity_type = module.runtime("meshrt.entities.definition", "EntityType")
+    made = py.call(entity_type, [py.constant(entity.stored_name), py.name(init)], options)
+    out.append(py.assign(names[("service", name)], made))
+    out.extend(_client(module, name, handler) for handler in definition.handlers)
+    if entity.key is not None:
+        keys = py.attribute(py.name(names[("service", name)]), "keys")
+        out.append(py.assign(names[("client", name, "keys")], keys))
+    return out
+
+
 def _handler(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt:
     node = handler.definition
     before = module.python.at(node.span)
@@ -69,7 +120,7 @@ def _handler(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt
     params = (tree.Param(span, state, None), *node.params)
     clause = tree.Clause(node.span, params, None, node.body)
     name = module.own.names[("handler", service_, handler.client.name)]
-    result = process_function(module, name, clause, node)
+    result = process_function(module, name, [clause], node)
     module.python.back(before)
     return result
 
@@ -100,7 +151,7 @@ def _terminate(module: ModuleContext, service_: str, node: tree.Terminate) -> St
     state = tree.PName(span, node.state) if node.state is not None else tree.PWildcard(span)
     clause = tree.Clause(node.span, (tree.Param(span, state, None),), None, node.body)
     name = names[("terminate", service_)]
-    function = process_function(module, name, clause, node, void=True)
+    function = process_function(module, name, [clause], node, void=True)
     register = module.names.import_name("meshrt.process.behaviours.stopping", "set_terminate")
     call = py.expression(py.call(register, [py.name(names[("service", service_)]), py.name(name)]))
     py.back(before)
@@ -119,9 +170,10 @@ def _client(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt:
         options.append(("suspends", py.constant(True)))
     make = py.attribute(py.name(names[("service", service_)]), node.kind)
     function = py.name(names[("handler", service_, client)])
-    client_type = module.typed.interface.services[service_].clients[client].type
-    types = py.constant(show_handler(client_type, replies=node.kind == "call"))
-    made = py.call(make, [py.constant(client), function, types], options)
+    info = module.typed.interface.services[service_]
+    replies = node.kind == "call"
+    types = show_handler(info.clients[client].type, replies=replies, is_keyless=info.is_keyless)
+    made = py.call(make, [py.constant(client), function, py.constant(types)], options)
     result = py.assign(names[("client", service_, client)], made)
     py.back(before)
     return result
@@ -149,6 +201,7 @@ def _start(module: ModuleContext, definition: Service) -> ast.stmt:
         begin = module.runtime("meshrt.process.behaviours.service_init", "begin")
         given = [service_, py.name("me"), init, *map(py.name, params)]
         return function(["me"], py.yield_from(py.call(begin, given)))
+    assert definition.start is not None
     suspends = definition.start.unit in module.effects.suspending
     leading = ["me"] if suspends else []
     state = py.call(init, list(map(py.name, leading + params)))

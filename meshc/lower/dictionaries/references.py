@@ -12,6 +12,7 @@ from meshc.lower.json.decoders import static_value
 from meshc.lower.json.encoders import ENCODING, encoding_function
 from meshc.lower.pyast.names import mangle
 from meshc.syntax import tree
+from meshc.types.environment.declarations import ServiceInfo
 from meshc.types.environment.refs import (
     ActorRef,
     ClientRef,
@@ -68,12 +69,23 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
     if isinstance(ref, TraitRef):
         return method_value(f, ref)
     value = target(f, ref)
+    if isinstance(ref, ClientRef) and service_of(f, ref).is_keyless:
+        py = f.py
+        names = [f.names.claim(name) for name in ("process", *["argument"] * ref.arity)]
+        process, *values = map(py.name, names)
+        call = py.call(value, [process, py.constant(None), *values])
+        value = py.lambda_(py.arguments(names), call)
     given = dictionaries_of(f, node)
     # An actor takes `me` even if it never suspends.
     colour = suspends(f, ref) or isinstance(ref, ActorRef)
     if given:
         value = _with_dictionaries(f, node, value, given, colour)
     return suspending(f, value) if colour else value
+
+
+def service_of(f: Lowerer, ref: ClientRef) -> ServiceInfo:
+    """Return the service that a client function belongs to."""
+    return f.module.effects.modules[ref.module].interface.services[ref.service]
 
 
 def dictionaries_of(f: Lowerer, node: tree.Expr) -> list[ast.expr]:
@@ -244,8 +256,9 @@ def target(f: Lowerer, ref: Ref | PartialRef) -> ast.expr:
 
 def variant_value(f: Lowerer, ref: VariantRef) -> str:
     """Return the global name of a variant's class, or of its singleton if it has no payload."""
-    if ref.module is None and ref.type_name == "CallError":
-        return f.module.names.import_name("meshrt.values.call_error", ref.name)
+    if ref.module is None and ref.type_name in ("CallError", "EntityError"):
+        module = LIBRARY_TYPES[ref.type_name].classes[0].rpartition(".")[0]
+        return f.module.names.import_name(module, ref.name)
     if ref.module is None:
         return f.runtime("meshrt.values", _BUILT_IN_CONSTANTS.get(ref.name, ref.name))
     return f.module.definition(ref.module, ("variant", ref.type_name, ref.name))

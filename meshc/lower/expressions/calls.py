@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import math
 from collections.abc import Sequence
 
 from meshc.lower.checks.bounds import item_at
@@ -20,6 +21,7 @@ from meshc.lower.dictionaries.dynamic_dispatch import methods_table
 from meshc.lower.dictionaries.references import (
     apply,
     dictionaries_of,
+    service_of,
     sole_implementation,
     suspends,
     table,
@@ -59,7 +61,7 @@ from meshc.types.environment.refs import (
     SupervisorRef,
     TraitRef,
 )
-from meshc.types.expressions.call_timeouts import is_infinity
+from meshc.types.expressions.request_options import is_infinity
 from meshc.types.terms.term import Type
 from meshc.types.typed import RemoteStart
 
@@ -255,6 +257,8 @@ def _invoke(
         looped = inline_call(f, ref.function.name, args, f.type_of(node), out)
         if looped is not None:
             return looped
+    if isinstance(ref, ClientRef) and service_of(f, ref).entity is not None:
+        return _entity_request(f, callee, ref, args, keywords, out)
     if callee in f.module.typed.timed_calls:
         assert isinstance(ref, ClientRef)
         return _call_with_timeout(f, ref, args, keywords[0].value, out)
@@ -352,6 +356,41 @@ def _call_with_timeout(
         ms = f.py.constant(None)
     function = f.py.name(f.runtime("meshrt.process.behaviours.service", "call_within"))
     return apply(f, function, [ms, target(f, ref), *values], True, takes_me=True)
+
+
+def _entity_request(
+    f: Lowerer,
+    callee: tree.Expr,
+    ref: ClientRef,
+    args: Operands,
+    keywords: tuple[tree.FieldInit, ...],
+    out: Statements,
+) -> ast.expr:
+    """Lower a call of an entity's client function, with its options."""
+    py, typed = f.py, f.module.typed
+    options: list[tuple[str, ast.expr]] = []
+    if callee in typed.timed_calls:
+        given = [py.constant(math.inf) if is_infinity(k.value) else k.value for k in keywords]
+        values = f.values([*args, *given], out)
+        options = [(k.name, v) for k, v in zip(keywords, values[len(args) :], strict=True)]
+        del values[len(args) :]
+    else:
+        values = _arguments(f, args, keywords, out)
+    if service_of(f, ref).is_keyless:
+        values.insert(0, py.constant(None))
+    function = target(f, ref)
+    if callee in typed.stored_casts:
+        return py.call(py.attribute(function, "in_turn"), values, options)
+    if f.suspends:
+        return py.yield_from(py.call(function, [f.process(), *values], options))
+    if options:
+        # A `Suspending` wrapper takes only positional arguments.
+        names = [f.names.claim(name) for name in ("process", *["argument"] * len(values))]
+        named = [(name, f.names.claim(name)) for name, _ in options]
+        call = py.call(function, list(map(py.name, names)), [(k, py.name(v)) for k, v in named])
+        function = py.lambda_(py.arguments([*names, *(v for _, v in named)]), call)
+        values += [value for _, value in options]
+    return apply(f, function, values, True, takes_me=True)
 
 
 def _dispatch(f: Lowerer, ref: TraitRef, values: list[ast.expr], out: Statements) -> ast.expr:

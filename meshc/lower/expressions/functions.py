@@ -104,9 +104,15 @@ def clauses_as(
 
 
 def process_function(
-    module: ModuleContext, name: str, clause: tree.Clause, unit: Unit, *, void: bool = False
+    module: ModuleContext,
+    name: str,
+    clauses: Sequence[tree.Clause],
+    unit: Unit,
+    *,
+    void: bool = False,
+    title: str = "",
 ) -> ast.FunctionDef:
-    """Lower a clause to a function that always takes the current process as its first parameter.
+    """Lower clauses to a function that always takes the current process as its first parameter.
 
     With `void`, the result is unused and a failed `?` crashes the process, as in an actor.
     """
@@ -114,7 +120,7 @@ def process_function(
     f.has_me = True
     if void:
         f.void, f.ending = True, PROCESS_ENDING
-    return _define(f, name, [clause], None, name)
+    return _define(f, name, clauses, None, title or name)
 
 
 def actor(module: ModuleContext, definition: Actor) -> ast.stmt:

@@ -26,7 +26,7 @@ Key = tuple[str, ...] | tuple[str, str, int]
     ("from_row", name)             the decoder of a type that derives Row
     ("table", trait, method)       a dispatch table
     ("service", name), ("init", service), ("messages", service), ("terminate", service)
-    ("handler", service, client), ("client", service, name)
+    ("upgrade", service, index), ("handler", service, client), ("client", service, name)
 """
 
 RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
@@ -94,6 +94,7 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     "meshrt.values.structural": ("LEAVES",),
     "meshrt.process.cluster_functions": ("declare_works",),
     "meshrt.process.behaviours.service": ("Service", "call_within"),
+    "meshrt.entities.definition": ("EntityType",),
     "meshrt.process.behaviours.service_receive": ("ReceivingService",),
     "meshrt.process.behaviours.service_init": ("begin",),
     "meshrt.process.behaviours.supervisor": (
@@ -178,13 +179,19 @@ def _plan_methods(module: TypedModule, names: Globals, out: dict[Key, str]) -> N
 def _plan_service(service: Service, names: Globals, out: dict[Key, str]) -> None:
     name = service.definition.name
     own = out[("service", name)] = names.claim(mangle(name))
-    if service.init:
+    if service.init or service.entity:
         out[("init", name)] = names.claim(f"{own}_init")
     if service.definition.messages is not None:
         out[("messages", name)] = names.claim(f"{own}_on_message")
     if service.definition.terminate is not None:
         out[("terminate", name)] = names.claim(f"{own}_terminate")
-    out[("client", name, "start")] = names.claim(f"{own}_start")
+    if service.entity is None:
+        out[("client", name, "start")] = names.claim(f"{own}_start")
+    else:
+        if service.entity.key is not None:
+            out[("client", name, "keys")] = names.claim(f"{own}_keys")
+        for index in range(len(service.entity.upgrades)):
+            out[("upgrade", name, index)] = names.claim(f"{own}_upgrade")
     for handler in service.handlers:
         client = handler.client.name
         out[("handler", name, client)] = names.claim(f"{own}_on_{client}")

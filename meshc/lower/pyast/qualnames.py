@@ -51,6 +51,8 @@ def _titles(module: TypedModule) -> dict[str, str]:
                 pass
             case ("init", service):
                 title = f"{service}.init"
+            case ("upgrade", service, _):
+                title = f"{service}.upgrade"
             case ("messages", service):
                 title = f"{service}.receive"
             case ("terminate", service):

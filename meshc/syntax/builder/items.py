@@ -13,7 +13,7 @@ from meshc.syntax.builder.patterns import (
     build_type_args,
     with_as_name,
 )
-from meshc.syntax.builder.processes import doc_comment
+from meshc.syntax.builder.processes import doc_comment, report_decorator
 from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tree import (
     AliasDef,
@@ -188,14 +188,13 @@ def _cluster_count(cx: TreeBuilder, n: Node) -> int | None:
     _, name, count = n.children[0].children
     word = cx.word(name.start)
     if word != "cluster":
-        cx.problem(
-            name,
-            f"unknown decorator `@{word}`",
-            help="the decorators are `@cluster` and `@python`",
-        )
+        report_decorator(cx, name, "a function")
         return None
     if not count.children:
         return _DEFAULT_CLUSTER_COUNT
+    if cx.kinds[count.start + 1] != CODE["INT"]:
+        cx.problem_at(count.start + 1, "expected an integer", help="write `@cluster(3)`")
+        return None
     return cx.int_at(count.start + 1)
 
 

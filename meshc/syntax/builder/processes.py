@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 from parsimonious.nodes import Node
@@ -25,6 +26,8 @@ from meshc.syntax.tree import (
 )
 
 _NL = CODE["NL"]
+_DECORATED = {"cluster": "a function", "entity": "a service"}
+_STORED_NAME = re.compile(r"\w+(\.\w+)*")
 _SUPERVISOR_SETTINGS: dict[str, tuple[str, tuple[type[Any], ...]]] = {
     "strategy": ("a name", (Name,)),
     "max_restarts": ("an integer", (Int,)),
@@ -77,7 +80,7 @@ def _at_most_one(cx: TreeBuilder, members: list[Node], message: str) -> None:
 
 @rule("service")
 def _service(cx: TreeBuilder, n: Node) -> ServiceDef:
-    _, name, _, lines, _ = n.children
+    decorator, _, name, _, lines, _ = n.children
     messages = [line for line in lines.children if line.expr.name == "messages"]
     _at_most_one(cx, messages, "a service can have only one `receive`")
     terminates = [line for line in lines.children if line.expr.name == "service_terminate"]
@@ -91,7 +94,37 @@ def _service(cx: TreeBuilder, n: Node) -> ServiceDef:
         _messages(cx, messages[0]) if messages else None,
         _terminate(cx, terminates[0]) if terminates else None,
         doc_comment(cx, n),
+        bool(decorator.children),
+        _stored_name(cx, decorator.children[0]) if decorator.children else None,
     )
+
+
+def _stored_name(cx: TreeBuilder, decorator: Node) -> str | None:
+    """Check the decorator of a service, and return the name in `@entity("Old.Name")` or None."""
+    _, name, value = decorator.children
+    if cx.word(name.start) != "entity":
+        report_decorator(cx, name, "a service")
+    elif value.children:
+        at = value.start + 1
+        if cx.kinds[at] == CODE["STR"] and _STORED_NAME.fullmatch(cx.string_at(at)):
+            return cx.string_at(at)
+        cx.problem_at(
+            at,
+            "invalid stored name for an entity",
+            help='write the name as a string of dotted words, such as `@entity("Main.Account")`',
+        )
+    return None
+
+
+def report_decorator(cx: TreeBuilder, name: Node, target: str) -> None:
+    """Report a decorator that is unknown, or that does not apply to `target`."""
+    word = cx.word(name.start)
+    if word in _DECORATED:
+        help_ = f"`@{word}` must be followed by {_DECORATED[word]}"
+        cx.problem(name, f"`@{word}` is not allowed on {target}", help=help_)
+    else:
+        help_ = "the decorators are `@cluster`, `@entity` and `@python`"
+        cx.problem(name, f"unknown decorator `@{word}`", help=help_)
 
 
 def _messages(cx: TreeBuilder, n: Node) -> Messages:

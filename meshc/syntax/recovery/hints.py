@@ -104,6 +104,8 @@ class _ErrorContext:
 
 def _definition_hint(p: _ErrorContext) -> str | None:
     """Return a hint for an error in the header of a definition."""
+    if p.starts_with("@") and p.at > p.start + 1 and p.word(p.start + 1) == "entity":
+        return 'write `@entity service Name do` or `@entity("Old.Name") service Name do`'
     if p.before == _C["pub"]:
         return _PUB_HELP.get(p.name)
     if p.name == "pub" and p.expects("type FN") and not p.expects("struct"):

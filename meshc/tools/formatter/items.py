@@ -143,7 +143,7 @@ def _actor_blanks(
 
 @rule("service")
 def _service(cx: Formatter, n: Node) -> Part:
-    return _definition(cx, n, "___", partial(_member_blanks, cx))
+    return _definition(cx, n, "____", partial(_member_blanks, cx))
 
 
 @rule("handler")

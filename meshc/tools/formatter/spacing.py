@@ -14,7 +14,7 @@ SPACING: Final[dict[str, str]] = {
     "fn_def": "____..____",
     "decorator": "...",
     "python_option": "._",
-    "decorator_count": "...",
+    "decorator_value": "...",
     "param_more": "._",
     "name_more": "._",
     "plain_param": "___",

@@ -57,14 +57,16 @@ class ServiceChecking:
         self.service = service
         self.state: Type = TVar(0) if service.init else INT
         self.message = None if service.definition.messages is None else cx.fresh()
-        message = UNIT if self.message is None else self.message
-        self._pid = service_pid(cx.scope.name, service.name, message)
         self._frames: dict[str, Frame] = {}
         self._results: dict[str, Type] = {}
+        self._init_frame: Frame | None = None
+        self._init_params: tuple[Type, ...] = ()
+        if service.init:
+            self._declare_init(cx)
+        address = self._declare_address(cx)
         for name, client in service.clients.items():
             handler = client.handler
             if handler is None:
-                self._declare_start(cx, client)
                 continue
             frame = self._frame(cx)
             params = tuple(cx.fresh() for _ in handler.params)
@@ -79,33 +81,34 @@ class ServiceChecking:
                 frame.result = self.state
             self._frames[name] = frame
             self._results[name] = result
-            client.type = TFun((self._pid, *params), result)
+            client.type = TFun((*address, *params), result)
 
     def _frame(self, cx: Context) -> Frame:
         """Create the frame for a body that runs in the service's process."""
         return Frame("handler", cx.fresh(), knows_self=True, message=self.message, level=cx.level)
 
-    def _declare_start(self, cx: Context, client: ClientInfo) -> None:
-        params: tuple[Type, ...] = ()
-        if self.service.init:
-            frame = self._frames["start"] = function_frame(cx, self.service.init[0], None)
-            frame.kind = "init"
-            # `init` is certain to run in the service's process only if there is a `receive`.
-            frame.knows_self, frame.message = self.message is not None, self.message
-            signature = declare_signature(cx, frame, self.service.init)
-            cx.unify(self.state, frame.result, self.service.init[0].name_span)
-            params = signature.params
-        client.type = TFun(params, self._pid)
+    def _declare_init(self, cx: Context) -> None:
+        frame = self._init_frame = function_frame(cx, self.service.init[0], None)
+        frame.kind = "init"
+        # `init` is certain to run in the service's process only if there is a `receive`.
+        frame.knows_self, frame.message = self.message is not None, self.message
+        self._init_params = declare_signature(cx, frame, self.service.init).params
+        cx.unify(self.state, frame.result, self.service.init[0].name_span)
+
+    def _declare_address(self, cx: Context) -> tuple[Type, ...]:
+        """Declare `start`, and return the client parameters that precede those of a handler."""
+        message = UNIT if self.message is None else self.message
+        pid = service_pid(cx.scope.name, self.service.name, message)
+        self.service.clients["start"].type = TFun(self._init_params, pid)
+        return (pid,)
 
     def infer_body(self, cx: Context) -> None:
         """Check all bodies, starting with `init` because it determines the state type."""
         service = self.service
         cx.deferred.append(lambda: self._choose_process(cx))
-        if service.init:
-            start = service.clients["start"].type
-            assert isinstance(start, TFun)
-            frame = self._frames["start"]
-            infer_bodies(cx, Env(None, frame), service.init, TFun(start.params, frame.result))
+        if self._init_frame is not None:
+            signature = TFun(self._init_params, self._init_frame.result)
+            infer_bodies(cx, Env(None, self._init_frame), service.init, signature)
         for name, client in service.clients.items():
             if client.handler is not None:
                 self._handler(cx, client, client.handler, self._frames[name], self._results[name])
@@ -121,7 +124,8 @@ class ServiceChecking:
         if handler.state is not None:
             env.names[handler.state] = self.state
         assert isinstance(client.type, TFun)
-        for param, type_ in zip(handler.params, client.type.params[1:], strict=True):
+        types = client.type.params[client.ref.arity - len(handler.params) :]
+        for param, type_ in zip(handler.params, types, strict=True):
             check_pattern(cx, env, param.pattern, type_)
         found = infer_block(cx, env, handler.body, prune(frame.result))
         span = tail_span(handler.body)
@@ -190,8 +194,8 @@ class ServiceChecking:
 
     def require_bounds(self, cx: Context) -> None:
         """Apply the `where` clause of `init`."""
-        if self.service.init:
-            require_bounds(cx, self._frames["start"], self.service.init[0])
+        if self._init_frame is not None:
+            require_bounds(cx, self._init_frame, self.service.init[0])
 
     def keep_monomorphic(self, cx: Context) -> None:
         """Prevent generalization of type variables that need type evidence.
@@ -206,8 +210,8 @@ class ServiceChecking:
 
     def generalise(self, cx: Context) -> None:
         """Generalize the types of the client functions."""
-        if self.service.init:
-            check_type_parameters(cx, self._frames["start"], self.service.init[0])
+        if self._init_frame is not None:
+            check_type_parameters(cx, self._init_frame, self.service.init[0])
         for client in self.service.clients.values():
             client.type = cx.generalise(client.type)  # type: ignore[arg-type]
 
@@ -219,5 +223,7 @@ def typed_service(service: ServiceInfo) -> Service:
         for client in service.clients.values()
         if client.handler is not None
     )
-    start = service.clients["start"].ref
-    return Service(service.definition, service.init, start, handlers, service.init_in_child)
+    start = None if service.entity else service.clients["start"].ref
+    return Service(
+        service.definition, service.init, start, handlers, service.init_in_child, service.entity
+    )

@@ -53,6 +53,7 @@ class Context:
         level: The current `let` depth.
         values: The module-level names in scope, excluding the prelude.
         services: The services in scope.
+        entity: The entity whose handler is being checked.
         has_services: Whether a type in this module can contain the pid of a known service.
         type_arguments: The variables that instantiate each use of a generic name.
         result_hints: The expected result type of each call, keyed by its callee.
@@ -86,6 +87,7 @@ class Context:
         self.refs: dict[tree.Node, Ref] = typed.refs
         self.values: dict[str, Value] = {}
         self.services: dict[str, ServiceInfo] = {}
+        self.entity: ServiceInfo | None = None
         self.has_services = any(
             isinstance(item, tree.ServiceDef) for item in scope.tree.items
         ) or any(other.services for other in world.others.values())

@@ -124,7 +124,7 @@ def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]
         else:
             definitions = [each.definition for each in cx.world.others[module].services.values()]
         for definition in definitions:
-            if definition.name == name:
+            if definition.name == name and not definition.is_entity:
                 # The message type of a `receive` is not inferred yet.
                 return service_pid(module, name, UNIT if definition.messages is None else None)
     return None

@@ -41,7 +41,7 @@ from meshc.types.environment.declarations import (
 from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import ActorRef, FunctionRef, GlobalRef, StructRef, SupervisorRef
 from meshc.types.foreign.declarations import check_class
-from meshc.types.terms.term import ERROR
+from meshc.types.terms.term import ERROR, TCon, Type, prune
 from meshc.types.typed import Struct, Sum
 from meshrt.library_types import LIBRARY_TYPES
 
@@ -201,8 +201,9 @@ def _declare_values(cx: Context) -> None:
     values = cx.values
     for sum_ in BUILT_IN_SUMS.values():
         values.update(sum_.variants)
-    for name in _bound_by_let(cx, BUILT_IN_SUMS["CallError"]):
-        del values[name]
+    for error in ("CallError", "EntityError"):
+        for name in _bound_by_let(cx, BUILT_IN_SUMS[error]):
+            values.pop(name, None)
     for module in cx.scope.visible:
         constructors = cx.world.others[module].constructors()
         values.update((info.ref.name, info) for info in constructors)
@@ -247,6 +248,19 @@ def _bound_by_let(cx: Context, sum_: SumInfo) -> set[str]:
         for node in (descendants(cx.scope.tree) if names else ())
         if isinstance(node, tree.Let) and isinstance(node.pattern, tree.PName)
     } & names
+
+
+def expected_variant(info: VariantInfo, expected: Type | None) -> VariantInfo:
+    """Return the variant that an unqualified name refers to. `info` is the variant in scope.
+
+    The variants of `CallError` and `EntityError` have common names, and both have `Overloaded`. If
+    one of these types is expected, its variant takes precedence.
+    """
+    known = None if expected is None else prune(expected)
+    if isinstance(known, TCon) and known.module is None and known.name.endswith("Error"):
+        sum_ = BUILT_IN_SUMS.get(known.name)
+        return info if sum_ is None else sum_.variants.get(info.ref.name, info)
+    return info
 
 
 def _imported(cx: Context, module: str, name: str) -> Value | None:

@@ -266,5 +266,6 @@ class _Order:
             else:
                 definitions = own.functions[called.name].overloads[called.arity].clauses
         else:
-            definitions = own.services[called.service].init if called.name == "start" else ()
+            service = own.services[called.service]
+            definitions = service.init if called.name == "start" and not service.entity else ()
         return tuple(definition.clause for definition in definitions)

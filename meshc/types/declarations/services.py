@@ -1,7 +1,8 @@
 """Declaration of a service's client functions: `start`, and one function per handler.
 
 They are declared before any body is checked. A client function has its handler's name in
-snake_case, so `Depot.try_add(pid, …)` calls the handler `TryAdd`.
+snake_case, so `Depot.try_add(pid, …)` calls the handler `TryAdd`. An entity has no `start`. If it
+has a key, it has the function `keys` instead.
 """
 
 from __future__ import annotations
@@ -11,8 +12,9 @@ from meshc.syntax import tree
 from meshc.syntax.token_kinds import KEYWORDS, NAMES_AFTER_DOT
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.declarations import ClientInfo, ServiceInfo
+from meshc.types.environment.declarations import ClientInfo, EntityInfo, ServiceInfo, Upgrade
 from meshc.types.environment.refs import ClientRef
+from meshc.types.terms.term import ERROR
 
 
 def client_name(handler: str) -> str:
@@ -51,8 +53,17 @@ def _declare(cx: Context, item: tree.ServiceDef) -> ServiceInfo:
     service = ServiceInfo(item.name, item, init)
     arity = len(init[0].clause.params) if init else 0
     span = init[0].name_span if init else item.name_span
-    start = ClientRef(module, item.name, "start", arity)
-    service.clients["start"] = ClientInfo(start, cx.fresh(), span)
+    if not item.is_entity:
+        start = ClientRef(module, item.name, "start", arity)
+        service.clients["start"] = ClientInfo(start, cx.fresh(), span)
+    else:
+        # `EntityChecking` replaces the types.
+        stored_name = item.stored_name or f"{module}.{item.name}"
+        key = ERROR if arity else None
+        service.entity = EntityInfo(stored_name, key, ERROR, _upgrades(cx, item))
+        if arity:
+            keys = ClientRef(module, item.name, "keys", 2)
+            service.clients["keys"] = ClientInfo(keys, cx.fresh(), span)
     for handler in item.handlers:
         name = client_name(handler.name)
         if name in KEYWORDS and name not in NAMES_AFTER_DOT:
@@ -61,7 +72,7 @@ def _declare(cx: Context, item: tree.ServiceDef) -> ServiceInfo:
         if earlier is not None:
             _report_duplicate(cx, item, handler, name, earlier)
             continue
-        ref = ClientRef(module, item.name, name, len(handler.params) + 1)
+        ref = ClientRef(module, item.name, name, len(handler.params) + (not service.is_keyless))
         service.clients[name] = ClientInfo(ref, cx.fresh(), handler.name_span, handler)
     return service
 
@@ -82,7 +93,8 @@ def _report_duplicate(
 ) -> None:
     first = "this handler has the same client function name"
     if earlier.handler is None:
-        first = f"`{item.name}.start` starts the service"
+        purpose = "lists the stored keys" if item.is_entity else "starts the service"
+        first = f"`{item.name}.{name}` {purpose}"
     cx.error(
         "E0023",
         f"`{item.name}.{name}` already defined",
@@ -98,7 +110,8 @@ def _initialiser(cx: Context, item: tree.ServiceDef) -> tuple[tree.FunctionDef, 
     clauses = tuple(f for f in item.functions if f.name == "init")
     for function in item.functions:
         if function.name != "init":
-            _report_function(cx, function)
+            if not (item.is_entity and function.name == "upgrade"):
+                _report_function(cx, item, function)
         elif len(function.clause.params) != len(clauses[0].clause.params):
             cx.error(
                 "E0023",
@@ -114,13 +127,47 @@ def _initialiser(cx: Context, item: tree.ServiceDef) -> tuple[tree.FunctionDef, 
     return tuple(clause for clause in clauses if len(clause.clause.params) == count)
 
 
-def _report_function(cx: Context, function: tree.FunctionDef) -> None:
+def _upgrades(cx: Context, item: tree.ServiceDef) -> list[Upgrade]:
+    """Return the `upgrade` functions of an entity.
+
+    A clause with an annotated parameter starts a new function, unless it repeats the annotation of
+    the preceding function.
+    """
+    found: list[Upgrade] = []
+    previous = None
+    for function in item.functions:
+        if function.name != "upgrade":
+            continue
+        params = function.clause.params
+        annotation = params[0].annotation if params else None
+        if len(params) != 1 or (annotation is None and not found):
+            cx.error(
+                "E0060",
+                "`upgrade` must have one parameter, with a type annotation",
+                function.name_span,
+                label="the annotation selects the stored states that this function converts",
+                helps=["write `fn upgrade(old :: OldState) = …`"],
+            )
+            continue
+        written = previous if annotation is None else cx.source.text[slice(*annotation.span)]
+        if written == previous:
+            found[-1].clauses += (function,)
+        else:
+            found.append(Upgrade((function,), ERROR))
+        previous = written
+    return found
+
+
+def _report_function(cx: Context, item: tree.ServiceDef, function: tree.FunctionDef) -> None:
     name: Span = function.name_span
+    label = "`init` is the only function allowed in a service"
+    if item.is_entity:
+        label = "`init` and `upgrade` are the only functions allowed in an entity"
     cx.error(
         "P0001",
         f"unexpected function `{function.name}` in a service",
         name,
-        label="`init` is the only function allowed in a service",
+        label=label,
         helps=[
             "rename it to `init` if it creates the initial state, or move it out of the service"
         ],

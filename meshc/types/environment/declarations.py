@@ -147,12 +147,35 @@ class ActorInfo:
 
 @dataclass(slots=True, eq=False)
 class ClientInfo:
-    """A generated client function of a service. `handler` is None for `start`."""
+    """A generated client function of a service. `handler` is None for `start` and `keys`."""
 
     ref: ClientRef
     type: Scheme | Type
     span: Span
     handler: tree.Handler | None = None
+
+
+@dataclass(slots=True, eq=False)
+class Upgrade:
+    """The clauses of an entity's `upgrade` function for stored states of type `old`."""
+
+    clauses: tuple[tree.FunctionDef, ...]
+    old: Type
+
+
+@dataclass(slots=True, eq=False)
+class EntityInfo:
+    """The properties that `@entity` adds to a service.
+
+    Attributes:
+        stored_name: The name of the entity type in the store.
+        key: The key type, or None if the entity has a single instance.
+    """
+
+    stored_name: str
+    key: Type | None
+    state: Type
+    upgrades: list[Upgrade]
 
 
 @dataclass(slots=True, eq=False)
@@ -167,6 +190,12 @@ class ServiceInfo:
     init: tuple[tree.FunctionDef, ...]
     clients: dict[str, ClientInfo] = field(default_factory=dict)
     init_in_child: bool = False
+    entity: EntityInfo | None = None
+
+    @property
+    def is_keyless(self) -> bool:
+        """Whether this is an entity whose client functions take no key."""
+        return self.entity is not None and self.entity.key is None
 
 
 @dataclass(slots=True, eq=False)
@@ -293,7 +322,13 @@ def _built_in_sums() -> dict[str, SumInfo]:
     for name in ("Timeout", "NoProcess", "NoConnection", "Overloaded"):
         call_error.add(name, ())
     call_error.add("Crashed", (STRING,))
-    return {info.name: info for info in (option, result, ordering, call_error)}
+    entity_error = SumInfo("EntityError", None, (), {}, nothing, True)
+    for name in ("Panicked", "Refused"):
+        entity_error.add(name, (STRING,))
+    for name in ("Overloaded", "Unavailable", "Unknown"):
+        entity_error.add(name, ())
+    # If two variants have the same name, the later one is the default.
+    return {info.name: info for info in (option, result, ordering, entity_error, call_error)}
 
 
 BUILT_IN_SUMS: dict[str, SumInfo] = _built_in_sums()

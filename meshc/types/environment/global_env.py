@@ -9,10 +9,12 @@ from meshc.types.environment.declarations import (
     BUILT_IN_STRUCTS,
     BUILT_IN_SUMS,
     Interface,
+    ServiceInfo,
     StructInfo,
     SumInfo,
     TypeInfo,
 )
+from meshc.types.environment.refs import ClientRef
 from meshc.types.environment.traits import Traits
 from meshc.types.terms.term import TCon
 
@@ -35,6 +37,10 @@ class GlobalEnv:
                 self.traits.add_trait(trait)
             for impl in interface.impls:
                 self.traits.add_impl(impl)
+
+    def service(self, ref: ClientRef) -> ServiceInfo:
+        """Return the service that a client function belongs to."""
+        return self.modules[ref.module].services[ref.service]
 
     def type_of(self, con: TCon) -> TypeInfo | None:
         """Return the declaration of a project type or a built-in struct or sum type, or None."""

@@ -48,9 +48,7 @@ class ActorRef:
 
 @dataclass(frozen=True, slots=True)
 class ClientRef:
-    """A service's client function: `start`, or a function that sends a call or cast to a
-    handler.
-    """
+    """A client function of a service or entity: `start`, `keys`, or the function of a handler."""
 
     module: str
     service: str

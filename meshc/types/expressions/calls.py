@@ -20,13 +20,13 @@ from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import LibraryRef
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.actors import call_actor, linked_spawn, named_actor
-from meshc.types.expressions.call_timeouts import take_timeout
 from meshc.types.expressions.clustered_routes import (
     CLUSTERED,
     check_clustered_route,
     is_clustered_route,
 )
 from meshc.types.expressions.remote import check_remote_start, remote_operation, unknown_result
+from meshc.types.expressions.request_options import take_options
 from meshc.types.expressions.structs import access_field
 from meshc.types.resolution.arguments import Argument, check_arguments, infer_all
 from meshc.types.resolution.method_calls import call_method
@@ -105,7 +105,7 @@ def apply(
         cx.types[callee] = type_
     else:
         type_ = infer(cx, env, callee)
-    return check_arguments(cx, env, callee, type_, take_timeout(cx, env, callee, arguments))
+    return check_arguments(cx, env, callee, type_, take_options(cx, env, callee, arguments))
 
 
 def _nameless(cx: Context, env: Env, node: tree.Field) -> Type:

@@ -14,7 +14,7 @@ from meshc.types.constraints.errors import Origin, count, labelled
 from meshc.types.constraints.fields import report_no_field
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import declared_struct, declared_sum, may_be_unresolved
-from meshc.types.declarations.declarations import names_variant
+from meshc.types.declarations.declarations import expected_variant, names_variant
 from meshc.types.environment.declarations import SumInfo, VariantInfo
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.term import (
@@ -63,6 +63,7 @@ def _check(
         if names_variant(cx, pattern.name):
             info = cx.values[pattern.name]
             assert isinstance(info, VariantInfo)
+            info = expected_variant(info, expected)
             _check_variant(cx, pattern, info, None, expected, found, origin)
         else:
             # Bind a misspelled variant too, so that its uses cause no further errors.
@@ -187,6 +188,8 @@ def _expect_type(
 def _help_lines(expected: Type, found: Type) -> list[str]:
     """Return help on changing a pattern of type `found` to match a value of type `expected`."""
     value, pattern = prune(expected), prune(found)
+    if (value, pattern) == (TCon("CallError"), TCon("EntityError")):
+        return ["if an earlier pattern is `Overloaded`, write it as `EntityError.Overloaded`"]
     if isinstance(value, TCon) and value.name in ("Option", "Result") and value.args:
         inner = prune(value.args[0])
         if isinstance(inner, TCon) and isinstance(pattern, TCon) and inner.name == pattern.name:
@@ -234,7 +237,7 @@ def _constructor(cx: Context, pattern: tree.PConstructor, expected: Type) -> Var
     if pattern.qualifier is None:
         info = cx.values.get(name)
         if isinstance(info, VariantInfo):
-            return info
+            return expected_variant(info, expected)
         _report_unknown_variant(cx, pattern, name, _sum_of(cx, expected))
         return None
     sum_ = declared_sum(cx, pattern.qualifier)

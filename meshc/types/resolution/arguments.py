@@ -349,8 +349,9 @@ def _annotate_parameters(
     if isinstance(argument, tree.Closure) and isinstance(known, TFun):
         pairs = list(zip(argument.clauses[0].params, known.params, strict=False))
     elif isinstance(ref, ClientRef):
-        handler = cx.world.modules[ref.module].services[ref.service].clients[ref.name].handler
-        if handler is not None and at > 0:
+        service = cx.world.service(ref)
+        handler = service.clients[ref.name].handler
+        if handler is not None and at > 0 and service.entity is None:
             pairs, owner = [(handler.params[at - 1], found)], f"the parameter of `{handler.name}`"
     elif (overload := overload_of(cx.world, ref)) is not None:
         pairs = [(overload.clauses[0].clause.params[at], found)]

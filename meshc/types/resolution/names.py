@@ -14,7 +14,7 @@ from typing import get_args
 
 from meshc.syntax import tree
 from meshc.types.constraints.impl_lookup import find_trait
-from meshc.types.constraints.solver import Context
+from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import (
     flat_alias,
     library_function,
@@ -28,7 +28,7 @@ from meshc.types.declarations.annotations import (
     declared_sum,
     find_type,
 )
-from meshc.types.declarations.declarations import public_functions
+from meshc.types.declarations.declarations import expected_variant, public_functions
 from meshc.types.dictionaries.passing import use_generic, use_library, use_local
 from meshc.types.environment.declarations import (
     ActorInfo,
@@ -92,6 +92,10 @@ def value_of_name(
             cx.refs[node] = LocalRef(name)
             return use_local(cx, node, local)
     value = global_value(cx, name)
+    if isinstance(value, VariantInfo):
+        if value.of.module is None and name == "Overloaded":
+            return _shared_variant(cx, node, value)
+        value = expected_variant(value, hint)
     if value is None:
         later = env.later_function(name, arity if arity is not None else _expected_arity(hint))
         if later is not None:
@@ -108,6 +112,21 @@ def value_of_name(
             report_undefined(cx, env, node)
             return ERROR
     return use(cx, node, value, hint, arity)
+
+
+def _shared_variant(cx: Context, node: tree.Name, default: VariantInfo) -> Type:
+    """Resolve a variant name of several built-in types, as soon as its type is known."""
+    result = cx.fresh()
+
+    def resolve(expected: Type | None = None) -> None:
+        found = use(cx, node, expected_variant(default, expected))
+        failure = cx.unify(result, found, node.span)
+        if failure is not None:
+            cx.mismatch(failure, result, found, node.span)
+
+    cx.refs[node] = default.ref
+    cx.wait(Deferred(result, (), resolve, resolve), result, node.span)
+    return result
 
 
 def _arity(type_: Scheme | Type) -> int | None:
@@ -177,6 +196,8 @@ def use(
         if arity is not None:
             value = library_function(value.function.name, arity) or value
         cx.refs[node] = LibraryRef(value.function)
+        if value.function.name == "Entity.key":
+            return TFun((), _entity_key(cx, node))
         if value.function.name in TUPLE_FUNCTIONS:
             return tuple_function(cx, value.function.name, node.span, called)
         return use_library(cx, node, value, node.span)
@@ -187,6 +208,20 @@ def use(
     if isinstance(value, ActorInfo | GlobalInfo):
         return use_generic(cx, node, value)
     return cx.instance_at(node, value.type)[0]
+
+
+def _entity_key(cx: Context, node: tree.Name | tree.Field) -> Type:
+    """Return the key type of the entity whose handler contains `node`, or report E0063."""
+    entity = cx.entity and cx.entity.entity
+    if entity is not None and entity.key is not None:
+        return entity.key
+    message = "`Entity.key` is allowed only directly in a handler of an entity"
+    help_ = "call it in the handler, and pass the key as an argument"
+    if cx.entity is not None:
+        message = f"entity `{cx.entity.name}` has no key"
+        help_ = "the key is the parameter of `init`, as in `fn init(key :: String)`"
+    cx.error("E0063", message, node.span, label="there is no key here", helps=[help_])
+    return ERROR
 
 
 def select(functions: Functions, hint: Type | None, arity: int | None) -> Overload:

@@ -22,8 +22,25 @@ from meshc.types.environment.declarations import AliasInfo, StructInfo, SumInfo,
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.print import show
-from meshc.types.terms.term import GENERIC, TCon, TFun, TVar, Type, children, prune, substitute
+from meshc.types.terms.term import (
+    GENERIC,
+    TCon,
+    TFun,
+    TVar,
+    Type,
+    children,
+    free_variables,
+    prune,
+    substitute,
+)
 from meshrt.library_types import LIBRARY_TYPES
+
+_UNSTORABLE = {
+    "Pid": "a pid",
+    "Iter": "an iterator",
+    "Any": "a value of unknown type",
+    "Tuple": "a tuple of unknown type",
+}
 
 
 def note_sent(cx: Context, span: Span, type_: Type, node: tree.Send | None = None) -> None:
@@ -190,4 +207,38 @@ def find_unsendable(world: GlobalEnv, type_: Type) -> str | None:
             if isinstance(info, SumInfo) and info.python is not None:
                 return "a Python object"
         stack += children(at)
+    return None
+
+
+def find_unstorable(world: GlobalEnv, type_: Type) -> str | None:
+    """Describe a part of `type_` that an entity cannot store, or return None.
+
+    Unlike `find_unsendable`, this rejects pids, and it inspects the payload of every variant. Type
+    variables in `type_` itself are ignored.
+    """
+    own = set(free_variables([type_]))
+    entered: set[tuple[str | None, str]] = set()
+    stack = [(type_, "")]
+    while stack:
+        at, place = stack.pop()
+        at = prune(at)
+        if isinstance(at, TFun):
+            return f"a function{place}"
+        if isinstance(at, TVar) and at not in own:
+            return f"a value of unknown type{place}"
+        if isinstance(at, TCon) and at.module is None:
+            known = LIBRARY_TYPES.get(at.name)
+            problem = _UNSTORABLE.get(at.name) or (known and known.unsendable)
+            if problem:
+                return f"{problem}{place}"
+            if at.name in ("Name", "Group"):
+                # These values hold only the name of their type argument.
+                continue
+        elif isinstance(at, TCon) and (at.module, at.name) not in entered:
+            entered.add((at.module, at.name))
+            info = world.type_of(at)
+            if isinstance(info, SumInfo) and info.python is not None:
+                return f"a Python object{place}"
+            stack += [(part, f" in `{at.name}`") for part in _types_inside(info, at)]
+        stack += [(part, place) for part in children(at)]
     return None

@@ -118,14 +118,20 @@ def show_result(scheme: Scheme | Type) -> str:
     return _Printer(_full_name, names, is_signature=True).text(type_.result)
 
 
-def show_handler(client: Scheme | Type, *, replies: bool) -> str:
+def show_stored(type_: Type) -> str:
+    """Format the type of an entity's state canonically, as the store records it."""
+    return _Printer(_full_name, {}, is_signature=True).text(type_)
+
+
+def show_handler(client: Scheme | Type, *, replies: bool, is_keyless: bool = False) -> str:
     """Format a service handler's signature: `(Int) -> Bool`, or `(Int)` if it does not reply.
 
-    `client` is the type of the client function, whose first parameter is the pid.
+    `client` is the type of the client function, whose first parameter is the pid or the key
+    unless `is_keyless` is true.
     """
     type_ = prune(client.type if isinstance(client, Scheme) else client)
     assert isinstance(type_, TFun)
-    handled = TFun(type_.params[1:], type_.result)
+    handled = type_ if is_keyless else TFun(type_.params[1:], type_.result)
     return show_signature(handled) + (f" -> {show_result(handled)}" if replies else "")
 
 

@@ -53,6 +53,7 @@ from meshrt.calendar.precise_instant import PreciseInstant
 from meshrt.node.wire.messages import PidTriple, ProtocolError
 from meshrt.values import TYPES, Atom, Struct, Variant
 from meshrt.values import call_error as call_error  # Registers the type for decoding.
+from meshrt.values import entity_error as entity_error  # Registers the type for decoding.
 from meshrt.values.adt import wire_name
 from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map

@@ -1,0 +1,171 @@
+"""Type inference for entities.
+
+An entity is checked like a service, with the key in place of the pid. Its key, state, parameters
+and replies are stored, so the entity itself must determine their types, and they must be plain
+data.
+"""
+
+from __future__ import annotations
+
+from meshc.diagnostics.diagnostic import Label
+from meshc.syntax import tree
+from meshc.syntax.tree import Span
+from meshc.types.bodies.services import ServiceChecking
+from meshc.types.constraints.solver import Context
+from meshc.types.environment.declarations import ClientInfo, ServiceInfo, Upgrade
+from meshc.types.environment.scopes import Env, Frame
+from meshc.types.expressions.blocks import tail_span
+from meshc.types.expressions.functions import declare_signature, function_frame, infer_bodies
+from meshc.types.resolution.sendable import find_unstorable
+from meshc.types.terms.print import show, show_annotation, show_stored
+from meshc.types.terms.term import (
+    ERROR,
+    INT,
+    STRING,
+    TFun,
+    Type,
+    free_variables,
+    list_of,
+    option_of,
+    prune,
+    resolve,
+)
+
+
+class EntityChecking(ServiceChecking):
+    """Inference state of one entity in a binding group."""
+
+    def __init__(self, cx: Context, service: ServiceInfo) -> None:
+        assert service.entity is not None
+        self.entity = service.entity
+        self._errors = cx.errors
+        super().__init__(cx, service)
+
+    def _declare_address(self, cx: Context) -> tuple[Type, ...]:
+        """Declare `keys`, and return the key parameter if the entity has one."""
+        if not self._init_params:
+            return ()
+        key = self.entity.key = self._init_params[0]
+        self.service.clients["keys"].type = TFun((option_of(key), INT), list_of(key))
+        return (key,)
+
+    def infer_body(self, cx: Context) -> None:
+        """Check `init`, the handlers and the `upgrade` functions."""
+        super().infer_body(cx)
+        for upgrade in self.entity.upgrades:
+            self._upgrade(cx, upgrade)
+
+    def _handler(
+        self, cx: Context, client: ClientInfo, handler: tree.Handler, frame: Frame, reply: Type
+    ) -> None:
+        cx.entity = self.service
+        try:
+            super()._handler(cx, client, handler, frame, reply)
+        finally:
+            cx.entity = None
+
+    def _upgrade(self, cx: Context, upgrade: Upgrade) -> None:
+        frame = function_frame(cx, upgrade.clauses[0], None)
+        signature = declare_signature(cx, frame, upgrade.clauses)
+        upgrade.old = signature.params[0]
+        infer_bodies(cx, Env(None, frame), upgrade.clauses, signature)
+        span = tail_span(upgrade.clauses[0].clause.body)
+        failure = cx.unify(self.state, frame.result, span)
+        if failure is not None:
+            helps = ["`upgrade` must return the entity's current state type"]
+            label = "this has type {found}"
+            cx.mismatch(failure, self.state, frame.result, span, label, self._state_label(), helps)
+
+    def generalise(self, cx: Context) -> None:
+        """Check the stored types, which are final now."""
+        entity = self.entity
+        entity.state = resolve(self.state)
+        entity.key = entity.key and resolve(entity.key)
+        for upgrade in entity.upgrades:
+            upgrade.old = resolve(upgrade.old)
+        # An earlier error may be the reason why a type is unknown.
+        if cx.errors == self._errors and self._check_key(cx):
+            self._check_stored_types(cx)
+        super().generalise(cx)
+
+    def _check_key(self, cx: Context) -> bool:
+        """Report an invalid key, and return whether the key is valid."""
+        key = self.entity.key
+        if key is None or (key in (STRING, INT, ERROR) and len(self._init_params) == 1):
+            return True
+        params = self.service.init[0].clause.params
+        span = params[0].span
+        label = "the type is unknown" if free_variables([key]) else f"this has type {show(key)}"
+        if len(params) > 1:
+            span, label = params[1].span, "the key is the only parameter of `init`"
+        cx.error(
+            "E0061",
+            f"the key of entity `{self.service.name}` must be one `String` or `Int`",
+            span,
+            label=label,
+            helps=[
+                'write `fn init(key :: String)`, and join the parts of a longer key: `"${a}/${b}"`'
+            ],
+        )
+        return False
+
+    def _check_stored_types(self, cx: Context) -> None:
+        service, state = self.service, self.entity.state
+        span = (service.init[0] if service.init else service.definition).name_span
+        _check_stored(cx, f"the state of `{service.name}`", state, span, "fn init(…) -> {}")
+        for client in service.clients.values():
+            handler, type_ = client.handler, client.type
+            if handler is None:
+                continue
+            assert isinstance(type_, TFun)
+            types = type_.params[client.ref.arity - len(handler.params) :]
+            for param, part in zip(handler.params, types, strict=True):
+                form = f"{getattr(param.pattern, 'name', '_')} :: {{}}"
+                _check_stored(cx, f"a parameter of `{handler.name}`", part, param.span, form)
+            span = handler.name_span if handler.result is None else handler.result.span
+            form = f"call {handler.name}(…) :: {{}}"
+            _check_stored(cx, f"the reply of `{handler.name}`", type_.result, span, form)
+        seen: dict[str, Span] = {}
+        for upgrade in self.entity.upgrades:
+            old, span = upgrade.old, upgrade.clauses[0].clause.params[0].span
+            if _check_stored(cx, "the old state", old, span, "fn upgrade(old :: {})"):
+                _check_upgraded_type(cx, old, state, span, seen.setdefault(show_stored(old), span))
+
+
+def _check_upgraded_type(cx: Context, old: Type, state: Type, span: Span, first: Span) -> None:
+    """Report an `upgrade` that would never run. `first` is the first one for the same type."""
+    if show_stored(old) == show_stored(state):
+        cx.error(
+            "E0060",
+            f"`upgrade` takes the current state type, {show(state)}",
+            span,
+            label="a stored state of this type is loaded without an upgrade",
+            helps=["keep the old type under its old name, and give the new type another name"],
+        )
+    elif first != span:
+        cx.error(
+            "E0060",
+            f"`upgrade` is already defined for {show(old)}",
+            span,
+            label="defined again here",
+            labels=[Label(first, "first definition")],
+            helps=["put all clauses for one type next to each other"],
+        )
+
+
+def _check_stored(cx: Context, subject: str, type_: Type, span: Span, annotation: str) -> bool:
+    """Report a type that cannot be stored, and return whether the type is valid.
+
+    `annotation` is a template that shows how to declare the type.
+    """
+    problem = find_unstorable(cx.world, type_)
+    if problem is None and not free_variables([type_]):
+        return True
+    if problem is None:
+        message = f"the type of {subject} is not fully known"
+        help_ = f"write the complete type: `{annotation.format(show_annotation(type_))}`"
+    else:
+        message = f"{subject} cannot be stored, because it contains {problem}"
+        help_ = "entities store their states and requests; use plain data, such as a key or a name"
+    cx.error("E0061", message, span, label=f"this has type {show(prune(type_))}", helps=[help_])
+    return False

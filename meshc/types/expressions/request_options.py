@@ -1,0 +1,101 @@
+"""The keyword arguments of client functions, as in `Till.peek(till, timeout: 200)`.
+
+A service call accepts `timeout`, in milliseconds or `:infinity`. A request to an entity also
+accepts `id`, and a cast to an entity accepts `after` and `timer`. If the handler still has an
+unfilled parameter, the keyword arguments are passed to it as a map instead.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from meshc.syntax import tree
+from meshc.types.constraints.rule_table import infer
+from meshc.types.constraints.solver import Context
+from meshc.types.environment.refs import ClientRef
+from meshc.types.environment.scopes import Env
+from meshc.types.resolution.arguments import Argument
+from meshc.types.resolution.duplicate_keys import check_keys
+from meshc.types.terms.term import INT, STRING, TCon, TFun, Type, prune
+
+_OPTIONS: dict[str, tuple[Type, str]] = {
+    "id": (STRING, "a request id must be a string"),
+    "timeout": (INT, "a timeout must be a number of milliseconds, or `:infinity`"),
+    "after": (INT, "a delay must be a number of milliseconds"),
+    "timer": (STRING, "the name of a timer must be a string"),
+}
+
+
+def take_options(
+    cx: Context, env: Env, callee: tree.Expr, arguments: Sequence[Argument]
+) -> Sequence[Argument]:
+    """Check the options of a request, if any, and return the remaining arguments."""
+    ref = cx.refs.get(callee)
+    if not isinstance(ref, ClientRef):
+        return arguments
+    service = cx.world.service(ref)
+    handler = service.clients[ref.name].handler
+    if handler is None:
+        return arguments
+    keywords = arguments[-1].keywords if arguments else ()
+    if service.entity is None:
+        names = [keyword.name for keyword in keywords]
+        if len(arguments) != ref.arity + 1 or names != ["timeout"] or handler.kind != "call":
+            return arguments
+    else:
+        is_stored = handler.kind == "cast" and cx.entity is not None and env.frame.kind == "handler"
+        if is_stored:
+            cx.typed.stored_casts.add(callee)
+        if not keywords or (len(arguments) == ref.arity and _ends_with_map(cx.types[callee])):
+            return arguments
+        _check_names(cx, handler, keywords, is_stored=is_stored)
+    for keyword in keywords:
+        _check_value(cx, env, keyword)
+    cx.typed.timed_calls.add(callee)
+    return arguments[:-1]
+
+
+def _ends_with_map(client: Type) -> bool:
+    known = prune(client)
+    last = prune(known.params[-1]) if isinstance(known, TFun) else None
+    return isinstance(last, TCon) and last.name == "Map"
+
+
+def _check_names(
+    cx: Context, handler: tree.Handler, keywords: Sequence[tree.FieldInit], *, is_stored: bool
+) -> None:
+    check_keys(cx, ((keyword.name, keyword.name_span) for keyword in keywords))
+    subject, allowed = "a call to an entity", ["id", "timeout"]
+    if is_stored:
+        subject, allowed = "a cast from an entity's handler", ["after", "timer"]
+    elif handler.kind == "cast":
+        subject, allowed = "a cast to an entity", list(_OPTIONS)
+    parameters = [getattr(param.pattern, "name", "") for param in handler.params]
+    for keyword in keywords:
+        name = keyword.name
+        if name not in allowed:
+            message = f"{subject} has no option `{name}:`"
+            help_ = "the options are " + ", ".join(f"`{option}:`" for option in allowed)
+            if name in parameters:
+                help_ = f"pass the parameter `{name}` by position, without its name"
+        elif name == "timer" and not any(other.name == "after" for other in keywords):
+            message, help_ = "`timer:` needs `after:`", "add the delay, as in `after: 1000`"
+        else:
+            continue
+        cx.error("E0063", message, keyword.name_span, label="not allowed here", helps=[help_])
+
+
+def _check_value(cx: Context, env: Env, keyword: tree.FieldInit) -> None:
+    value = keyword.value
+    expected, help_ = _OPTIONS.get(keyword.name) or (cx.fresh(), "")
+    found = infer(cx, env, value, expected)
+    if not (keyword.name == "timeout" and is_infinity(value)):
+        failure = cx.unify(expected, found, value.span)
+        if failure is not None:
+            label = "this has type {found}"
+            cx.mismatch(failure, expected, found, value.span, label, helps=[help_])
+
+
+def is_infinity(limit: tree.Expr) -> bool:
+    """Return whether a timeout expression is `:infinity`."""
+    return isinstance(limit, tree.Atom) and limit.name == "infinity"
