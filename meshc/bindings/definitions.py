@@ -28,6 +28,7 @@ from meshc.bindings.function_builder import FunctionBuilder, Parameters, named
 from meshc.bindings.names import Renaming, public_name
 from meshc.bindings.type_hints import hint
 from meshc.effects import Unit
+from meshc.lower.foreign.conversions import or_default
 from meshc.lower.pyast.names import slot_name
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.print import show
@@ -113,7 +114,7 @@ class Definitions:
         assert isinstance(info, StructInfo)
         fields = [(slot_name(field), type_) for field, type_ in info.fields.items()]
         raw = module.definition(module.typed.name, ("struct", name))
-        return self._class(("type", name), raw, raw, fields, struct.definition.doc)
+        return self._class(("type", name), raw, raw, fields, struct.definition.doc, info)
 
     def sum_type(self, sum_: Sum) -> list[ast.stmt]:
         """Return a wrapper class for each variant of a sum type, and an alias for their union."""
@@ -139,7 +140,13 @@ class Definitions:
         return out
 
     def _class(
-        self, key: tuple[str, ...], cls: str, make: str, fields: Parameters, doc: str | None
+        self,
+        key: tuple[str, ...],
+        cls: str,
+        make: str,
+        fields: Parameters,
+        doc: str | None,
+        struct: StructInfo | None = None,
     ) -> ast.stmt:
         module = self.module
         name = module.public(module.typed.name, key)
@@ -153,7 +160,14 @@ class Definitions:
             )
             body = f"raise TypeError({reason!r})"
         elif fields:
-            body = f"return {make}({', '.join(routine.arguments())})"
+            values = routine.arguments()
+            if struct is not None:
+                routine.optional = set(map(slot_name, struct.defaults))
+                values = [
+                    or_default(module, struct, *each)
+                    for each in zip(struct.fields, routine.given, values, strict=True)
+                ]
+            body = f"return {make}({', '.join(values)})"
         else:
             body = f"return {cls}()"
         lines = [

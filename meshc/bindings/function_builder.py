@@ -54,6 +54,8 @@ class FunctionBuilder:
     ) -> None:
         self.module = module
         self.parameters = parameters
+        self.optional: set[str] = set()
+        """The parameters that default to `...`."""
         self.crosses_threads = crosses_threads
         self.awaits = awaits and crosses_threads
         self.f = Lowerer(module, Locals(module.names, None), None, False)
@@ -99,7 +101,14 @@ class FunctionBuilder:
 
         `result` is the return annotation. `hidden` maps shadowed built-in names to their aliases.
         """
-        hints = (f"{name}: {hint(self.module, type_, 'given')}" for name, type_ in self.parameters)
+        hints = [
+            f"{name}: {hint(self.module, type_, 'given')}{' = ...' * (name in self.optional)}"
+            for name, type_ in self.parameters
+        ]
+        is_optional = [name in self.optional for name, _ in self.parameters]
+        if is_optional != sorted(is_optional):
+            # Python allows a required parameter after an optional one only if it is keyword-only.
+            hints.insert(is_optional.index(True), "*")
         head = f"def {name}({', '.join(filter(None, [self.first, *hints]))}) -> {result}:"
         lines = f"{doc!r}\n{body}" if doc else body
         made = ast.parse(f"{'async ' if self.awaits else ''}{head}\n{indent(lines, '    ')}")

@@ -269,6 +269,10 @@ def _claim_imports(module: ModuleContext) -> None:
             module.definition(ref.module, (ref.name, ref.type_name))
         elif isinstance(ref, StructRef) and ref.module != module.typed.name:
             struct_class(f, ref)
+            for name in ref.fields:
+                key = ("default", ref.name, name)
+                if ref.module is not None and key in module.exports(ref.module).names:
+                    module.definition(ref.module, key)
     claim_tables(f, module.typed)
     for remote in module.typed.remote_starts.values():
         target(f, remote.target)

@@ -53,8 +53,12 @@ def schema_of(cls: Any, handler: Callable[[Any], Any]) -> Any:
         }
     else:
         parts = dict(zip(cls.mesh_class.mesh_fields, schemas, strict=True))
+    defaults = () if is_variant else cls.mesh_class.mesh_defaults
     written = core_schema.typed_dict_schema(
-        {part: core_schema.typed_dict_field(schema) for part, schema in parts.items()},
+        {
+            part: core_schema.typed_dict_field(schema, required=part not in defaults)
+            for part, schema in parts.items()
+        },
         cls_name=name,
     )
 
@@ -63,7 +67,10 @@ def schema_of(cls: Any, handler: Callable[[Any], Any]) -> Any:
             return value
         found = validate_parts(value)
         try:
-            return cls(*(found["fields"] if is_variant else map(found.__getitem__, parts)))
+            if is_variant:
+                return cls(*found["fields"])
+            slots = zip(cls.__match_args__, parts, strict=True)
+            return cls(**{slot: found[part] for slot, part in slots if part in found})
         except Mismatch as failure:
             # pydantic reports a ValueError as a validation error.
             raise ValueError(str(failure)) from None

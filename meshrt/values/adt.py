@@ -19,7 +19,7 @@ Generated code subclasses them:
         mesh_arity = 0
     Eof = EofVariant()
 
-`mesh_shape` is a digest of the field types, if the class has fields. Defining a subclass creates
+`mesh_shape` is a digest of the types of the required fields, if any. Defining a subclass creates
 its `mesh_parts` accessor (see `meshrt.values.structural`) and registers it in `TYPES`. Values are
 immutable after `__init__`, except that generated code updates a value in place if it is the only
 owner. Such a store uses the slot's alias (`meshrt.values.slots`).
@@ -49,7 +49,7 @@ TYPES: dict[str, type[Struct] | dict[str, type[Variant]]] = {}
 
 
 def wire_name(name: str, shape: str) -> str:
-    """Return the name that identifies a struct or variant between nodes.
+    """Return the name that identifies a struct, variant or optional field between nodes.
 
     It includes the shape, because two builds may define the same name differently. Built-in types
     have no shape.
@@ -167,11 +167,18 @@ class Struct(_Composite):
 
     `mesh_fields` holds the Mesh field names. A slot's name differs from its field's if that name is
     reserved by Python or by this class.
+
+    `mesh_defaults` maps each field with a declared default to a function that returns the value.
+    `mesh_optional` maps those fields and the `Option` fields to the digests of their types. They
+    are not part of the shape. `mesh_keys` holds the wire name of each field.
     """
 
     __slots__ = ()
 
     mesh_fields: ClassVar[tuple[str, ...]]
+    mesh_keys: ClassVar[tuple[str, ...]]
+    mesh_defaults: ClassVar[dict[str, Callable[[], Any]]] = {}
+    mesh_optional: ClassVar[dict[str, str]] = {}
 
     def __init_subclass__(cls) -> None:
         slots: tuple[str, ...] = cls.__dict__["__slots__"]
@@ -180,6 +187,8 @@ class Struct(_Composite):
         add_aliases(cls)
         if "mesh_fields" not in cls.__dict__:
             cls.mesh_fields = slots
+        digests = cls.mesh_optional
+        cls.mesh_keys = tuple([wire_name(name, digests.get(name, "")) for name in cls.mesh_fields])
         if cls.mesh_plain:
             install_native_equality(cls, slots)
             if {"Eq", "Hash"} <= cls.mesh_derives:

@@ -3,23 +3,16 @@
 from __future__ import annotations
 
 import ast
-import base64
-import hashlib
 from collections.abc import Mapping
 
-from meshc.lower.core import ModuleContext, Statements
+from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.json.encoders import declaration, struct_encoder, variant_encoder
-from meshc.lower.pyast.names import slot_name
+from meshc.lower.pyast.names import Locals, slot_name
 from meshc.lower.pyast.native_types import has_plain_fields, is_plain_sum
 from meshc.types.environment.declarations import StructInfo, SumInfo
-from meshc.types.terms.print import show_parts
+from meshc.types.terms.digests import digest
 from meshc.types.terms.term import TVar, Type
 from meshc.types.typed import Struct, Sum
-
-_DIGEST_LENGTH = 6
-"""The length of a type's digest in base64 characters. It is long enough to avoid accidental
-collisions, and short because it is sent with every value.
-"""
 
 
 def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
@@ -38,7 +31,7 @@ def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
         facts.append(py.assign("mesh_fields", py.tuple_([py.constant(n) for n in ref.fields])))
     info = declaration(module, ref.name)
     if isinstance(info, StructInfo):
-        facts += _shape(module, info.variables, info.fields)
+        facts += _field_tables(module, info)
         if has_plain_fields(info):
             facts.append(py.assign("mesh_plain", py.constant(True)))
     name = module.own.names[("struct", ref.name)]
@@ -46,8 +39,9 @@ def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
     result = py.class_(
         name, base, [*facts, *_init(module, slots), *struct_encoder(module, definition)]
     )
+    functions = _default_functions(module, definition)
     py.back(before)
-    return [result]
+    return [*functions, result]
 
 
 def sum_type(module: ModuleContext, definition: Sum) -> list[ast.stmt]:
@@ -105,16 +99,46 @@ def _payload_shape(module: ModuleContext, info: SumInfo, variant: str) -> Statem
 def _shape(
     module: ModuleContext, variables: tuple[TVar, ...], parts: Mapping[str, Type]
 ) -> Statements:
-    """Return the assignment of `mesh_shape`, a digest of the field types.
+    """Return the assignment of `mesh_shape`, the digest of the required fields."""
+    shape = digest(variables, parts)
+    return [module.python.assign("mesh_shape", module.python.constant(shape))] if shape else []
 
-    Other builds compare the digest to detect a different type with the same name. Types that the
-    fields mention have their own digests.
+
+def _field_tables(module: ModuleContext, info: StructInfo) -> Statements:
+    """Return the assignments of `mesh_shape`, `mesh_optional` and `mesh_defaults`."""
+    py = module.python
+    optional: dict[str, ast.expr] = {
+        name: py.constant(digest(info.variables, {name: info.fields[name]}))
+        for name in info.optional_fields
+    }
+    defaults: dict[str, ast.expr] = {
+        name: py.name(module.own.names["default", info.name, name]) for name in info.defaults
+    }
+    required = {name: type_ for name, type_ in info.fields.items() if name not in optional}
+    out = _shape(module, info.variables, required)
+    for attribute, table in (("mesh_optional", optional), ("mesh_defaults", defaults)):
+        if table:
+            keys: list[ast.expr | None] = [py.constant(name) for name in table]
+            out.append(py.assign(attribute, ast.Dict(keys, [*table.values()], **py.place)))
+    return out
+
+
+def _default_functions(module: ModuleContext, definition: Struct) -> Statements:
+    """Return a function for each default.
+
+    A default is evaluated at each use. It can therefore mention types that are defined later, and
+    the new struct is the only owner of the value.
     """
-    if not parts:
-        return []
-    digest = hashlib.sha256(show_parts(variables, parts).encode()).digest()
-    text = base64.urlsafe_b64encode(digest)[:_DIGEST_LENGTH].decode()
-    return [module.python.assign("mesh_shape", module.python.constant(text))]
+    py = module.python
+    out: Statements = []
+    for field in definition.definition.fields:
+        if field.default is not None:
+            f = Lowerer(module, Locals(module.names, None), None, False)
+            body: Statements = []
+            body.append(py.return_(f.value(field.default, body)))
+            name = module.own.names["default", definition.ref.name, field.name]
+            out.append(py.function(name, py.arguments([]), body))
+    return out
 
 
 def _init(module: ModuleContext, slots: list[str]) -> list[ast.stmt]:

@@ -11,6 +11,7 @@ from meshc.lower.dictionaries.zero_values import map_get
 from meshc.lower.foreign.conversions import class_of
 from meshc.lower.pyast.names import slot_name
 from meshc.syntax import tree
+from meshc.types.environment.declarations import StructInfo
 from meshc.types.environment.refs import StructRef
 from meshc.types.terms.term import TCon
 
@@ -142,7 +143,19 @@ def struct_literal(f: Lowerer, node: tree.StructLiteral, out: Statements) -> ast
     assert isinstance(ref, StructRef)
     values = f.values([init.value for init in node.fields], out)
     written = [init.name for init in node.fields]
-    return _construct(f, ref, written, values, {}, out)
+    defaults = {name: _default(f, ref, name) for name in ref.fields if name not in written}
+    return _construct(f, ref, written, values, defaults, out)
+
+
+def _default(f: Lowerer, ref: StructRef, name: str) -> ast.expr:
+    """Return the default value of a field. Simple literals are inlined."""
+    assert ref.module is not None
+    info = f.module.effects.modules[ref.module].interface.types[ref.name]
+    assert isinstance(info, StructInfo)
+    match info.defaults[name]:
+        case tree.Int() | tree.Float() | tree.String() | tree.Bool() as literal:
+            return f.py.constant(literal.value)
+    return f.py.call(f.module.definition(ref.module, ("default", ref.name, name)), [])
 
 
 @value_rule(tree.StructUpdate)

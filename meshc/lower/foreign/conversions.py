@@ -300,7 +300,10 @@ class Conversions:
         cls = module.definition(info.module, ("struct", info.name))
         inner = self._of_module()
         names = [inner.f.names.claim(field) for field in info.fields]
-        parts = [inner.from_python(t, part) for t, part in zip(types, names, strict=True)]
+        parts = [
+            or_default(module, info, field, part, inner.from_python(t, part))
+            for field, t, part in zip(info.fields, types, names, strict=True)
+        ]
         slots = tuple(map(slot_name, info.fields))
         renamed = f", {slots!r}" if slots != tuple(info.fields) else ""
         made = (
@@ -309,6 +312,17 @@ class Conversions:
         )
         module.constants[key] = (alias, parse_expression(self.f, made))
         return alias
+
+
+def or_default(
+    module: ModuleContext, info: StructInfo, field: str, value: str, converted: str
+) -> str:
+    """Return source for `converted`, or for the field's default if the Python `value` is `...`."""
+    if field not in info.defaults:
+        return converted
+    assert info.module is not None
+    default = module.definition(info.module, ("default", info.name, field))
+    return f"({default}() if {value} is ... else {converted})"
 
 
 def bound(name: str, value: str, function: str) -> str:

@@ -105,7 +105,10 @@ def _from_json(module: ModuleContext, info: StructInfo | SumInfo) -> ast.stmt:
     if isinstance(info, StructInfo):
         if not info.fields:
             body = [py.expression(checked)]
-        values = [_field(module, name, type_, params) for name, type_ in info.fields.items()]
+        values = [
+            _or_default(module, info, name, "members", _field(module, name, type_, params))
+            for name, type_ in info.fields.items()
+        ]
         body.append(py.return_(py.call(module.own.names[("struct", info.name)], values)))
     else:
         tag = [members, py.constant("tag"), _runtime(module, "json_to_string")]
@@ -125,6 +128,18 @@ def _from_json(module: ModuleContext, info: StructInfo | SumInfo) -> ast.stmt:
         body.append(py.raise_(unknown))
     name = module.own.names[("from_json", info.name)]
     return py.function(name, py.arguments(["tree", *params.values()]), body)
+
+
+def _or_default(
+    module: ModuleContext, info: StructInfo, name: str, source: str, decoded: ast.expr
+) -> ast.expr:
+    """Return `decoded`, or the field's default if the mapping in `source` lacks the field."""
+    if name not in info.defaults:
+        return decoded
+    py = module.python
+    default = py.call(module.own.names["default", info.name, name], [])
+    is_present = ast.Compare(py.constant(name), [ast.In()], [py.name(source)], **py.place)
+    return py.choose(is_present, decoded, default)
 
 
 def _field(module: ModuleContext, name: str, type_: Type, params: _Parameters) -> ast.expr:
@@ -160,7 +175,8 @@ def _from_row(module: ModuleContext, info: StructInfo) -> ast.stmt:
             "meshrt.sql.row_decoding", "row_optional" if optional else "row_column"
         )
         parse = py.name(module.runtime("meshrt.sql.row_decoding", f"row_{kind.lower()}"))
-        values.append(py.call(helper, [py.name("row"), py.constant(name), parse]))
+        decoded = py.call(helper, [py.name("row"), py.constant(name), parse])
+        values.append(_or_default(module, info, name, "row", decoded))
     made = py.call(module.own.names[("struct", info.name)], values)
     name = module.own.names[("from_row", info.name)]
     return py.function(name, py.arguments(["row"]), [py.return_(made)])

@@ -24,6 +24,7 @@ Key = tuple[str, ...] | tuple[str, str, int]
     ("class", sum, name)           the class of a variant without a payload
     ("from_json", name)            the decoder of a type that derives Json
     ("from_row", name)             the decoder of a type that derives Row
+    ("default", struct, field)     the function that returns the default value of a field
     ("table", trait, method)       a dispatch table
     ("service", name), ("init", service), ("messages", service), ("terminate", service)
     ("upgrade", service, index), ("handler", service, client), ("client", service, name)
@@ -150,6 +151,11 @@ def plan(module: TypedModule) -> Exports:
         for bound in bound_names(let.pattern):
             out[("let", bound)] = names.claim(mangle(bound))
     _plan_methods(module, names, out)
+    for struct in module.structs:
+        for field in struct.definition.fields:
+            if field.default is not None:
+                wanted = mangle(f"{struct.ref.name}_default_{field.name}")
+                out[("default", struct.ref.name, field.name)] = names.claim(wanted)
     return Exports(out, names)
 
 

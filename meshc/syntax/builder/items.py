@@ -260,7 +260,14 @@ def _member(
     word = cx.word(n.start)
     rest = n.children[1].children[0] if n.children[1].children else None
     has_value = rest is not None and rest.expr.name == "schema_args"
-    if word in _SCHEMA_VALUES:
+    default = n.children[2].children[0] if n.children[2].children else None
+    if default is not None and (rest is None or has_value):
+        cx.problem_at(
+            default.start,
+            "a default value must follow the type of a field",
+            help="a field with a default is written `name :: Type = value`",
+        )
+    elif word in _SCHEMA_VALUES:
         what, kinds = _SCHEMA_VALUES[word]
         if not has_value or cx.kinds[n.start + 1] not in kinds:
             cx.problem_at(
@@ -278,7 +285,8 @@ def _member(
         )
     else:
         annotation = cx.walk(rest) if rest is not None else None
-        fields.append(StructField(cx.span(n), word, annotation))
+        value = cx.walk(default.children[1]) if default is not None else None
+        fields.append(StructField(cx.span(n), word, annotation, value))
 
 
 def _schema_option(cx: TreeBuilder, n: Node, word: str, options: list[SchemaOption]) -> None:

@@ -188,6 +188,7 @@ class _Walk:
             span = Span(field.span.start, field.span.start + len(field.name))
             self.add(span, self.global_("field", field.name, node.name), DEFINITION, field)
             self.visit(field.annotation, inner)
+            self.visit(field.default, inner)
         self.deriving(node)
 
     def sum(self, node: tree.SumDef, scope: Scope) -> None:

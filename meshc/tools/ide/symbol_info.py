@@ -49,7 +49,8 @@ def describe(analysis: Analysis, name: Occurrence) -> Description | None:
     if symbol.kind == "field":
         info = interface.types.get(symbol.owner)
         if isinstance(info, StructInfo) and symbol.name in info.fields:
-            return Description(f"{symbol.name} :: {show(info.fields[symbol.name])}")
+            type_ = show(info.fields[symbol.name])
+            return Description(f"{symbol.name} :: {type_}{info.default_suffix(symbol.name)}")
         return None
     if symbol.kind == "variant":
         return _variant(interface, symbol)

@@ -64,6 +64,29 @@ class StructInfo:
     def module(self) -> str | None:
         return self.ref.module
 
+    @property
+    def defaults(self) -> dict[str, tree.Expr]:
+        """The declared default values, by field name. A literal may omit these fields."""
+        fields = self.definition.fields
+        return {each.name: each.default for each in fields if each.default is not None}
+
+    def default_suffix(self, name: str) -> str:
+        """Return ` = value` as written in the declaration of a field, or "" without a default."""
+        default = self.defaults.get(name)
+        return "" if default is None else f" = {self.source.text[slice(*default.span)]}"
+
+    @property
+    def optional_fields(self) -> list[str]:
+        """The fields that a serialized value may lack: those with a default, and `Option`s."""
+        defaults = self.defaults
+        return [
+            name for name, type_ in self.fields.items() if name in defaults or _is_option(type_)
+        ]
+
+
+def _is_option(type_: Type) -> bool:
+    return isinstance(type_, TCon) and (type_.module, type_.name) == (None, "Option")
+
 
 def parameter_names(definition: tree.StructDef | tree.SumDef) -> tuple[str, ...]:
     """Return the names of a type's parameters.

@@ -60,6 +60,7 @@ def _struct_literal(cx: Context, env: Env, node: tree.StructLiteral, hint: Type 
         given.add(field.name)
         wanted = substitute(declared, mapping) if mapping else declared
         _check_field(cx, env, info, field, wanted, type_arguments)
+    given.update(info.defaults)
     # Skip fields that come from an already reported missing `::`, as in `age Int`.
     for name, declared in info.fields.items():
         if name in given or declared is ERROR:

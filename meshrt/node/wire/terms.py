@@ -23,6 +23,10 @@ The name of a user-defined struct or variant has a suffix with a digest of its f
 builds with different field types therefore reject each other's values, which their code could not
 handle.
 
+A field with a default or of type `Option` is *optional*. The digest excludes it, and its key has a
+suffix of its own instead: `"language#Qm3x_a"`. The decoder fills in missing optional fields and
+skips unknown ones. It rejects a known field with another suffix, because its type has changed.
+
 Maps are used because msgpack processes them in one pass. The packer calls a hook only for unknown
 objects and continues with its result, and the unpacker calls a hook only for maps. Extension types
 would need a nested buffer and decoder at every level, which costs a microsecond per value and time
@@ -51,7 +55,7 @@ import msgpack
 from meshrt.calendar.civil import from_microseconds, in_range, to_microseconds
 from meshrt.calendar.precise_instant import PreciseInstant
 from meshrt.node.wire.messages import PidTriple, ProtocolError
-from meshrt.values import TYPES, Atom, Struct, Variant
+from meshrt.values import NONE, TYPES, Atom, Struct, Variant
 from meshrt.values import call_error as call_error  # Registers the type for decoding.
 from meshrt.values import entity_error as entity_error  # Registers the type for decoding.
 from meshrt.values.adt import wire_name
@@ -220,13 +224,13 @@ class TermCodec:
     def unpack(self, data: bytes) -> Any:
         """Deserialize `data`, which must encode a tuple. Raises `ProtocolError`.
 
-        Sets `unknown` if the tuple contains an unknown type.
+        Sets `unknown` if the tuple contains an unknown type outside the skipped fields.
         """
         # 0xCF starts an unsigned 64-bit integer, but can also occur inside other values.
         strict = b"\xcf" in data and _LARGE_INT.search(data) is not None
         # Passing the keyword arguments as a dict would double the time for a small message.
         try:
-            return _unpack(
+            value = _unpack(
                 data,
                 use_list=False,
                 strict_map_key=False,
@@ -237,12 +241,47 @@ class TermCodec:
                 max_map_len=MAX_ARRAY,
                 max_ext_len=0,
             )
-        except ProtocolError:
-            raise
+        except (ProtocolError, UnknownType):
+            # msgpack decodes a value before its struct, so the cause may be in a skipped field.
+            pruned = self.without_unknown_fields(data)
+            if pruned is None:
+                raise
         except Exception as error:
             # Besides msgpack's errors, user code such as an `impl Eq` can fail on values that were
             # never type-checked.
             raise ProtocolError(f"malformed data: {error or type(error).__name__}") from None
+        else:
+            if self.unknown is None or (pruned := self.without_unknown_fields(data)) is None:
+                return value
+        self.unknown = None
+        return self.unpack(pruned)
+
+    def without_unknown_fields(self, data: bytes) -> bytes | None:
+        """Remove the fields that decoding skips. Return None if `data` has none or is malformed."""
+        removed = 0
+
+        def prune(pairs: list[tuple[Any, Any]]) -> dict[Any, Any]:
+            nonlocal removed
+            cls = TYPES.get(pairs[0][1]) if pairs and pairs[0][0] == STRUCT else None
+            if isinstance(cls, type):
+                known = [pair for pair in pairs if not is_unknown_field(cls, pair[0])]
+                removed += len(pairs) - len(known)
+                pairs = known
+            return dict(pairs)
+
+        try:
+            tree = _unpack(
+                data,
+                strict_map_key=False,
+                object_pairs_hook=prune,
+                ext_hook=_reject_extension,
+                max_array_len=MAX_ARRAY,
+                max_map_len=MAX_ARRAY,
+                max_ext_len=0,
+            )
+            return msgpack.packb(tree) if removed else None
+        except (ProtocolError, ValueError, TypeError):
+            return None
 
     def split(self, data: bytes) -> list[bytes]:
         """Split an encoded array, which `unpack` has accepted, into its encoded items."""
@@ -275,13 +314,31 @@ class TermCodec:
         cls = TYPES.get(name)
         if cls is None or isinstance(cls, dict):
             return self._miss_struct(name)
-        fields = cls.mesh_fields
-        if names[1:] == fields:
+        if names[1:] == cls.mesh_keys:
             return cls(*values[1:])
-        by_name = {field: value for field, value in pairs[1:] if field.__class__ is str}
-        if len(pairs) - 1 != len(fields) or by_name.keys() != set(fields):
+        given = {key: value for key, value in pairs[1:] if key.__class__ is str}
+        if len(given) != len(pairs) - 1:
             return self._miss_struct(name)
-        return cls(*[by_name[field] for field in fields])
+        parts = []
+        for field, key in zip(cls.mesh_fields, cls.mesh_keys, strict=True):
+            if key in given:
+                parts.append(given.pop(key))
+            elif field in cls.mesh_optional:
+                parts.append(cls.mesh_defaults[field]() if field in cls.mesh_defaults else NONE)
+            else:
+                return self._miss_struct(name)
+        for key in given:
+            field = key.partition("#")[0]
+            if is_unknown_field(cls, key):
+                self.skip_field(cls, field)
+            elif field in cls.mesh_optional:
+                return self.miss(f"{cls.mesh_type} with a different type for field `{field}`")
+            else:
+                return self._miss_struct(name)
+        return cls(*parts)
+
+    def skip_field(self, cls: type[Struct], field: str) -> None:
+        """Handle an optional field that `cls` does not have. In a message, it is ignored."""
 
     def _variant(self, pairs: list[tuple[Any, Any]]) -> Any:
         if len(pairs) < 2:
@@ -318,7 +375,7 @@ class TermCodec:
         try:
             return make(items)
         except Exception as error:
-            return self._miss(f"collection whose keys cannot be hashed ({error})")
+            return self.miss(f"collection whose keys cannot be hashed ({error})")
 
     def _atom(self, pairs: list[tuple[Any, Any]]) -> Any:
         name = pairs[0][1]
@@ -329,7 +386,7 @@ class TermCodec:
             known = Atom.find(name)
             if known is None:
                 if self._new_atoms >= MAX_ATOMS:
-                    return self._miss(f"atom :{name} (too many atoms received)")
+                    return self.miss(f"atom :{name} (too many atoms received)")
                 self._new_atoms += 1
                 known = Atom(name)
             self._atoms[name] = known
@@ -342,16 +399,22 @@ class TermCodec:
         name, _, _ = wire.partition("#")
         known = TYPES.get(name)
         other = known is not None and not isinstance(known, dict)
-        self._miss(f"{name} with different fields" if other else name)
+        self.miss(f"{name} with different fields" if other else name)
 
     def _miss_variant(self, type_name: str, wire: str) -> None:
         name, _, _ = wire.partition("#")
         known = TYPES.get(type_name)
         other = isinstance(known, dict) and any(v.mesh_name == name for v in known.values())
-        self._miss(f"{type_name}.{name}{' with different fields' if other else ''}")
+        self.miss(f"{type_name}.{name}{' with different fields' if other else ''}")
 
-    def _miss(self, name: str) -> None:
+    def miss(self, name: str) -> None:
+        """Handle a value of the unknown type `name`, which the decoder replaces with None."""
         self.unknown = name
+
+
+def is_unknown_field(cls: type[Struct], key: object) -> bool:
+    """Return whether `key` is the wire name of an optional field that `cls` does not have."""
+    return isinstance(key, str) and "#" in key and key.partition("#")[0] not in cls.mesh_fields
 
 
 def triple_of(fields: Any) -> PidTriple:
@@ -406,7 +469,7 @@ def _encode_atom(value: Atom) -> dict[int, str]:
 
 
 def _struct_encoder(cls: type[Struct]) -> Callable[[Any], dict[Any, Any]]:
-    keys = (STRUCT, *cls.mesh_fields)
+    keys = (STRUCT, *cls.mesh_keys)
     name, parts_of = wire_name(cls.mesh_type, cls.mesh_shape), cls.mesh_parts
     return lambda value: dict(zip(keys, (name, *parts_of(value))))  # noqa: B905 - as in `_struct`
 

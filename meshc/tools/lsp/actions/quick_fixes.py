@@ -208,7 +208,7 @@ def _write_fields(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     info = analysis.meanings.type_info(analysis.typed.types.get(literal))
     if not isinstance(info, StructInfo):
         return
-    written = {field.name for field in literal.fields}
+    written = {field.name for field in literal.fields}.union(info.defaults)
     missing = []
     for name, type_ in info.fields.items():
         if name not in written:

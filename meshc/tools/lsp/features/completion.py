@@ -200,7 +200,10 @@ def _missing_fields(
 def _field_item(view: View, info: StructInfo, name: str) -> dict[str, Any]:
     from meshc.types.terms.print import show
 
-    return {**_item(name, _FIELD, 0, show(info.fields[name])), "insertText": f"{name}: "}
+    # Required fields are listed first.
+    rank = int(name in info.defaults)
+    detail = show(info.fields[name]) + info.default_suffix(name)
+    return {**_item(name, _FIELD, rank, detail), "insertText": f"{name}: "}
 
 
 def _variants_left(view: View, start: int, before: int) -> Iterator[dict[str, Any]]:
