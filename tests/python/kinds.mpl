@@ -162,3 +162,16 @@ pub fn queue() -> Queue<Int> = Queue.new()
 fn main() do
   ()
 end
+
+pub struct Lookup do
+  text :: String
+  limit :: Int = 10
+  tags :: List<String> = ["new"]
+end
+
+pub struct Window do
+  title :: String = "untitled"
+  width :: Int
+end
+
+pub fn limit(lookup :: Lookup) -> Int = lookup.limit

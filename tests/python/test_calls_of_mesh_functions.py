@@ -9,6 +9,7 @@ import inspect
 import pickle
 from datetime import UTC, datetime
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any, get_type_hints
 
 import pytest
@@ -184,3 +185,23 @@ def test_all_exported_names_have_valid_type_hints(kinds: Any) -> None:
             inspect.signature(each, eval_str=True)
     assert get_type_hints(kinds.set)["return"] == set[str]
     assert get_type_hints(kinds.Note)["id"] is int
+
+
+def test_fields_with_defaults_can_be_omitted(kinds: Any) -> None:
+    assert kinds.Lookup("tea") == kinds.Lookup("tea", 10, ["new"])
+    assert kinds.Lookup("tea", tags=[]).tags == []
+    assert kinds.limit({"text": "tea"}) == kinds.limit(SimpleNamespace(text="tea")) == 10
+    with pytest.raises(Mismatch, match="without `text`"):
+        kinds.limit({"limit": 1})
+
+
+def test_required_field_after_a_default_is_keyword_only(kinds: Any) -> None:
+    assert kinds.Window(width=3).title == "untitled"
+    with pytest.raises(TypeError, match="positional"):
+        kinds.Window("a", 3)
+
+
+def test_pydantic_fills_in_defaults(kinds: Any) -> None:
+    adapter = pytest.importorskip("pydantic").TypeAdapter(kinds.Window)
+    assert adapter.validate_python({"width": 3}) == kinds.Window(width=3)
+    assert adapter.json_schema()["required"] == ["width"]

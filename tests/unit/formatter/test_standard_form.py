@@ -328,3 +328,8 @@ fn main() do
 end
 """
     assert laid_out(text) == expected.replace("\n", "⏎")
+
+
+def test_field_default_is_spaced_like_a_binding() -> None:
+    text = "struct A do⏎a::Int?=Some( 1 )⏎b::List<Int> =[⏎1,2]⏎end⏎"
+    assert laid_out(text) == "struct A do⏎  a :: Int? = Some(1)⏎  b :: List<Int> = [1, 2]⏎end⏎"

@@ -1,0 +1,197 @@
+"""Optional fields in messages and in stored states, when two builds define a type differently."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import msgpack
+import pytest
+
+from meshc.effects import analyse
+from meshc.modules.scope import ModuleScope
+from meshc.optimize.pipeline import generate
+from meshc.source import Source
+from meshc.syntax import parse
+from meshc.types import infer
+from meshrt.entities.serialization import (
+    UnreadableState,
+    decode_state,
+    decode_term,
+    encode_state,
+    encode_term,
+)
+from meshrt.node.wire.terms import TermCodec, UnknownType, Unsendable
+from meshrt.values import TYPES
+
+Build = Callable[[str], Any]
+
+OLD = """
+struct Item do name :: String end
+type Plan do Free end
+struct Cart do
+  items :: List<Item>
+  plan :: Plan = Free
+end
+fn value() = Cart { items: [Item { name: "tea" }] }
+"""
+# `Coupon` does not exist in the old build.
+OUTER_FIELDS = OLD.replace(
+    "  plan ::", "  coupons :: Set<Coupon> = Set.from_list([Coupon { off: 5 }])\n  plan ::"
+) + ("struct Coupon do off :: Int end")
+INNER_FIELD = OLD.replace("name :: String", "name :: String\n count :: Int = 1")
+RETYPED = OLD.replace("Plan = Free", "Int = 0")
+NEW_VARIANT = OLD.replace("do Free", "do Free\n Paid").replace("= Free", "= Paid")
+REQUIRED_FIELD = OLD.replace("  plan ::", "  id :: Int\n  plan ::").replace(
+    "Cart {", "Cart { id: 1,"
+)
+
+
+@pytest.fixture
+def build() -> Iterator[Build]:
+    """Provide a function that replaces the types of the previous build, and returns `value()`."""
+    before = dict(TYPES)
+
+    def restore() -> None:
+        for name in [name for name in TYPES if name.startswith("Skew.") and name not in before]:
+            del TYPES[name]
+
+    def load(text: str) -> Any:
+        restore()
+        source = Source("skew.mpl", text.replace("fn value", "pub fn value"))
+        module, problems = parse(source)
+        typed, findings = infer(ModuleScope("Skew", source, module, entry=True), {})
+        assert problems == findings == []
+        names: dict[str, Any] = {}
+        exec(compile(generate(typed, analyse([typed])), "skew.mpl", "exec"), names)
+        return names["value"]()
+
+    yield load
+    restore()
+
+
+def receive(data: bytes) -> Any:
+    return TermCodec(lambda value: None, lambda triple: triple).decode(data)
+
+
+@pytest.mark.parametrize("decode", [receive, decode_term])
+@pytest.mark.parametrize("new", [OUTER_FIELDS, INNER_FIELD], ids=["outer", "inner"])
+def test_message_skips_unknown_fields_and_fills_in_missing_ones(
+    build: Build, new: str, decode: Callable[[bytes], Any]
+) -> None:
+    from_new = encode_term(build(new))
+    old = build(OLD)
+    assert decode(from_new) == old
+    from_old = encode_term(old)
+    assert build(new) == decode(from_old)
+
+
+def test_skipped_field_may_contain_an_unknown_type_tag(build: Build) -> None:
+    value = build(OLD)
+    raw = msgpack.unpackb(encode_term(value), strict_map_key=False)
+    assert receive(msgpack.packb({**raw, "later#abcdef": {-99: 1}})) == value
+
+
+def test_skipped_field_does_not_hide_an_unknown_type_elsewhere(build: Build) -> None:
+    value = build(OUTER_FIELDS)
+    data = encode_term((value.coupons, value))
+    build(OLD)
+    with pytest.raises(UnknownType, match=r"Skew\.Coupon"):
+        receive(data)
+
+
+def test_option_field_of_a_recursive_struct_defaults_to_none(build: Build) -> None:
+    data = encode_term(build("struct Link do end\nfn value() = Link {}"))
+    value = build("struct Link do next :: Link? end\nfn value() = Link { next: None }")
+    assert receive(data) == value
+
+
+def test_retyped_field_is_rejected_in_a_message(build: Build) -> None:
+    data = encode_term(build(RETYPED))
+    build(OLD)
+    with pytest.raises(UnknownType, match="different type for field `plan`"):
+        receive(data)
+
+
+def test_changing_a_default_does_not_change_stored_values(build: Build) -> None:
+    data = encode_state(build(INNER_FIELD), None)
+    build(INNER_FIELD.replace("= 1", "= 2"))
+    assert decode_state(data)[0].items[0].count == 1
+
+
+def test_unknown_outermost_fields_are_written_back(build: Build) -> None:
+    many = "".join(f"  n{n} :: Int = {n}\n" for n in range(20))
+    new = OUTER_FIELDS.replace("  plan ::", many + "  plan ::")
+    data = encode_state(build(new.replace("off: 5", "off: 9")), None)
+    old = build(OLD)
+    state, unknown = decode_state(data)
+    assert state == old
+    written = encode_state(build(OLD.replace("tea", "milk")), unknown)
+    expected = build(new.replace("off: 5", "off: 9").replace("tea", "milk"))
+    assert decode_state(written) == (expected, None)
+
+
+def test_unknown_fields_are_kept_byte_for_byte(build: Build) -> None:
+    data = encode_state(build(OLD), None)
+    # msgpack would encode this 1 in a single byte.
+    stored = bytes([data[0] + 1]) + data[1:] + msgpack.packb("n#abcdef") + b"\xcd\x00\x01"
+    assert encode_state(*decode_state(stored)) == stored
+
+
+def test_unknown_fields_are_not_dropped_for_a_state_of_another_type(build: Build) -> None:
+    data = encode_state(build(OUTER_FIELDS), None)
+    build(OLD)
+    state, unknown = decode_state(data)
+    with pytest.raises(UnreadableState, match=r"would lose fields of Skew\.Cart .*`coupons`"):
+        encode_state(state.items[0], unknown)
+
+
+@pytest.mark.parametrize(
+    ("new", "reason"),
+    [
+        (INNER_FIELD, "Skew.Item with the additional field `count`, in field `items` of Skew.Cart"),
+        (NEW_VARIANT, "Skew.Plan.Paid, in field `plan` of Skew.Cart"),
+        (RETYPED, "Skew.Cart with a different type for field `plan`"),
+        (REQUIRED_FIELD, "Skew.Cart with different fields"),
+    ],
+    ids=["inner field", "variant", "retyped", "shape"],
+)
+def test_unreadable_state_says_what_and_where(build: Build, new: str, reason: str) -> None:
+    data = encode_state(build(new), None)
+    build(OLD)
+    with pytest.raises(UnreadableState) as raised:
+        decode_state(data)
+    assert str(raised.value) == f"this build does not know {reason}"
+
+
+def test_struct_inside_a_collection_is_not_the_outermost(build: Build) -> None:
+    data = encode_state((build(OUTER_FIELDS),), None)
+    build(OLD)
+    with pytest.raises(UnreadableState):
+        decode_state(data)
+
+
+def test_corrupt_state_raises_only_unreadable_state(build: Build) -> None:
+    data = encode_state(build(OUTER_FIELDS), None)
+    build(OLD)
+    twice = msgpack.packb("n#abcdef") + b"\x01"
+    duplicate = bytes([data[0] + 2]) + data[1:] + twice * 2
+    for corrupt in (*(data[:end] for end in range(len(data))), data + b"\x00", duplicate):
+        with pytest.raises(UnreadableState):
+            decode_state(corrupt)
+    for at in range(len(data)):
+        for byte in (b"\x1b", b"\x81", b"\x91", b"\xc1", b"\xd4", b"\xdd", b"\xff"):
+            try:
+                decode_state(data[:at] + byte + data[at + 1 :])
+            except UnreadableState as error:
+                assert str(error).isprintable()
+
+
+def test_deepest_state_that_can_be_stored_can_be_loaded() -> None:
+    state: object = 0
+    data = b""
+    with pytest.raises(Unsendable, match="nested too deeply"):
+        while True:
+            data = encode_state(state, None)
+            state = [state]
+    decode_state(data)
