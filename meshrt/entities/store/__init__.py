@@ -1,1 +1,10 @@
-"""The store of entities and leases. `interface` defines its operations."""
+"""The store of entities and leases.
+
+interface            the operations, records and errors
+tables               the schema, and the operations that are the same in both databases
+sqlite_database      transactions on an SQLite file, and the program of the child process
+sqlite               the SQLite store, in this OS process or in a child process
+postgres_connection  statements with binary parameters on a PostgreSQL connection
+postgres             the PostgreSQL store
+opening              selection of the store by `MESH_STORE`
+"""

@@ -56,12 +56,13 @@ class _Address(NamedTuple):
     port: str
 
 
-async def connect(conninfo: str, seconds: float) -> pq.abc.PGconn:
+async def connect(conninfo: str, seconds: float, defaults: Options | None = None) -> pq.abc.PGconn:
     """Open a non-blocking connection, in at most `seconds` for all hosts together.
 
-    `conninfo` is a URL or a list of `key=value` pairs. Raises `ConnectionFailed`.
+    `conninfo` is a URL or a list of `key=value` pairs, and overrides the libpq options in
+    `defaults`. Raises `ConnectionFailed`.
     """
-    given = _parse(conninfo)
+    given = (defaults or {}) | _parse(conninfo)
     try:
         with trio.move_on_after(max(0.0, seconds)):
             return await _connect(given)

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from meshrt.process import Process
     from meshrt.sql.postgres.session import PostgresSession
 
-_NOT_INSTALLED: Final = (
+NOT_INSTALLED: Final = (
     "PostgreSQL needs the package psycopg, which is not installed: "
     f"{sys.executable} -m pip install 'psycopg[binary]'"
 )
@@ -53,7 +53,7 @@ async def _open(url: str, seconds: float) -> Variant:
         from meshrt.sql.postgres.connecting import ConnectionFailed, connect
         from meshrt.sql.postgres.session import PostgresSession
     except ImportError:
-        return Err(_NOT_INSTALLED)
+        return Err(NOT_INSTALLED)
     except OSError as error:
         # For example, no file descriptor is free.
         return Err(f"cannot load the PostgreSQL driver: {error.strerror}")

@@ -1,0 +1,124 @@
+"""Selection of the store by the environment variable `MESH_STORE`."""
+
+from __future__ import annotations
+
+import os
+import socket
+from contextlib import suppress
+from ipaddress import ip_address
+from stat import S_ISLNK
+from typing import Final
+
+import trio
+
+from meshrt.entities.store.interface import StoreFailure
+from meshrt.entities.store.postgres import PostgresStore
+from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
+from meshrt.entities.store.sqlite_database import MEMORY
+from meshrt.entities.store.tables import SqlStore
+from meshrt.node.bootstrap import SEED
+from meshrt.system.ownership import is_planted
+
+STORE: Final = "MESH_STORE"
+DEFAULT_PATH: Final = os.path.join(".mesh", "store.db")
+
+_POSTGRES: Final = ("postgres://", "postgresql://")
+
+
+def configured_store() -> SqlStore:
+    """Return the store that the environment selects. Its `open` reports an invalid setting."""
+    setting = os.environ.get(STORE)
+    if setting is not None and setting.startswith(_POSTGRES):
+        return PostgresStore(setting)
+    return _LocalStore(setting, os.environ.get(SEED, "").strip())
+
+
+def memory_store() -> SqlStore:
+    """Return an empty store in memory. Its operations never suspend."""
+    return SqliteStore(MEMORY)
+
+
+def read_only_store(setting: str | None) -> SqlStore:
+    """Return a store that reads in this OS process and creates nothing.
+
+    `setting` has the format of `MESH_STORE`, or is None for the default. Raises `StoreFailure`.
+    """
+    if setting is not None and setting.startswith(_POSTGRES):
+        return PostgresStore(setting, read_only=True)
+    path = _sqlite_path(setting)
+    if not os.path.exists(path):
+        raise StoreFailure(
+            f"there is no store at {path}. Run the command in the program's working directory, "
+            f"or set {STORE}"
+        )
+    return SqliteStore(path, read_only=True)
+
+
+class _LocalStore(SqliteProcessStore):
+    """The SQLite store of a program. It checks the settings before it creates anything."""
+
+    def __init__(self, setting: str | None, seed: str) -> None:
+        super().__init__(DEFAULT_PATH if setting is None else setting.removeprefix("sqlite:"))
+        self._setting = setting
+        self._seed = seed
+
+    async def open(self) -> str:
+        if not self._identifier:
+            _sqlite_path(self._setting)
+            if self._setting is None and self._seed:
+                await _check_seed(self._seed)
+        return await super().open()
+
+    def _create_file(self) -> None:
+        # A missing directory in `MESH_STORE` is an error, because it may be an unmounted volume.
+        if self._setting is None:
+            with suppress(FileExistsError):
+                os.mkdir(os.path.dirname(self.path), 0o700)
+        super()._create_file()
+
+
+def _sqlite_path(setting: str | None) -> str:
+    """Return the path that `setting` names. No error quotes it, because it may have a password."""
+    if setting is None:
+        _check_default_path()
+        return DEFAULT_PATH
+    scheme, _, path = setting.partition(":")
+    if scheme != "sqlite" or not path:
+        problem = "invalid" if setting else "empty"
+        raise StoreFailure(
+            f"{STORE} is {problem}. Set it to sqlite:PATH or postgres://USER@HOST/DATABASE, or "
+            f"unset it to use {DEFAULT_PATH}"
+        )
+    if path.startswith("//") or path == MEMORY:
+        raise StoreFailure(
+            f"{STORE} must have the path of a file directly after `sqlite:`, as in "
+            "sqlite:data/store.db or sqlite:/var/lib/app/store.db"
+        )
+    return path
+
+
+def _check_default_path() -> None:
+    """Reject a link from a cloned project, and a file that another user has put into `/tmp`."""
+    for path in (os.path.dirname(DEFAULT_PATH), DEFAULT_PATH):
+        with suppress(OSError):
+            status = os.lstat(path)
+            if S_ISLNK(status.st_mode) or is_planted(path, status):
+                raise StoreFailure(
+                    f"{path} is a symbolic link or belongs to another user. Remove it, or set "
+                    f"{STORE} to sqlite:PATH"
+                )
+
+
+async def _check_seed(seed: str) -> None:
+    """Reject a seed with another machine's address, because each machine would have its own store.
+
+    If the seed does not resolve yet, the nodes detect the mistake when they compare identifiers.
+    """
+    with suppress(OSError, UnicodeError):
+        for *_, place in await trio.socket.getaddrinfo(seed, None, type=socket.SOCK_STREAM):
+            if not ip_address(place[0]).is_loopback:
+                raise StoreFailure(
+                    f"{SEED} resolves to {place[0]}, which is not a loopback address, but {STORE} "
+                    f"is not set. Set {STORE} to the same postgres:// URL on all machines, or to "
+                    "sqlite:PATH if all nodes run on this machine"
+                )

@@ -1,0 +1,134 @@
+"""Transactions on an SQLite file, and the child process that runs them for a node.
+
+A node that is paused in the middle of a transaction would hold the write lock and block all other
+nodes. The child has its own process group, so it keeps running. It reads a whole request before it
+takes the lock, and releases the lock before it replies.
+
+Requests and replies are `marshal` data with a length prefix. This module imports little, so that
+the child starts quickly.
+"""
+
+from __future__ import annotations
+
+import marshal
+import os
+import signal
+import sqlite3
+import time
+from contextlib import suppress
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+    from typing import Any
+
+    Step = tuple[str, Sequence[tuple[Any, ...]]]
+    """A statement, and its parameters for each execution."""
+
+    Reply = list[list[tuple[Any, ...]]] | tuple[int, str]
+    """The rows of each step, or SQLite's primary result code and message."""
+
+MEMORY = ":memory:"
+
+HEADER = 8
+"""The size of the little-endian length prefix, in bytes."""
+
+# The time in seconds to wait for a lock, and between attempts. SQLite's own busy handler backs off
+# to 100 ms, so a node that commits continuously would starve the others.
+_LOCK_TIMEOUT = 2.0
+_LOCK_INTERVAL = 0.001
+
+
+class Database:
+    """A connection to an existing file. It opens on first use, and again after a failure."""
+
+    def __init__(self, path: str, read_only: bool) -> None:
+        self._path = path
+        self._read_only = read_only
+        self._connection: sqlite3.Connection | None = None
+        self._file: os.stat_result | None = None
+
+    def run(self, writes: bool, steps: Sequence[Step]) -> Reply:
+        """Run the steps in one transaction.
+
+        If `writes` is true, the first step is a guard. The others run only if it returns a row.
+        """
+        due = time.monotonic() + _LOCK_TIMEOUT
+        while True:
+            try:
+                return self._transact(writes, steps)
+            except OSError as error:
+                failure = sqlite3.SQLITE_CANTOPEN, str(error.strerror)
+            except (sqlite3.Error, OverflowError, UnicodeError) as error:
+                failure = getattr(error, "sqlite_errorcode", sqlite3.SQLITE_ERROR) & 255, str(error)
+            if failure[0] == sqlite3.SQLITE_BUSY and time.monotonic() < due:
+                time.sleep(_LOCK_INTERVAL)
+                continue
+            if self._path != MEMORY:
+                self.close()
+            return failure
+
+    def _transact(self, writes: bool, steps: Sequence[Step]) -> Reply:
+        connection = self._connection or self._connect()
+        results: list[list[tuple[Any, ...]]] = []
+        with connection:
+            connection.execute("BEGIN IMMEDIATE" if writes else "BEGIN")
+            for sql, executions in steps:
+                if writes and results:
+                    if results[0]:
+                        connection.executemany(sql, executions)
+                else:
+                    results.append(
+                        [row for each in executions for row in connection.execute(sql, each)]
+                    )
+        # SQLite keeps writing to a deleted file, whose contents would be lost at exit.
+        if self._file is not None and not os.path.samestat(self._file, os.stat(self._path)):
+            raise OSError(0, "the file was replaced")
+        return results
+
+    def _connect(self) -> sqlite3.Connection:
+        uri = MEMORY
+        if self._path != MEMORY:
+            self._file = os.stat(self._path)
+            escaped = "".join(f"%{byte:02x}" for byte in os.fsencode(self._path))
+            uri = f"file:{escaped}?mode=rw"
+        connection = sqlite3.connect(uri, timeout=0, isolation_level=None, uri=True)
+        try:
+            # A reader does not use `mode=ro`, which would leave the WAL files behind.
+            access = "query_only = ON" if self._read_only else "journal_mode = WAL"
+            durability = "synchronous = FULL", "fullfsync = ON"
+            for setting in ("trusted_schema = OFF", "foreign_keys = ON", *durability, access):
+                connection.execute(f"PRAGMA {setting}")
+        except sqlite3.Error:
+            connection.close()
+            raise
+        self._connection = connection
+        return connection
+
+    def close(self) -> None:
+        """Close the connection."""
+        if self._connection is not None:
+            self._connection.close()
+            self._connection = None
+
+
+def frame(message: Any) -> bytes:
+    """Encode a request or a reply."""
+    data = marshal.dumps(message)
+    return len(data).to_bytes(HEADER, "little") + data
+
+
+def serve(path: str) -> None:
+    """Run the requests from the socket that is standard input, until it closes."""
+    # An init system may signal all processes of a service, but the node needs its store to stop.
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, signal.SIG_IGN)
+    database = Database(path, read_only=False)
+    with suppress(OSError), open(0, "rb") as requests, open(0, "wb", closefd=False) as replies:
+        while size := int.from_bytes(requests.read(HEADER), "little"):
+            data = requests.read(size)
+            if len(data) < size:
+                break
+            replies.write(frame(database.run(*marshal.loads(data))))
+            replies.flush()
+    database.close()
