@@ -167,9 +167,6 @@ def _assignment_hint(p: _ErrorContext) -> str | None:
         return None
     if p.before == _LET:
         return "write a name before the `=`: `let name = …`"
-    is_member = p.start + 1 < p.at and p.kinds[p.start : p.start + 2] == _ID + _C["::"]
-    if p.expects("ATOM") or is_member:
-        return "fields cannot have default values"
     if p.starts_with("for") and p.expects("in"):
         return "a loop is written `for x in items do … end`"
     if p.starts_with("if while") and p.expects("do"):

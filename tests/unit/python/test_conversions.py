@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime
 import decimal
 from collections import OrderedDict, UserDict, deque
-from typing import Any, NamedTuple
+from typing import Any, ClassVar, NamedTuple
 
 import pytest
 
@@ -152,6 +152,8 @@ def test_unexpected_coroutine_suggests_an_async_declaration() -> None:
 
 
 class Item:
+    mesh_defaults: ClassVar[dict[str, object]] = {}
+
     def __init__(self, name: str, price: int) -> None:
         self.name = name
         self.price = price
