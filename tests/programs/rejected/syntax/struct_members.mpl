@@ -7,7 +7,7 @@ struct B do
 end
 
 struct C do
-  a :: Int = 1
+  a = 1
 end
 
 struct D do
