@@ -128,6 +128,8 @@ class SqliteStore(SqlStore):
         await self.open()
         step = tables.JOIN.format(guard="true"), [tables.member_parameters(member)]
         (rows,) = await self._run(True, step)
+        if rows and not isinstance(rows[0][0], int):
+            raise self.corrupt("a member has an invalid life")
         return rows[0][0] if rows else None
 
     async def evict(self, member: int, seq: int) -> None:
