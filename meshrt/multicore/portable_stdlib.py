@@ -24,6 +24,7 @@ LOCAL_MODULES = frozenset(
         *(
             "Command",
             "Continuity",
+            "Entity",
             "Expr",
             "Global",
             "HTTP",

@@ -107,6 +107,8 @@ def _definition_hint(p: _ErrorContext) -> str | None:
     if p.starts_with("@") and p.at > p.start + 1 and p.word(p.start + 1) == "entity":
         return 'write `@entity service Name do` or `@entity("Old.Name") service Name do`'
     if p.before == _C["pub"]:
+        if p.name == "@" and p.word(p.at + 1) == "entity":
+            return _PUB_HELP["service"]
         return _PUB_HELP.get(p.name)
     if p.name == "pub" and p.expects("type FN") and not p.expects("struct"):
         return "methods have the visibility of their interface; remove `pub`"

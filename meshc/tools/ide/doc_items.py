@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from meshc.syntax import tree
-from meshc.types.terms.print import show_header
+from meshc.types.terms.print import show, show_header
 from meshc.types.typed import Function, TypedModule
 
 _TYPES = (tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef)
@@ -36,6 +36,11 @@ def documented(module: TypedModule) -> Iterator[DocItem]:
         elif isinstance(item, (tree.ActorDef, tree.ServiceDef, tree.SupervisorDef)):
             parts = item.handlers if isinstance(item, tree.ServiceDef) else ()
             lines = [_first_line(text, item), *(f"  {_first_line(text, part)}" for part in parts)]
+            info = module.interface.services.get(item.name)
+            if info is not None and info.definition is item and info.entity is not None:
+                lines[0] = f'@entity("{info.entity.stored_name}") service {item.name}'
+                if info.entity.key is not None:
+                    lines.insert(1, f"  fn init(key :: {show(info.entity.key)})")
             yield DocItem(item.name, "\n".join(lines), item.doc or "")
 
 

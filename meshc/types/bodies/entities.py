@@ -66,6 +66,7 @@ class EntityChecking(ServiceChecking):
 
     def _upgrade(self, cx: Context, upgrade: Upgrade) -> None:
         frame = function_frame(cx, upgrade.clauses[0], None)
+        frame.kind = "entity"
         signature = declare_signature(cx, frame, upgrade.clauses)
         upgrade.old = signature.params[0]
         infer_bodies(cx, Env(None, frame), upgrade.clauses, signature)
@@ -99,7 +100,7 @@ class EntityChecking(ServiceChecking):
         if len(params) > 1:
             span, label = params[1].span, "the key is the only parameter of `init`"
         cx.error(
-            "E0061",
+            "E0057",
             f"the key of entity `{self.service.name}` must be one `String` or `Int`",
             span,
             label=label,
@@ -136,7 +137,7 @@ def _check_upgraded_type(cx: Context, old: Type, state: Type, span: Span, first:
     """Report an `upgrade` that would never run. `first` is the first one for the same type."""
     if show_stored(old) == show_stored(state):
         cx.error(
-            "E0060",
+            "E0056",
             f"`upgrade` takes the current state type, {show(state)}",
             span,
             label="a stored state of this type is loaded without an upgrade",
@@ -144,7 +145,7 @@ def _check_upgraded_type(cx: Context, old: Type, state: Type, span: Span, first:
         )
     elif first != span:
         cx.error(
-            "E0060",
+            "E0056",
             f"`upgrade` is already defined for {show(old)}",
             span,
             label="defined again here",
@@ -167,5 +168,5 @@ def _check_stored(cx: Context, subject: str, type_: Type, span: Span, annotation
     else:
         message = f"{subject} cannot be stored, because it contains {problem}"
         help_ = "entities store their states and requests; use plain data, such as a key or a name"
-    cx.error("E0061", message, span, label=f"this has type {show(prune(type_))}", helps=[help_])
+    cx.error("E0057", message, span, label=f"this has type {show(prune(type_))}", helps=[help_])
     return False

@@ -89,7 +89,7 @@ class ServiceChecking:
 
     def _declare_init(self, cx: Context) -> None:
         frame = self._init_frame = function_frame(cx, self.service.init[0], None)
-        frame.kind = "init"
+        frame.kind = "entity" if self.service.entity else "init"
         # `init` is certain to run in the service's process only if there is a `receive`.
         frame.knows_self, frame.message = self.message is not None, self.message
         self._init_params = declare_signature(cx, frame, self.service.init).params

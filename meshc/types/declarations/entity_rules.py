@@ -1,8 +1,7 @@
 """Rules for entities that are checked after type inference.
 
-The rules follow direct calls, and the functions that are passed to the standard library to run in
-the same process. They cannot see other function values, dynamic dispatch or other processes. The
-runtime handles those cases.
+The rules follow direct calls, and the functions that the standard library calls back in the same
+process. They cannot see other function values, dynamic dispatch or other processes.
 """
 
 from __future__ import annotations
@@ -62,11 +61,17 @@ def _check_members(cx: Context, service: ServiceInfo) -> None:
         if member is not None:
             span = Span(member.span.start, member.span.start + len(word))
             label = "an entity is not a process"
-            cx.error("E0060", f"an entity cannot have `{word}`", span, label=label, helps=[advice])
+            cx.error("E0056", f"an entity cannot have `{word}`", span, label=label, helps=[advice])
+    for node in descendants(definition):
+        if isinstance(node, tree.Link):
+            help_ = "let an actor or a service own the link"
+            label = "an entity is not a process"
+            cx.error("E0056", "an entity cannot use `link`", node.span, label=label, helps=[help_])
+    # Type inference reports `self()` in `init` and `upgrade`.
     for node in (node for handler in definition.handlers for node in descendants(handler)):
         if isinstance(node, tree.SelfPid):
             cx.error(
-                "E0060",
+                "E0056",
                 "an entity cannot use `self()`",
                 node.span,
                 label="an entity is not a process",
@@ -83,7 +88,7 @@ def _check_stored_name(cx: Context, service: ServiceInfo) -> None:
                 return
             if other.entity is not None and other.entity.stored_name == name:
                 cx.error(
-                    "E0060",
+                    "E0056",
                     f"two entities have the stored name `{name}`",
                     service.definition.name_span,
                     label=f"this entity would share its states with `{module.name}.{other.name}`",
@@ -126,6 +131,8 @@ def _uses(
 def _executed(module: TypedModule, root: tree.Node) -> Iterator[tree.Node]:
     """Yield the descendants of `root`, without the function values that may run elsewhere."""
     called: set[tree.Node] = set()
+    # The local functions that have not been called so far.
+    local: dict[str, list[tree.Node]] = {}
     stack = [root]
     while stack:
         node = stack.pop()
@@ -136,13 +143,24 @@ def _executed(module: TypedModule, root: tree.Node) -> Iterator[tree.Node]:
             ref = _target(module, node.callee)
             if isinstance(ref, LibraryRef) and _runs_callbacks_here(ref):
                 called.update(node.args)
-        is_function = isinstance(node, tree.Closure | tree.FunctionDef) or (
-            isinstance(node, tree.Name | tree.Field)
-            and isinstance(module.refs.get(node), FunctionRef | ClientRef | LibraryRef)
-        )
-        if node in called or not is_function:
+        elif isinstance(node, tree.FunctionDef):
+            local.setdefault(node.name, []).append(node.clause)
+        elif isinstance(node, tree.Let) and isinstance(node.pattern, tree.PName):
+            local[node.pattern.name] = [node.value] if _is_function(module, node.value) else []
+        elif isinstance(node, tree.Name) and node in called:
+            bodies = local.pop(node.name, [])
+            called.update(bodies)
+            stack += bodies
+        if node in called or not _is_function(module, node):
             yield node
             stack.extend(reversed(children(node)))
+
+
+def _is_function(module: TypedModule, node: tree.Node) -> bool:
+    return isinstance(node, tree.Closure | tree.FunctionDef) or (
+        isinstance(node, tree.Name | tree.Field)
+        and isinstance(module.refs.get(node), FunctionRef | ClientRef | LibraryRef)
+    )
 
 
 def _runs_callbacks_here(ref: LibraryRef) -> bool:
@@ -160,7 +178,7 @@ def _check_never_waits(
         if _may_wait(cx, use):
             first, *rest = (*use.path, Label(use.node.span, "this may wait", use.module.source))
             cx.error(
-                "E0062",
+                "E0058",
                 f"`{function.name}` of an entity cannot wait",
                 first.span,
                 label=first.text,
@@ -204,7 +222,7 @@ def _check_operations(cx: Context, roots: Iterable[tree.Node], entity: str | Non
         ref = cx.refs.get(node)
         if entity is None and isinstance(ref, LibraryRef) and ref.function.name in _TURN_FUNCTIONS:
             cx.error(
-                "E0063",
+                "E0059",
                 f"`{ref.function.name}` is allowed only in a handler of an entity",
                 node.span,
                 label="there is no current entity here",
@@ -217,7 +235,7 @@ def _check_operations(cx: Context, roots: Iterable[tree.Node], entity: str | Non
         for keyword in node.keywords:
             if keyword.name == "timer" and (ref.module, ref.service) != (cx.scope.name, entity):
                 cx.error(
-                    "E0063",
+                    "E0059",
                     f"`timer:` is allowed only in a handler of `{ref.service}`",
                     keyword.name_span,
                     label="an entity can name only its own timers",
@@ -248,7 +266,7 @@ def _check_cycles(
         if cycle is not None:
             first, *rest = (step for a, b in pairwise(cycle) for step in calls[a][b])
             cx.error(
-                "E0064",
+                "E0060",
                 f"entities call each other in a cycle: {' -> '.join(cycle)}"
                 if len(cycle) > 2
                 else f"entity `{name}` calls itself",

@@ -142,7 +142,7 @@ def _upgrades(cx: Context, item: tree.ServiceDef) -> list[Upgrade]:
         annotation = params[0].annotation if params else None
         if len(params) != 1 or (annotation is None and not found):
             cx.error(
-                "E0060",
+                "E0056",
                 "`upgrade` must have one parameter, with a type annotation",
                 function.name_span,
                 label="the annotation selects the stored states that this function converts",

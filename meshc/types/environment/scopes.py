@@ -26,6 +26,7 @@ class Frame:
     checked.
 
     Attributes:
+        kind: The kind of body. The `init` and `upgrade` functions of an entity have `entity`.
         result: The result type.
         declared: The result type annotation, if any.
         receives: Whether `receive` and `self()` are allowed.
@@ -40,7 +41,7 @@ class Frame:
         rigid: The names in `type_params` that this function must be generic in.
     """
 
-    kind: Literal["function", "closure", "init", "handler", "actor", "module"]
+    kind: Literal["function", "closure", "init", "entity", "handler", "actor", "module"]
     result: Type
     declared: tree.TypeExpr | None = None
     receives: bool = False

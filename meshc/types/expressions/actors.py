@@ -89,7 +89,9 @@ def _self_pid(cx: Context, env: Env, node: tree.SelfPid, hint: Type | None) -> T
         help_ = (
             "call `Process.self()`, or pass the pid as an argument from an `actor` block or `main`"
         )
-        if frame.kind == "init":
+        if frame.kind == "entity":
+            help_ = "an entity is not a process; the parameter of `init` is its key"
+        elif frame.kind == "init":
             help_ = "`self()` is available in `init` only if the service has a `receive`"
         report_outside_actor(cx, "E0015", "self()", node.span, help_)
         return PID

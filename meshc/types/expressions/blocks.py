@@ -189,7 +189,7 @@ def infer_return(cx: Context, env: Env, node: tree.Return) -> Type:
     else:
         found = infer(cx, env, node.value, frame.result)
     span = node.value.span if node.value is not None else node.span
-    if frame.kind in ("function", "closure", "init", "handler"):
+    if frame.kind in ("function", "closure", "init", "entity", "handler"):
         expect_result(cx, frame, ExitPoint(node, found, span))
     return NEVER
 

@@ -160,7 +160,9 @@ def _receive(cx: Context, env: Env, node: tree.Receive, hint: Type | None) -> Ty
     frame = env.frame
     if not frame.receives:
         help_ = "move it into an `actor` block"
-        if frame.kind == "handler":
+        if cx.entity is not None or frame.kind == "entity":
+            help_ = "an entity is not a process; use a `cast` handler, with `after:` for a timer"
+        elif frame.kind == "handler":
             help_ = (
                 "in a service, put `receive` next to the `call` and `cast` handlers, not "
                 "inside them"

@@ -15,7 +15,7 @@ from meshc.types.constraints.fields import report_no_field
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import declared_struct, declared_sum, may_be_unresolved
 from meshc.types.declarations.declarations import expected_variant, names_variant
-from meshc.types.environment.declarations import SumInfo, VariantInfo
+from meshc.types.environment.declarations import BUILT_IN_SUMS, SumInfo, VariantInfo
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.term import (
     ATOM,
@@ -129,7 +129,12 @@ def _sum_of(cx: Context, type_: Type) -> SumInfo | None:
 
 
 def _variants_in_scope(cx: Context) -> list[str]:
-    return [name for name, value in cx.values.items() if isinstance(value, VariantInfo)]
+    # The variants of `EntityError` resemble common constant names, such as `Available`.
+    return [
+        name
+        for name, value in cx.values.items()
+        if isinstance(value, VariantInfo) and value.of is not BUILT_IN_SUMS["EntityError"]
+    ]
 
 
 def _report_unknown_variant(

@@ -55,6 +55,11 @@ def take_options(
     return arguments[:-1]
 
 
+def entity_options(handler: tree.Handler) -> tuple[str, ...]:
+    """Return the names of the options that requests for an entity's handler can have."""
+    return ("id", "timeout") if handler.kind == "call" else tuple(_OPTIONS)
+
+
 def _ends_with_map(client: Type) -> bool:
     known = prune(client)
     last = prune(known.params[-1]) if isinstance(known, TFun) else None
@@ -65,11 +70,9 @@ def _check_names(
     cx: Context, handler: tree.Handler, keywords: Sequence[tree.FieldInit], *, is_stored: bool
 ) -> None:
     check_keys(cx, ((keyword.name, keyword.name_span) for keyword in keywords))
-    subject, allowed = "a call to an entity", ["id", "timeout"]
+    subject, allowed = f"a {handler.kind} to an entity", entity_options(handler)
     if is_stored:
-        subject, allowed = "a cast from an entity's handler", ["after", "timer"]
-    elif handler.kind == "cast":
-        subject, allowed = "a cast to an entity", list(_OPTIONS)
+        subject, allowed = "a cast from an entity's handler", ("after", "timer")
     parameters = [getattr(param.pattern, "name", "") for param in handler.params]
     for keyword in keywords:
         name = keyword.name
@@ -82,7 +85,7 @@ def _check_names(
             message, help_ = "`timer:` needs `after:`", "add the delay, as in `after: 1000`"
         else:
             continue
-        cx.error("E0063", message, keyword.name_span, label="not allowed here", helps=[help_])
+        cx.error("E0059", message, keyword.name_span, label="not allowed here", helps=[help_])
 
 
 def _check_value(cx: Context, env: Env, keyword: tree.FieldInit) -> None:

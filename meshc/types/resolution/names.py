@@ -211,8 +211,8 @@ def use(
 
 
 def _entity_key(cx: Context, node: tree.Name | tree.Field) -> Type:
-    """Return the key type of the entity whose handler contains `node`, or report E0063."""
-    entity = cx.entity and cx.entity.entity
+    """Return the key type of the entity whose handler contains `node`, or report E0059."""
+    entity = cx.entity.entity if cx.entity else None
     if entity is not None and entity.key is not None:
         return entity.key
     message = "`Entity.key` is allowed only directly in a handler of an entity"
@@ -220,7 +220,7 @@ def _entity_key(cx: Context, node: tree.Name | tree.Field) -> Type:
     if cx.entity is not None:
         message = f"entity `{cx.entity.name}` has no key"
         help_ = "the key is the parameter of `init`, as in `fn init(key :: String)`"
-    cx.error("E0063", message, node.span, label="there is no key here", helps=[help_])
+    cx.error("E0059", message, node.span, label="there is no key here", helps=[help_])
     return ERROR
 
 

@@ -53,6 +53,8 @@ def _undefined_help(cx: Context, env: Env, node: tree.Name) -> list[str]:
         return [f"`{name}` is a struct: write `{name} {{ … }}`"]
     if declared_sum(cx, name) is not None:
         return [f"`{name}` is a type: write `{name}.` and the name of a variant"]
+    if name in cx.services and cx.services[name].entity is not None:
+        return [f"`{name}` is an entity, not a value: call one of its functions, as in `{name}.…`"]
     if name in cx.services:
         return [f"`{name}` is a service: start it with `{name}.start(…)`"]
     if name in env.frame.type_params and not name.startswith("Self"):
@@ -173,7 +175,10 @@ def report_no_member(cx: Context, node: tree.Field, qualifier: str) -> None:
     if module is None and sum_ is not None and (is_variant or not library_module(qualifier)):
         message = f"type `{qualifier}` has no variant `{name}`"
     elif qualifier in cx.services and module is None and not library_module(qualifier):
-        message = f"service `{qualifier}` has no function `{name}`"
+        kind = "entity" if cx.services[qualifier].entity else "service"
+        message = f"{kind} `{qualifier}` has no function `{name}`"
+        if kind == "entity" and name == "start":
+            helps = ["an entity needs no start, because its first request creates it"]
     elif module is not None or library_module(qualifier):
         message = f"module `{qualifier}` has no function `{name}`"
     elif trait_info is not None:

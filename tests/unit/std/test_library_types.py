@@ -34,6 +34,7 @@ from meshrt.values import (
 from meshrt.values.call_error import Crashed
 from meshrt.values.collections.iter import Iter
 from meshrt.values.decimal import decimal_of
+from meshrt.values.entity_error import Panicked
 from meshrt.values.structs.bootstrap_status import BootstrapStatus
 from meshrt.values.structs.form_part import FormPart
 from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
@@ -61,6 +62,7 @@ VALUES: dict[str, Any] = {
     "Atom": Atom("a"),
     "Ordering": LESS,
     "CallError": Crashed("a"),
+    "EntityError": Panicked("a"),
     "Json": "{}",
     "Bytes": b"a",
     "DateTime": 1,
