@@ -10,6 +10,13 @@ end deriving(Json, Eq)
 
 @cluster(2) pub fn work() -> Int = 0x1F + 0b101 + 0o17 + 1_000
 
+@entity("Old.Seat") service Seat do
+  cast Expire() do |holder|
+    Seat.expire(after: 1000)
+    holder
+  end
+end
+
 fn half(x :: Float) -> Float ! String do
   Ok(x * 0.5e3 / 2.0)
 end

@@ -109,6 +109,7 @@ def _declarations() -> list[Rule]:
             "constant.numeric.integer",
             f"{group}.end",
         ),
+        _parts(r"(@)(entity)\b", "punctuation.definition.annotation", f"{annotation}.entity"),
         _parts(r"(@)(python)\b", "punctuation.definition.annotation", f"{annotation}.python"),
         # The lookahead excludes closures such as `fn row -> …`.
         _parts(

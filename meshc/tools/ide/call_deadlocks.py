@@ -45,7 +45,8 @@ def call_cycle_hints(analysis: Analysis) -> list[Diagnostic]:
             key = (typed.name, service.definition.name)
             calls[key] = list(_service_calls(key, service.definition, typed, modules))
     found = []
-    for typed_service in analysis.typed.services:
+    # A cycle of entities is a compile error, and any other cycle is reported at its services.
+    for typed_service in (each for each in analysis.typed.services if each.entity is None):
         key = (analysis.typed.name, typed_service.definition.name)
         for call_site in calls[key]:
             cycle = _path_back(call_site, calls)

@@ -60,7 +60,7 @@ def mailboxes(typed: TypedModule) -> Iterator[Mailbox]:
             yield _mailbox(actor.definition, typed, message, (actor.definition.body,))
     for service in typed.interface.services.values():
         messages = service.definition.messages
-        message = _messages_of(service.clients["start"].type)
+        message = None if service.entity else _messages_of(service.clients["start"].type)
         if messages is not None and message is not None:
             yield _mailbox(service.definition, typed, message, (messages,))
 

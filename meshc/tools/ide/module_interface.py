@@ -49,8 +49,11 @@ def interface_of(source: Source, module: tree.Module, interface: Interface) -> M
     values = {name: _functions(functions) for name, functions in interface.functions.items()}
     values |= {name: _type(actor.type) for name, actor in interface.actors.items()}
     for name, service in interface.services.items():
-        clients = [f"{c.ref.name}{_type(c.type)}" for c in service.clients.values()]
-        values[name] = f"{name}{clients}"
+        clients = [
+            f"{c.handler and c.handler.kind} {c.ref.name}{_type(c.type)}"
+            for c in service.clients.values()
+        ]
+        values[name] = f"{name}{clients}{service.entity and service.entity.stored_name}"
     return ModuleInterface(tuple(shape), types, values, module.lost)
 
 

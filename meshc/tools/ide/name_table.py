@@ -269,8 +269,9 @@ class _Walk:
     def service(self, node: tree.ServiceDef, scope: Scope) -> None:
         self.header(node, "service")
         for function in node.functions:
-            symbol = self.global_("client", "start", node.name)
-            self.add(function.name_span, symbol, "implementation", function)
+            if not node.is_entity:
+                symbol = self.global_("client", "start", node.name)
+                self.add(function.name_span, symbol, "implementation", function)
             self.function_parts(function, dict(scope))
         for handler in node.handlers:
             symbol = self.global_("client", client_name(handler.name), node.name)

@@ -9,6 +9,7 @@ from meshc.tools.ide.symbols import TYPES, Occurrence, Symbol
 from meshc.tools.ide.workspace import Analysis
 from meshc.types.environment.declarations import BUILT_IN_SUMS, Interface, StructInfo, SumInfo
 from meshc.types.environment.functions import Overload
+from meshc.types.expressions.request_options import entity_options
 from meshc.types.terms.print import show, show_header, show_scheme
 from meshc.types.terms.term import Scheme, TCon, TFun, Type, prune
 from meshrt.library import LIBRARY, LibraryFunction
@@ -114,12 +115,17 @@ def signatures(analysis: Analysis, symbol: Symbol) -> list[Signature]:
         client = service.clients.get(symbol.name) if service is not None else None
         if service is None or client is None:
             return []
-        names = ["service"]
+        doc = service.definition.doc or ""
         if client.handler is not None:
-            names += _names(client.handler.params)
+            address = [] if service.is_keyless else ["key" if service.entity else "service"]
+            names = address + _names(client.handler.params)
+            if service.entity:
+                options = ", ".join(f"`{option}:`" for option in entity_options(client.handler))
+                doc = f"{doc}\n\nOptions: {options}.".lstrip()
+        elif service.entity:
+            names, doc = ["after", "limit"], "Return up to `limit` stored keys after `after`."
         else:
             names = _names(service.init[0].clause.params) if service.init else []
-        doc = service.definition.doc or ""
         return [_plain(f"{symbol.owner}.{symbol.name}", names, client.type, doc)]
     if symbol.kind == "actor" and symbol.name in interface.actors:
         actor = interface.actors[symbol.name]
@@ -260,7 +266,8 @@ def _client(analysis: Analysis, interface: Interface, symbol: Symbol) -> Descrip
     signature = signatures(analysis, symbol)[0]
     if handler is None:
         return Description(header_of(signature), signature.doc)
-    listed = ", ".join(f"{name} :: {type_}" for name, type_ in signature.parameters[1:])
+    parameters = signature.parameters[client.ref.arity - len(handler.params) :]
+    listed = ", ".join(f"{name} :: {type_}" for name, type_ in parameters)
     result = f" :: {signature.result}" if handler.kind == "call" else ""
     return Description(f"{handler.kind} {handler.name}({listed}){result}", signature.doc)
 
@@ -276,7 +283,8 @@ def _process(analysis: Analysis, interface: Interface, symbol: Symbol) -> Descri
         service = interface.services.get(symbol.name)
         if service is None:
             return None
-        lines = [f"service {symbol.name}"]
+        decorator = f'@entity("{service.entity.stored_name}") ' if service.entity else ""
+        lines = [f"{decorator}service {symbol.name}"]
         for name in service.clients:
             client = Symbol("client", symbol.module, name, symbol.name)
             lines += [f"  {header_of(one)}" for one in signatures(analysis, client)]

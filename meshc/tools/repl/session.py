@@ -331,6 +331,7 @@ class Session:
             # Errors in unrelated project modules must not block this input.
             analysis = self._analysed([*used, *files])
         typed = next(module for module in analysis.modules if module.name == name)
+        _reject_entities(typed)
         return _CheckedInput(name, file, analysis, typed)
 
     def _analysed(self, files: list[InputFile]) -> Analysis:
@@ -391,6 +392,25 @@ def _public(item: tree.Statement) -> tree.Statement:
 def _shown_type(type_: Scheme | Type) -> str:
     """Format a type without `ReplN.` qualifiers."""
     return re.sub(r"\bRepl\d+\.", "", show_scheme(type_))
+
+
+def _reject_entities(typed: TypedModule) -> None:
+    """Raise CompilationFailed if an input defines an entity.
+
+    The module name of an input depends on its position in the session, so the stored names of the
+    entity and its types would not be stable.
+    """
+    for service in typed.services:
+        if service.entity is not None:
+            found = Diagnostic(
+                "E0056",
+                "an entity cannot be defined in the REPL",
+                typed.source,
+                service.definition.name_span,
+                "its states would outlive this definition",
+                helps=["define it in a module of the project, and import that module"],
+            )
+            raise CompilationFailed([found])
 
 
 def _members(item: tree.Statement) -> tuple[str, ...]:

@@ -333,3 +333,10 @@ end
 def test_field_default_is_spaced_like_a_binding() -> None:
     text = "struct A do⏎a::Int?=Some( 1 )⏎b::List<Int> =[⏎1,2]⏎end⏎"
     assert laid_out(text) == "struct A do⏎  a :: Int? = Some(1)⏎  b :: List<Int> = [1, 2]⏎end⏎"
+
+
+def test_entity_decorator_is_on_the_line_of_its_service() -> None:
+    text = '@entity ( "Old.A" )⏎service A do⏎cast B() do |n|⏎A.b(after:  5)⏎n end⏎end'
+    assert laid_out(text) == (
+        '@entity("Old.A") service A do⏎  cast B() do |n|⏎    A.b(after: 5)⏎    n⏎  end⏎end⏎'
+    )

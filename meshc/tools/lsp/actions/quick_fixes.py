@@ -144,10 +144,13 @@ def _write_handler(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     service = next(
         (s for s in services if isinstance(owner, tree.Name) and s.name == owner.name), None
     )
-    if service is None or not call.args:
+    if service is None:
+        return
+    address = not view.analysis.typed.interface.services[service.name].is_keyless
+    if len(call.args) < address or (service.is_entity and call.callee.name == "start"):
         return
     name = "".join(part[:1].upper() + part[1:] for part in call.callee.name.split("_"))
-    args = call.args[1:]
+    args = call.args[address:]
     typed = [written_type(view.analysis.typed.types.get(arg)) for arg in args]
     params = ", ".join(
         f"{n} :: {t}" if t else n for n, t in zip(_names_for(args), typed, strict=True)

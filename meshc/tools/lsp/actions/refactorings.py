@@ -328,5 +328,6 @@ def _started_name(view: View, node: tree.Spawn | tree.Call) -> str | None:
         return node.target.name if isinstance(node.target, tree.Name) else None
     ref = view.analysis.typed.refs.get(node.callee)
     if isinstance(ref, ClientRef) and ref.name == "start":
-        return client_name(ref.service)
+        service = view.analysis.meanings.modules[ref.module].services[ref.service]
+        return None if service.entity else client_name(ref.service)
     return None

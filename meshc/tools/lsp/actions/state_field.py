@@ -30,6 +30,9 @@ def add_state_field(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[
     struct = next((s for s in structs if isinstance(head, TCon) and s.name == head.name), None)
     if struct is not None:
         edits = _more_fields(view, service, struct)
+    elif service.is_entity:
+        # A new state type would make the stored states unreadable.
+        return
     else:
         edits = _as_struct(view, service, values, written_type(type_))
     if edits:
@@ -63,7 +66,9 @@ def _more_fields(view: View, service: tree.ServiceDef, struct: tree.StructDef) -
     name = next(n for n in (_NEW, *(f"{_NEW}{at}" for at in range(2, 99))) if n not in taken)
     last = struct.fields[-1].span
     indent = indent_at(view.text, last.start)
-    edits = [(Span(last.end, last.end), f"\n{indent}{name} :: Int")]
+    # The stored states of an entity lack the field, so it needs a default.
+    default = " = 0" if service.is_entity else ""
+    edits = [(Span(last.end, last.end), f"\n{indent}{name} :: Int{default}")]
     states = {
         literal: part.state
         for part in service.handlers

@@ -82,6 +82,9 @@ def _items(view: View, words: TokenIndex, start: int) -> Iterator[dict[str, Any]
     ):
         yield from map(_member, _members(view, words, before))
         return
+    if line.strip() == "@":
+        yield from (_item(word, _KEYWORD, 0) for word in ("cluster", "entity", "python"))
+        return
     if line.lstrip().startswith(("from ", "import ")):
         yield from _imports(view, line)
         return

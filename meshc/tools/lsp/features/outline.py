@@ -70,6 +70,8 @@ def _symbol(view: View, node: tree.Node, name: str, kind: int, selection: Span) 
     }
     if isinstance(node, tree.ChildSpec):
         found["detail"] = child_summary(node, view.text)
+    elif isinstance(node, tree.ServiceDef) and node.is_entity:
+        found["detail"] = "entity"
     return found
 
 

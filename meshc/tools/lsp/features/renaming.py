@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from meshc.source import Span
+from meshc.syntax import tree
 from meshc.syntax.token_kinds import KEYWORDS
 from meshc.tools.ide.symbols import TYPES, Occurrence, Symbol
 from meshc.tools.ide.workspace import Analysis
@@ -48,10 +50,23 @@ def rename(view: View, offset: int, new: str) -> dict[str, Any]:
         elif written != old:
             # Skip other spellings: `self`, or the qualified name of an inline module's member.
             continue
-        changes.setdefault(view.projects.uri_of(analysis.source), []).append(
-            {"range": view.projects.positions(analysis.source).range(place.span), "newText": text}
+        positions = view.projects.positions(analysis.source)
+        changes.setdefault(view.projects.uri_of(analysis.source), []).extend(
+            {"range": positions.range(span), "newText": replacement}
+            for span, replacement in (*_keep_stored_name(analysis, place), (place.span, text))
         )
     return {"changes": changes}
+
+
+def _keep_stored_name(analysis: Analysis, place: Occurrence) -> list[tuple[Span, str]]:
+    """Return the edit that keeps the stored states of an entity that is defined at `place`."""
+    node = place.node
+    if not isinstance(node, tree.ServiceDef) or not node.is_entity or node.stored_name is not None:
+        return []
+    entity = analysis.typed.interface.services[place.symbol.name].entity
+    word = analysis.names.words.find("entity", *node.span)
+    assert entity is not None and word is not None
+    return [(Span(word.end, word.end), f'("{entity.stored_name}")')]
 
 
 def _name(view: View, offset: int) -> Occurrence:
@@ -65,8 +80,12 @@ def _name(view: View, offset: int) -> Occurrence:
         )
     if symbol.kind in ("keyword", "module", "derived", "unknown"):
         raise ResponseError(f"`{symbol.name}` cannot be renamed")
-    if symbol.kind == "client" and symbol.name == "start":
-        raise ResponseError("a service's `start` function cannot be renamed")
+    if symbol.kind == "client":
+        service = view.analysis.meanings.modules[symbol.module].services.get(symbol.owner)
+        client = service and service.clients.get(symbol.name)
+        if service and client and client.handler is None:
+            owner = "an entity's" if service.entity else "a service's"
+            raise ResponseError(f"{owner} `{symbol.name}` function cannot be renamed")
     if symbol.kind == "function" and symbol.name == "main":
         raise ResponseError("`main` is the entry point and cannot be renamed")
     return name
@@ -87,6 +106,8 @@ def _check_free(found: list[tuple[Analysis, Occurrence]], symbol: Symbol, new: s
             for name in analysis.names.occurrences
             if name.symbol.kind == symbol.kind and name.symbol.owner == symbol.owner
         }
+        if symbol.kind == "client":
+            taken.update(found[0][0].meanings.modules[symbol.module].services[symbol.owner].clients)
         if new in taken:
             raise ResponseError(
                 f"`{new}` is already defined in `{symbol.owner.rpartition('.')[2]}`"
