@@ -1,4 +1,4 @@
-"""Generation of Python wrappers for functions, structs, variants, services and actors.
+"""Generation of Python wrappers for functions, structs, variants, services, entities and actors.
 
     def total(order: Order) -> int:
         try:
@@ -31,9 +31,13 @@ from meshc.effects import Unit
 from meshc.lower.foreign.conversions import or_default
 from meshc.lower.pyast.names import slot_name
 from meshc.types.environment.declarations import StructInfo, SumInfo
+from meshc.types.expressions.request_options import entity_options
 from meshc.types.terms.print import show
 from meshc.types.terms.term import Scheme, TFun, Type
 from meshc.types.typed import Actor, Function, Service, Struct, Sum
+
+# Only an entity's own handlers can use `timer`.
+_ENTITY_OPTIONS = (("id", "str"), ("timeout", "int"), ("after", "int"))
 
 
 @dataclass
@@ -250,3 +254,44 @@ class Definitions:
             lines.append(ast.unparse(routine.definition(method, result, body, self.hidden)))
         base = module.runtime("meshrt.python.client", "Client")
         return self._named_class(f"{public}({base})", lines)
+
+    def entity(self, service: Service) -> ast.stmt:
+        """Return a class with a static method for each client function of an entity."""
+        module, name = self.module, service.definition.name
+        info = module.effects.modules[module.typed.name].interface.services[name]
+        lines: list[str] = []
+        for own, client in info.clients.items():
+            type_ = client.type.type if isinstance(client.type, Scheme) else client.type
+            assert isinstance(type_, TFun)
+            if not self._is_convertible(f"{name}.{own}", type_):
+                continue
+            names, options = ["after", "limit"], []
+            if client.handler is not None:
+                options = [o for o in _ENTITY_OPTIONS if o[0] in entity_options(client.handler)]
+                names = [] if info.is_keyless else ["key"]
+                taken = {*names, *(option for option, _ in options)}
+                given = named([client.handler.params], type_.params[len(names) :])
+                for parameter, _ in given:
+                    names.append(_unique(parameter, taken))
+            parameters = list(zip(names, type_.params, strict=True))
+            routine = FunctionBuilder(
+                module, own, parameters, crosses_threads=True, awaits=self.awaits, options=options
+            )
+            request = module.runtime("meshrt.python.client", "entity_request")
+            called = module.definition(module.typed.name, ("client", name, own))
+            keywords = [f"{option}={given}" for given, (option, _) in routine.options.items()]
+            function = f"{request}({', '.join([called, *keywords])})"
+            no_key = ["None"] if info.is_keyless else []
+            body = routine.call(type_.result, function, [*no_key, *routine.arguments()])
+            result = hint(module, type_.result, "got")
+            made = routine.definition(public_name(own), result, body, self.hidden)
+            lines += ["@staticmethod", ast.unparse(made)]
+        return self._named_class(module.public(module.typed.name, ("service", name)), lines)
+
+
+def _unique(name: str, taken: set[str]) -> str:
+    """Append underscores to `name` until it is not in `taken`, and add the result to `taken`."""
+    while name in taken:
+        name += "_"
+    taken.add(name)
+    return name

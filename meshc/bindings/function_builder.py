@@ -40,6 +40,7 @@ class FunctionBuilder:
         first: An extra first parameter, such as `self` or `cls`.
         crosses_threads: Whether the Mesh function runs in a process.
         awaits: Whether the wrapper is async. Applies only if `crosses_threads` is true.
+        options: The names and hints of keyword-only parameters, which default to None.
     """
 
     def __init__(
@@ -51,6 +52,7 @@ class FunctionBuilder:
         first: str = "",
         crosses_threads: bool = False,
         awaits: bool = False,
+        options: Sequence[tuple[str, str]] = (),
     ) -> None:
         self.module = module
         self.parameters = parameters
@@ -61,6 +63,7 @@ class FunctionBuilder:
         self.f = Lowerer(module, Locals(module.names, None), None, False)
         self.first = first and self.f.names.claim(first)
         self.given = [self.f.names.claim("given") for _ in parameters]
+        self.options = {self.f.names.claim("given"): option for option in options}
         self.exchange = InboundConversions(self.f, function, crosses_threads=crosses_threads)
 
     def arguments(self) -> list[str]:
@@ -109,9 +112,15 @@ class FunctionBuilder:
         if is_optional != sorted(is_optional):
             # Python allows a required parameter after an optional one only if it is keyword-only.
             hints.insert(is_optional.index(True), "*")
+        if self.options:
+            hints += [
+                "*",
+                *(f"{own}: {type_} | None = None" for own, type_ in self.options.values()),
+            ]
         head = f"def {name}({', '.join(filter(None, [self.first, *hints]))}) -> {result}:"
         lines = f"{doc!r}\n{body}" if doc else body
         made = ast.parse(f"{'async ' if self.awaits else ''}{head}\n{indent(lines, '    ')}")
         names = dict(zip(self.given, (name for name, _ in self.parameters), strict=True))
+        names.update((given, name) for given, (name, _) in self.options.items())
         renamed: ast.stmt = Renaming({**hidden, **names}).visit(made.body[0])
         return renamed

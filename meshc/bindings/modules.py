@@ -107,7 +107,7 @@ class _Module:
             if function.public and (unit in bound or not awaits):
                 body.append(make.function(function))
         body += map(make.actor, typed.actors)
-        body += map(make.service, typed.services)
+        body += ((make.entity if each.entity else make.service)(each) for each in typed.services)
         if typed.name == ENTRY and not awaits:
             body.insert(0, self._start())
         definitions = [statement for statement in body if statement is not None]
@@ -154,6 +154,8 @@ def _parameters(typed: TypedModule) -> Iterator[str]:
     listed = [clause.clause.params for f in typed.functions for clause in f.clauses]
     listed += [actor.definition.params for actor in typed.actors]
     for service in typed.services:
+        if service.entity is not None:
+            yield from ("key", "id", "timeout", "after", "limit")
         listed += [clause.clause.params for clause in service.init]
         listed += [handler.definition.params for handler in service.handlers]
     for params in listed:

@@ -1,8 +1,13 @@
-"""Python clients for Mesh services."""
+"""Python clients for Mesh services and entities."""
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
 from meshrt.process.core.pid import Pid
+from meshrt.process.core.suspending import Suspending
 from meshrt.python.pid_handle import PidHandle, to_pid
 
 
@@ -22,3 +27,22 @@ class Client:
 
     def __repr__(self) -> str:
         return f"{self.__class__.__name__}({self.pid!r})"
+
+
+def entity_request(client: Callable[..., Any], **options: object) -> Suspending:
+    """Return the client function of an entity as a function value, with its options applied.
+
+    `id` is a string, and `timeout` and `after` are milliseconds. None selects the default.
+
+    Raises:
+        TypeError: An option has the wrong type.
+        OverflowError: A number does not fit in 64 bits.
+    """
+    for name, value in options.items():
+        expected = str if name == "id" else int
+        if value is not None and value.__class__ is not expected:
+            found = value.__class__.__name__
+            raise TypeError(f"the option `{name}` must be {expected.__name__}, not {found}")
+        if isinstance(value, int) and value.bit_length() > 63:
+            raise OverflowError(f"the option `{name}` does not fit in 64 bits")
+    return Suspending(partial(client, **options))
