@@ -15,7 +15,8 @@ A signature is a Mesh type in which single upper-case letters are type variables
 arity is registered as `Module.function/arity`, as in `List.sort/1`.
 
 Python parameters with a default value follow the parameters of the Mesh signature. The compiler
-fills them in from the bounds: `encode` for `T: ToJson` and `decode` for `T: FromJson`.
+fills them in from the bounds: `encode` for `T: ToJson`, `decode` for `T: FromJson` and the printed
+type for `T: Concrete`.
 
 See `mesh` for the options.
 """

@@ -211,6 +211,14 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
             ),
         ),
         LibraryType(
+            "NameError",
+            tuple(f"meshrt.values.name_error.{name}Variant" for name in ("Taken", "Undecided")),
+        ),
+        *(
+            LibraryType(name, (f"meshrt.values.structs.typed_names.{name}",), ("T",))
+            for name in ("Name", "Group")
+        ),
+        LibraryType(
             "Json",
             ("builtins.str",),
             traits=_ORDERED | _JSON | {"Concat", "JsonKey", "Data"},

@@ -247,13 +247,14 @@ class Tail:
 class DictionaryScope(NamedTuple):
     """The Python names of the dictionary parameters in scope.
 
-    They supply the methods, JSON decoders, JSON encoders and zero values of type parameters.
+    They supply the methods, JSON decoders and encoders, zeros and printed forms of type parameters.
     """
 
     methods: dict[Dictionary, str]
     decoders: dict[TVar, str]
     encoders: dict[TVar, str]
     zeros: dict[TVar, str]
+    printed: dict[TVar, str]
 
 
 class Lowerer:
@@ -278,7 +279,7 @@ class Lowerer:
         # Statements in tail position whose value is replaced by `()`.
         self.discarded: set[tree.Node] = set()
         self.ending: Ending | None = None
-        self.dictionary_scope = DictionaryScope({}, {}, {}, {})
+        self.dictionary_scope = DictionaryScope({}, {}, {}, {}, {})
 
     # -- expressions
 

@@ -400,7 +400,8 @@ class _Lifter:
     def type_name(self, node: tree.TypeName, frame: Frame) -> tree.TypeName:
         path = self.type_path(node.path, node.span, frame)
         args = self.each(node.args, frame)
-        if path == ("Pid",) and len(args) == 1 and isinstance(args[0], tree.TypeName):
+        takes_service = path in (("Pid",), ("Name",), ("Group",))
+        if takes_service and len(args) == 1 and isinstance(args[0], tree.TypeName):
             args = (self.changed(args[0], path=self.service_path(args[0].path, frame)),)
         return self.changed(node, path=path, args=args)
 

@@ -14,7 +14,7 @@ from meshc.types.typed import TypedModule
 _UNTYPED = (TCon("Pid"), TCon("Ptr"), TCon("Any"))
 
 # Another node may run a different build, so its messages and arguments can have any type.
-_DISTRIBUTED = ("Node.", "Global.", "Continuity.")
+_DISTRIBUTED = ("Node.", "Global.", "Name.", "Group.", "Continuity.")
 
 
 def has_untyped_values(module: TypedModule) -> bool:

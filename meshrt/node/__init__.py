@@ -8,6 +8,7 @@ remote_pid                  pids of processes on other nodes
 sending, receiving          messages to and from remote processes
 responsiveness              early detection of a hung peer
 pending_requests            requests of local processes that wait for another node
+groups                      publications and queries of process groups
 rpc_server                  spawns and calls on behalf of other nodes
 placement                   rendezvous hashing of keys to nodes
 bootstrap                   node configuration from environment variables

@@ -25,6 +25,7 @@ import trio
 from meshrt.node.admin_server import AdminServer
 from meshrt.node.bootstrap import SEED, bind_address, describe_bind
 from meshrt.node.discovery_task import discovery_task_from, outcome_of
+from meshrt.node.groups import SERVICE, Groups
 from meshrt.node.pending_requests import Requests
 from meshrt.node.preload import preload
 from meshrt.node.receiving import receive
@@ -53,6 +54,7 @@ from meshrt.values import Atom
 if TYPE_CHECKING:
     from meshrt.node.state.session import Session
     from meshrt.node.wire.ca_certificates import Contexts
+    from meshrt.node.wire.codec import MessageCodec
     from meshrt.node.wire.connection import Connection, PeerInfo
     from meshrt.node.wire.dialling import DialFailed, Listener, TransportConfig
     from meshrt.node.wire.handshake import Rejection
@@ -106,7 +108,7 @@ class Node:
         self.call_function = self._requests.call_function
         self.ask = self._requests.ask
         self.resolve = self._requests.resolve
-        self.serve = partial(serve, self)
+        self.groups = Groups(self, self._requests)
         self.start_call = partial(start_call, self)
         self._actions: dict[type[do.Effect], Callable[[Any], None]] = {
             do.Transmit: self._transmit,
@@ -129,6 +131,12 @@ class Node:
     def now(self) -> float:
         """The current time in seconds, on Trio's clock, which the connections also use."""
         return trio.current_time()
+
+    @property
+    def codec(self) -> MessageCodec:
+        """The message codec. The node must be started."""
+        assert self._wire is not None
+        return self._wire.codec
 
     def pid(self, triple: PidTriple) -> Pid:
         """Convert a triple to a pid."""
@@ -264,6 +272,13 @@ class Node:
             self._alarm.deadline = due
 
     # -------------------------------------------------------- local processes
+
+    def serve(self, connection: Connection, request: Request) -> None:
+        """Deliver a peer's request to a service, or answer its query about a group."""
+        if not request.number and request.service == SERVICE:
+            self.groups.serve(connection, request)
+        else:
+            serve(self, connection, request)
 
     def handle_call(
         self, connection: Connection | None, reply: CallReply, number: int

@@ -19,6 +19,7 @@ from weakref import WeakKeyDictionary
 
 import trio
 
+from meshrt.node import responsiveness
 from meshrt.node.sending import unsendable_message
 from meshrt.node.state.calls import TIMEOUT
 from meshrt.node.state.effects import NOCONNECTION, NOPROC
@@ -63,6 +64,32 @@ class Host(Protocol):
         """
 
 
+class _Replies:
+    """The replies to several requests of one process."""
+
+    def __init__(self, process: Process) -> None:
+        self.by_key: dict[object, Any] = {}
+        self._process = process
+        self._wanted = 0
+
+    def answer(self, key: object, reply: object) -> None:
+        """Record a reply, and resume the process if it was the last one."""
+        self.by_key[key] = reply
+        if len(self.by_key) == self._wanted:
+            self._process.answer(self, None)
+
+    def wait(self, wanted: int, timeout: float) -> Generator[Any, Any, None]:
+        """Wait until there are `wanted` replies, for at most `timeout` seconds."""
+        self._wanted, me = wanted, self._process
+        due = time.monotonic() + timeout
+        timer = scheduler.timers.start(due, lambda _timer: me.answer(self, None), awaited=True)
+        me.awaiting = self
+        try:
+            yield
+        finally:
+            scheduler.timers.cancel(timer)
+
+
 class Requests:
     """The pending requests of local processes."""
 
@@ -70,7 +97,7 @@ class Requests:
         self._host = host
         # The time at which each peer last started a process for this node.
         self._spawned_at: WeakKeyDictionary[Connection, float] = WeakKeyDictionary()
-        self._waiting: dict[int, tuple[Process, object]] = {}
+        self._waiting: dict[int, tuple[Process | _Replies, object]] = {}
         self._keys = count(1)
         self._now = trio.lowlevel.current_clock().current_time
 
@@ -183,6 +210,41 @@ class Requests:
         # A local timeout has request number 0. An error from the peer has the real number.
         timed_out = reply.request == 0 and reply.text == TIMEOUT
         return None, timeout_message(handler, ms or 0) if timed_out else reply.text
+
+    def ask_all(
+        self,
+        me: Process,
+        sessions: list[Session],
+        request: Callable[[Session, int], Request],
+        is_responsive: Callable[[Session], bool],
+    ) -> Generator[Any, Any, list[tuple[Session, Any]]]:
+        """Send `request(session, key)` on each session, and return the successful replies.
+
+        Omits a peer that is unresponsive, or that does not reply within `MAX_SILENCE`.
+        """
+        calls = self._host.cluster.calls
+        end = self._now() + responsiveness.MAX_SILENCE
+        asked = {next(self._keys): session for session in sessions if is_responsive(session)}
+        replies = _Replies(me)
+        try:
+            for key, session in asked.items():
+                try:
+                    session.connection.send(request(session, key))
+                except Exception as error:
+                    raise Panic(unsendable_message(error)) from None
+                calls.expect(key, session, inf)
+                self._waiting[key] = (replies, key)
+            while self._now() < end and any(
+                key not in replies.by_key and is_responsive(session)
+                for key, session in asked.items()
+            ):
+                yield from replies.wait(len(asked), responsiveness.CHECK_INTERVAL)
+        finally:
+            for key, session in asked.items():
+                calls.finish(session, key)
+                self._waiting.pop(key, None)
+        found = [(session, replies.by_key.get(key)) for key, session in asked.items()]
+        return [(session, reply.value) for session, reply in found if reply and reply.ok]
 
     def _exchange(
         self, me: Process, session: Session | None, message: Call | Request, timeout: float

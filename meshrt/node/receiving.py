@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Protocol
 
+from meshrt.node.groups import receive_publication
 from meshrt.node.wire.messages import Call, CallReply, Message, Request, Send, SendMany
 
 if TYPE_CHECKING:
@@ -72,6 +73,8 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
                 process = find(message.number)
                 if process is not None:
                     process.send(message.message)
+                elif not message.number:
+                    receive_publication(message.message)
         elif message.__class__ is Request:
             host.serve(connection, message)
         elif message.__class__ is CallReply:
@@ -102,4 +105,7 @@ def _deliver_many(message: SendMany, find: Callable[[int], Receiver | None]) -> 
                 process.send(messages[at])
             else:
                 process.send_all(messages[at : at + many])
+        elif not number:
+            for term in messages[at : at + many]:
+                receive_publication(term)
         at += many

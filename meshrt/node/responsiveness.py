@@ -22,6 +22,15 @@ MAX_BACKLOG: Final = 128 << 20
 MAX_SILENCE: Final = 10.0
 """A peer is disconnected if it exceeds both limits: queued bytes, and seconds of silence."""
 
+CHECK_INTERVAL: Final = 0.1
+"""The interval in seconds at which a waiting process checks that a peer is responsive."""
+
+
+def enforce_hard_limit(connection: Connection) -> None:
+    """Disconnect a peer, even a responsive one, if twice `MAX_BACKLOG` is queued for it."""
+    if connection.queued_bytes > 2 * MAX_BACKLOG:
+        connection.abort(f"more than {2 * MAX_BACKLOG >> 20} MiB are queued")
+
 
 class Host(Protocol):
     """The part of the node that the check uses."""
@@ -40,6 +49,8 @@ class Responsiveness:
     def __init__(self, host: Host) -> None:
         self._host = host
         self._pinged: WeakKeyDictionary[Connection, float] = WeakKeyDictionary()
+        # The bytes that each connection must have sent before `pace` waits for it again.
+        self._lagging: WeakKeyDictionary[Connection, int] = WeakKeyDictionary()
 
     def is_responsive(self, connection: Connection) -> bool:
         """Return False if the peer has ignored a ping. Ping it if it has answered the last one."""
@@ -50,6 +61,24 @@ class Responsiveness:
         self._pinged[connection] = now
         connection.send(Ping(0))
         return True
+
+    def pace(self, connection: Connection) -> None:
+        """Park the running process while the connection is full and the peer is responsive.
+
+        A peer can answer pings and still read too slowly. After `MAX_SILENCE`, senders therefore
+        ignore it until it has read the data that was queued at that time.
+        """
+        end = self._host.now + MAX_SILENCE
+        while connection.full and not connection.closed:
+            if not self.is_responsive(connection):
+                self.limit_backlog(connection)
+                return
+            if connection.sent_bytes < self._lagging.get(connection, 0):
+                return
+            if self._host.now >= end:
+                self._lagging[connection] = connection.sent_bytes + connection.queued_bytes
+                return
+            self._host.wait_for_room(connection, CHECK_INTERVAL)
 
     def limit_backlog(self, connection: Connection) -> None:
         """Bound the memory that is queued for an unresponsive peer.

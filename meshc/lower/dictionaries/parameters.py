@@ -1,7 +1,9 @@
 """Dictionary parameters, which follow the declared parameters of a generic function.
 
-Method parameters come first (`meshc.types.dictionaries.passing`), then decoders, encoders and zero
-values. The default encoder is `json_value`, which dispatches on the value's class. The default zero
+Method parameters come first (`meshc.types.dictionaries.passing`), then decoders, encoders, zero
+values and printed types.
+
+The default encoder is `json_value`, which dispatches on the value's class. The default zero
 is None, which causes `Map.get` to panic on a missing key. Callers pass only the arguments that
 differ from the defaults. A caller without type information cannot supply a decoder, and the default
 decoder panics when used.
@@ -18,7 +20,8 @@ from meshc.lower.json.encoders import encoder
 from meshc.types.constraints.traits import ZEROS
 from meshc.types.dictionaries.type_evidence import decides
 from meshc.types.environment.refs import Dictionary, TypeEvidence
-from meshc.types.terms.term import TCon, TVar, Type
+from meshc.types.terms.print import show_identity
+from meshc.types.terms.term import CONCRETE, TCon, TVar, Type, free_variables
 
 DictionaryParams = list[tuple[str, Dictionary]]
 """Dictionary parameters, each with its Python name."""
@@ -28,6 +31,7 @@ def declare_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> Dict
     """Allocate names for a function's dictionary parameters and bring them into scope in `f`."""
     methods, decoders = dict(f.dictionary_scope.methods), dict(f.dictionary_scope.decoders)
     encoders, zeros = dict(f.dictionary_scope.encoders), dict(f.dictionary_scope.zeros)
+    printed = dict(f.dictionary_scope.printed)
     taken: DictionaryParams = []
     for each in dictionaries:
         if each.method:
@@ -36,10 +40,12 @@ def declare_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> Dict
             name = decoders[each.variable] = f.names.claim("decode")
         elif each.trait == "ToJson":
             name = encoders[each.variable] = f.names.claim("encode")
+        elif each.trait == CONCRETE:
+            name = printed[each.variable] = f.names.claim("type_name")
         else:
             name = zeros[each.variable] = f.names.claim("zero")
         taken.append((name, each))
-    f.dictionary_scope = DictionaryScope(methods, decoders, encoders, zeros)
+    f.dictionary_scope = DictionaryScope(methods, decoders, encoders, zeros, printed)
     return taken
 
 
@@ -58,12 +64,26 @@ def add_dictionaries(f: Lowerer, arguments: ast.arguments, taken: DictionaryPara
 
 
 def evidence_value(f: Lowerer, passed: TypeEvidence) -> ast.expr:
-    """Return the decoder, encoder or zero value that `passed` requests."""
+    """Return the decoder, encoder, zero value or printed type that `passed` requests."""
     if passed.trait == "FromJson":
         return decoder(f.module, passed.type, f.dictionary_scope.decoders)
     if passed.trait == "ToJson":
         return encoder(f.module, passed.type, f.dictionary_scope.encoders)
+    if passed.trait == CONCRETE:
+        return _printed_type(f, passed.type)
     return zero(f, passed.type) or f.py.constant(None)
+
+
+def _printed_type(f: Lowerer, type_: Type) -> ast.expr:
+    """Return the string that identifies `type_`, with those of its type parameters filled in."""
+    variables = free_variables([type_])
+    text = show_identity(type_, {variable: f"{{{at}}}" for at, variable in enumerate(variables)})
+    if not variables:
+        return f.py.constant(text)
+    known = f.dictionary_scope.printed
+    parts = [f.py.name(known[v]) if v in known else f.py.constant(None) for v in variables]
+    fill = f.runtime("meshrt.values.structs.typed_names", "fill_type")
+    return f.py.call(fill, [f.py.constant(text), *parts])
 
 
 def is_default(f: Lowerer, passed: TypeEvidence) -> bool:

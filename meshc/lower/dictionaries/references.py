@@ -256,7 +256,7 @@ def target(f: Lowerer, ref: Ref | PartialRef) -> ast.expr:
 
 def variant_value(f: Lowerer, ref: VariantRef) -> str:
     """Return the global name of a variant's class, or of its singleton if it has no payload."""
-    if ref.module is None and ref.type_name in ("CallError", "EntityError"):
+    if ref.module is None and ref.type_name in ("CallError", "EntityError", "NameError"):
         module = LIBRARY_TYPES[ref.type_name].classes[0].rpartition(".")[0]
         return f.module.names.import_name(module, ref.name)
     if ref.module is None:

@@ -18,7 +18,18 @@ from meshc.types.constraints.json import JSON_TRAITS, json_help, json_parts
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ANYTHING, TCon, TFun, TTuple, TVar, Type, prune
+from meshc.types.terms.term import (
+    ANYTHING,
+    CONCRETE,
+    TCon,
+    TFun,
+    TTuple,
+    TVar,
+    Type,
+    children,
+    is_address,
+    prune,
+)
 from meshc.types.terms.unify import lower_level
 from meshrt.library_types import LIBRARY_TYPES
 
@@ -219,6 +230,8 @@ def find_missing_trait(
         if part.__class__ is TVar:
             if span is not None:
                 TraitBound(trait, span, origin).attach(cx, part, span)
+        elif trait == CONCRETE:
+            stack.extend((child, trait) for child in children(part))
         elif trait == ZERO:
             continue
         elif trait in JSON_TRAITS:
@@ -234,7 +247,7 @@ def find_missing_trait(
                 continue
             if not _has(cx, part, trait):
                 return part, trait
-            if trait in _STRUCTURAL and part.name != "Pid":
+            if trait in _STRUCTURAL and not is_address(part):
                 stack.extend((arg, trait) for arg in reversed(part.args))
         elif part.__class__ is TTuple:
             if trait not in _BASIC:

@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
 from meshc.types.terms.service_pids import has_service_pid, same_shape, widen
-from meshc.types.terms.term import TCon, TFun, TVar, Type, children, prune, rebuilt
+from meshc.types.terms.term import TCon, TFun, TVar, Type, children, is_address, prune, rebuilt
 
 
 class TypeArguments:
@@ -54,7 +54,7 @@ class TypeArguments:
             return
         # A pid consumes its messages, and a project's type may contain functions or pids.
         if isinstance(parameter, TCon):
-            consumes = consumes or parameter.name == "Pid" or parameter.module is not None
+            consumes = consumes or is_address(parameter) or parameter.module is not None
         inputs = len(parameter.params) if isinstance(parameter, TFun) else 0
         for at, part in enumerate(children(parameter)):
             self.note_consumers(part, consumes=consumes or at < inputs)

@@ -33,9 +33,11 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     free_variables,
+    is_address,
     option_of,
     result_of,
     service_pid,
+    service_type,
     substitute,
 )
 from meshrt.library_types import LIBRARY_TYPES
@@ -74,10 +76,10 @@ def written_type(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]) -
 
 def _named(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type:
     name = expr.path[-1]
-    if expr.path == ("Pid",) and len(expr.args) == 1 and find_type(cx, expr.path) is None:
-        pid = _pid_of_service(cx, expr.args[0], params)
+    if len(expr.path) == len(expr.args) == 1 and is_address(TCon(name)):
+        pid = None if find_type(cx, expr.path) else _pid_of_service(cx, expr.args[0], params)
         if pid is not None:
-            return pid
+            return pid if name == "Pid" else TCon(name, (service_type(pid),))
     args = tuple(written_type(cx, arg, params) for arg in expr.args)
     if not name:
         # The parser has already reported a syntax error.
@@ -104,7 +106,7 @@ def _named(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type
     return ERROR
 
 
-def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]) -> Type | None:
+def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]) -> TCon | None:
     """Return the type `Pid<expr>` if `expr` names a service and not a type, or None."""
     if not isinstance(expr, tree.TypeName) or expr.args:
         return None
@@ -112,7 +114,10 @@ def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]
     if len(expr.path) > 1:
         module = cx.scope.qualifiers.get(expr.path[-2])
         places = [] if module is None or find_type(cx, expr.path) else [(module, name)]
-    elif _is_unknown_name(cx, expr, params):
+    elif _is_unknown_name(cx, expr, params) or (
+        # These common names of services take priority over the library's types.
+        name in ("Name", "Group") and name not in params and find_type(cx, expr.path) is None
+    ):
         # The order is the precedence of `declare_services`, which runs after types are declared.
         places = [(cx.scope.name, name), cx.scope.names.get(name, (cx.scope.name, name))]
         places += [(module, name) for module in reversed(cx.scope.qualifiers.values())]

@@ -201,7 +201,7 @@ def _declare_values(cx: Context) -> None:
     values = cx.values
     for sum_ in BUILT_IN_SUMS.values():
         values.update(sum_.variants)
-    for error in ("CallError", "EntityError"):
+    for error in ("CallError", "EntityError", "NameError"):
         for name in _bound_by_let(cx, BUILT_IN_SUMS[error]):
             values.pop(name, None)
     for module in cx.scope.visible:

@@ -25,7 +25,7 @@ from meshc.types.constraints.impl_lookup import impl_with, impls_for, trait_name
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.traits import bound_names, note_zero
 from meshc.types.dictionaries.built_in_defaults import built_in_default
-from meshc.types.dictionaries.type_evidence import evidence_parameters
+from meshc.types.dictionaries.type_evidence import WITHOUT_DEFAULT, evidence_parameters
 from meshc.types.environment.declarations import ActorInfo, GlobalInfo, LibraryInfo
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import (
@@ -39,6 +39,7 @@ from meshc.types.environment.refs import (
 from meshc.types.environment.traits import TraitInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
+    CONCRETE,
     ERROR,
     Scheme,
     TFun,
@@ -233,7 +234,7 @@ def use_library(cx: Context, node: Node, info: LibraryInfo, span: Span) -> Type:
     evidence = evidence_parameters(info.type)
     if evidence and mapping is not None:
         passed = cx.typed.dictionaries[node] = _of_types(evidence, mapping)
-        _decide_decoded(cx, node, passed)
+        _require_all_known(cx, node, passed)
     if mapping is not None and isinstance(info.type, Scheme):
         default_to_string(cx, info.type, mapping, span)
     note_zero(cx, info.function.name, type_, span)
@@ -271,7 +272,7 @@ def _note_use(
     passed += _of_types(evidence_parameters(type_), mapping)
     if passed:
         cx.typed.dictionaries[node] = passed
-        _decide_decoded(cx, node, passed)
+        _require_all_known(cx, node, passed)
 
 
 def _of_types(evidence: list[Dictionary], mapping: dict[TVar, Type]) -> list[Passed | None]:
@@ -280,21 +281,24 @@ def _of_types(evidence: list[Dictionary], mapping: dict[TVar, Type]) -> list[Pas
     ]
 
 
-def _decide_decoded(cx: Context, node: tree.Node, passed: Iterable[Passed | None]) -> None:
+def _require_all_known(cx: Context, node: tree.Node, passed: Iterable[Passed | None]) -> None:
     for each in passed:
-        if isinstance(each, TypeEvidence) and each.trait == "FromJson":
-            decide_decoded(cx, node, each.type)
+        if isinstance(each, TypeEvidence) and each.trait in WITHOUT_DEFAULT:
+            require_known(cx, node, each.type, each.trait)
 
 
-def decide_decoded(cx: Context, node: tree.Node, type_: Type) -> None:
-    """Require the type that `node` decodes from JSON to be fully known, here or at the call sites.
+def require_known(cx: Context, node: tree.Node, type_: Type, trait: str = "FromJson") -> None:
+    """Require the type for which `node` needs evidence to be known, here or at the call sites.
 
-    The `FromJson` bound is checked separately.
+    The bound `trait` is checked separately.
     """
+    subject, example = "to decode", "let value :: List<Int>!String = …"
+    if trait == CONCRETE:
+        subject, example = "of the messages for this name or group", "let news :: Group<Int> = …"
     for variable in free_variables([type_]):
 
         def resume(known: Type) -> None:
-            decide_decoded(cx, node, known)
+            require_known(cx, node, known, trait)
 
         def default(open_: Type = variable) -> None:
             unknown = prune(open_)
@@ -302,14 +306,14 @@ def decide_decoded(cx: Context, node: tree.Node, type_: Type) -> None:
                 return
             cx.error(
                 "E0006",
-                "cannot infer the type to decode",
+                f"cannot infer the type {subject}",
                 node.span,
                 label="type annotation needed",
-                helps=["annotate the result: `let value :: List<Int>!String = …`"],
+                helps=[f"annotate the result: `{example}`"],
             )
             cx.unify(open_, ERROR, node.span)
 
-        when_type_known(cx, node, variable, "FromJson", resume, default)
+        when_type_known(cx, node, variable, trait, resume, default)
 
 
 def _pass_all(

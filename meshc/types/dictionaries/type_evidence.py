@@ -4,6 +4,8 @@ A generic function needs a decoder to parse values of a type parameter from JSON
 whether strings must be quoted, and a zero value for `Map.get` and sums. The bounds `FromJson`,
 `ToJson` and `ZERO` record these needs. Encoders and zeros have defaults, which dispatch on the
 value's class and provide no zero. A caller passes evidence only if it differs from the default.
+
+`Name.of` and `Group.of` need the printed type, which the bound `CONCRETE` records.
 """
 
 from __future__ import annotations
@@ -13,10 +15,13 @@ from collections.abc import Callable
 from meshc.types.constraints.traits import SUMMED, ZERO, TraitBound
 from meshc.types.environment.refs import Dictionary
 from meshc.types.terms.schemes import deeper
-from meshc.types.terms.term import Scheme, TCon, TVar, Type, children, prune
+from meshc.types.terms.term import CONCRETE, Scheme, TCon, TVar, Type, children, prune
 from meshc.types.terms.unify import lower_level
 
-_TRAITS = ("FromJson", "ToJson", ZERO)
+_TRAITS = ("FromJson", "ToJson", ZERO, CONCRETE)
+
+WITHOUT_DEFAULT = ("FromJson", CONCRETE)
+"""The traits whose evidence every caller must pass, so the type must be known."""
 
 
 def evidence_parameters(type_: Scheme | Type) -> list[Dictionary]:
@@ -33,11 +38,11 @@ def evidence_parameters(type_: Scheme | Type) -> list[Dictionary]:
 def decides(type_: Type, trait: str, matters: Callable[[TVar], bool]) -> bool:
     """Return whether a caller must pass evidence for `type_`, because the default would be wrong.
 
-    That is the case for every decoder, for a type with a zero, and for the encoder of a type that
-    contains Json or DateTime, which share their classes with String and Int. `matters` answers the
-    question for a type parameter.
+    That is the case for every decoder and printed type, for a type with a zero, and for the encoder
+    of a type that contains Json or DateTime, which share their classes with String and Int.
+    `matters` answers the question for a type parameter.
     """
-    if trait == "FromJson":
+    if trait in WITHOUT_DEFAULT:
         return True
     decisive = ("Json", "DateTime") if trait == "ToJson" else SUMMED
     stack = [type_]

@@ -345,13 +345,18 @@ def _built_in_sums() -> dict[str, SumInfo]:
     for name in ("Timeout", "NoProcess", "NoConnection", "Overloaded"):
         call_error.add(name, ())
     call_error.add("Crashed", (STRING,))
+    name_error = SumInfo("NameError", None, (), {}, nothing, True)
+    for name in ("Taken", "Undecided"):
+        name_error.add(name, ())
     entity_error = SumInfo("EntityError", None, (), {}, nothing, True)
     for name in ("Panicked", "Refused"):
         entity_error.add(name, (STRING,))
     for name in ("Overloaded", "Unavailable", "Unknown"):
         entity_error.add(name, ())
     # If two variants have the same name, the later one is the default.
-    return {info.name: info for info in (option, result, ordering, entity_error, call_error)}
+    return {
+        info.name: info for info in (option, result, ordering, name_error, entity_error, call_error)
+    }
 
 
 BUILT_IN_SUMS: dict[str, SumInfo] = _built_in_sums()

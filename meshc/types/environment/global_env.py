@@ -57,5 +57,7 @@ class GlobalEnv:
         """Return the traits that a project type derives, or None for any other type."""
         if con.module is None:
             return None
+        if con.pid is not None:
+            return frozenset()
         info = self.type_of(con)
         return info.derives if isinstance(info, StructInfo | SumInfo) else None

@@ -37,6 +37,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    expand_pid,
     pid_of,
     prune,
 )
@@ -123,6 +124,7 @@ def _expect_pid(cx: Context, node: tree.Expr, type_: Type) -> Type | None:
     """Require a pid and return its message type, or None if it is untyped or an error."""
     known = prune(type_)
     if isinstance(known, TCon) and known.name in {"Pid", *ANYTHING}:
+        known = expand_pid(known)
         return known.args[0] if known.args else None
     if isinstance(known, TVar):
         message = cx.fresh()

@@ -29,6 +29,7 @@ from meshc.types.resolution.names import functions_of_module, use
 from meshc.types.resolution.sendable import find_unsendable, note_sent
 from meshc.types.terms.print import show, show_result, show_signature
 from meshc.types.terms.term import (
+    CONCRETE,
     ERROR,
     GENERIC,
     INT,
@@ -228,7 +229,7 @@ def _check_types(cx: Context, target: tree.Expr) -> None:
         if isinstance(passed, TypeEvidence) and decides(
             passed.type, passed.trait, lambda part: part.level == GENERIC
         ):
-            need = {"FromJson": "the decoder", "ToJson": "the encoder"}.get(
+            need = {"FromJson": "the decoder", "ToJson": "the encoder", CONCRETE: "the name"}.get(
                 passed.trait, "the zero value"
             )
             unknown = free_variables([passed.type])

@@ -11,7 +11,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import require
 from meshc.types.declarations.annotations import declared
 from meshc.types.declarations.schema import schema_constants
-from meshc.types.dictionaries.passing import decide_decoded
+from meshc.types.dictionaries.passing import require_known
 from meshc.types.environment.declarations import StaticInfo, StructInfo, SumInfo
 from meshc.types.environment.refs import StaticRef
 from meshc.types.terms.term import (
@@ -87,7 +87,7 @@ def use_static(cx: Context, node: tree.Name | tree.Field, info: StaticInfo) -> T
     if info.ref.name == "from_json":
         for variable in free_variables([type_]):
             require(cx, variable, "FromJson", node.span)
-        decide_decoded(cx, node, type_)
+        require_known(cx, node, type_)
     return type_
 
 

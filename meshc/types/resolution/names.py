@@ -53,6 +53,7 @@ from meshc.types.resolution.derived_functions import (
     use_static,
 )
 from meshc.types.resolution.methods_by_name import free_method, method_of_parameter, static_method
+from meshc.types.resolution.sendable import note_sent
 from meshc.types.resolution.stream_bytes import stream_bytes
 from meshc.types.resolution.unknown_names import (
     report_no_member,
@@ -200,7 +201,10 @@ def use(
             return TFun((), _entity_key(cx, node))
         if value.function.name in TUPLE_FUNCTIONS:
             return tuple_function(cx, value.function.name, node.span, called)
-        return use_library(cx, node, value, node.span)
+        type_ = use_library(cx, node, value, node.span)
+        if value.function.name == "Group.publish" and isinstance(type_, TFun):
+            note_sent(cx, node.span, type_.params[1])
+        return type_
     if isinstance(value, StaticInfo):
         return use_static(cx, node, value)
     assert isinstance(value, ActorInfo | SupervisorInfo | ClientInfo | GlobalInfo)

@@ -30,6 +30,7 @@ from meshc.types.terms.term import (
     Type,
     children,
     free_variables,
+    is_address,
     prune,
     substitute,
 )
@@ -123,7 +124,7 @@ def _holds_iterator(world: GlobalEnv, type_: Type) -> tuple[bool, bool]:
                     return True, is_open
                 is_open = True
             is_open = is_open or part.name == "Ptr"
-            if part.name != "Pid":
+            if not is_address(part):
                 stack.extend((arg, certain) for arg in part.args)
             if part.module is not None and (part.module, part.name) not in entered:
                 entered.add((part.module, part.name))
@@ -144,7 +145,7 @@ def _python_objects(world: GlobalEnv, type_: Type) -> Iterator[tuple[TCon, tree.
     stack = [type_]
     while stack:
         part = prune(stack.pop())
-        if isinstance(part, TFun) or (isinstance(part, TCon) and part.name == "Pid"):
+        if isinstance(part, TFun) or (isinstance(part, TCon) and is_address(part)):
             continue
         stack.extend(children(part))
         if isinstance(part, TCon) and (part.module, part.name) not in entered:
@@ -192,7 +193,7 @@ def find_unsendable(world: GlobalEnv, type_: Type) -> str | None:
         at = prune(stack.pop())
         if isinstance(at, TFun):
             return "a function"
-        if isinstance(at, TVar) or (isinstance(at, TCon) and at.name == "Pid"):
+        if isinstance(at, TVar) or (isinstance(at, TCon) and is_address(at)):
             continue
         if isinstance(at, TCon) and at.module is None:
             known = LIBRARY_TYPES.get(at.name)

@@ -123,6 +123,11 @@ def show_stored(type_: Type) -> str:
     return _Printer(_full_name, {}, is_signature=True).text(type_)
 
 
+def show_identity(type_: Type, variables: Mapping[TVar, str]) -> str:
+    """Format the type that identifies a name or group, with the given texts for its variables."""
+    return _Printer(_full_name, dict(variables), is_signature=True).text(type_)
+
+
 def show_handler(client: Scheme | Type, *, replies: bool, is_keyless: bool = False) -> str:
     """Format a service handler's signature: `(Int) -> Bool`, or `(Int)` if it does not reply.
 

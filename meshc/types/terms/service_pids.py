@@ -8,7 +8,17 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from meshc.types.terms.term import TCon, TFun, TTuple, Type, children, prune, rebuilt
+from meshc.types.terms.term import (
+    TCon,
+    TFun,
+    TTuple,
+    Type,
+    children,
+    expand_pid,
+    is_open_address,
+    prune,
+    rebuilt,
+)
 
 
 def has_service_pid(type_: Type) -> bool:
@@ -17,7 +27,7 @@ def has_service_pid(type_: Type) -> bool:
     stack = [type_]
     while stack:
         part = prune(stack.pop())
-        if isinstance(part, TCon) and part.services:
+        if isinstance(part, TCon) and expand_pid(part).services:
             return True
         if id(part) not in seen:
             seen.add(id(part))
@@ -48,11 +58,13 @@ def widen(type_: Type, other: Type, *, mixes: bool = True) -> Type:
         part, other = prune(written), prune(other)
         key = (id(part), id(other))
         if key not in done:
+            if isinstance(part, TCon) and isinstance(other, TCon):
+                part, other = expand_pid(part), expand_pid(other)
             new = part
             if part is not other and same_shape(part, other):
                 new = rebuilt(part, tuple(map(visit, children(part), children(other))))
             if isinstance(new, TCon) and new.services and isinstance(other, TCon):
-                if other.name == "Pid" and not other.services:
+                if other.name == "Pid" and not other.services and not is_open_address(other):
                     new = replace(new, services=frozenset())
                 elif mixes and not other.services <= new.services:
                     new = replace(new, services=new.services | other.services)

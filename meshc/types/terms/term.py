@@ -56,6 +56,9 @@ class TCon:
     `services` is set on a `Pid` that is known to belong to one of these services. It exists only
     for the type checker, so it is not part of the type's equality or of its signature for other
     nodes.
+
+    `pid` is set on a service that is used as a type argument, as in `Name<Counter>`. It is the type
+    of the service's pid. No value has such a type.
     """
 
     name: str
@@ -63,6 +66,7 @@ class TCon:
     module: str | None = None
     qualified: bool = field(default=False, compare=False)
     services: frozenset[TCon] = field(default=frozenset(), compare=False)
+    pid: TCon | None = field(default=None, compare=False)
 
 
 @dataclass(slots=True, unsafe_hash=True)
@@ -139,6 +143,9 @@ ERROR = TCon("<error>")
 ANYTHING = frozenset({ERROR.name, NEVER.name})
 """The names of the types that unify with every type."""
 
+CONCRETE = "Concrete"
+"""The pseudo-trait of a type whose printed form is needed at run time. Every type satisfies it."""
+
 
 def list_of(item: Type) -> TCon:
     return TCon("List", (item,))
@@ -164,6 +171,30 @@ def service_pid(module: str, name: str, message: Type | None) -> TCon:
     """Return the type of a service's pid. If `message` is None, it accepts every message."""
     args = () if message is None else (message,)
     return TCon("Pid", args, services=frozenset({TCon(name, (), module)}))
+
+
+def service_type(pid: TCon) -> TCon:
+    """Return the service of a `service_pid` as a type argument."""
+    (service,) = pid.services
+    return TCon(service.name, (), service.module, pid=pid)
+
+
+def expand_pid(con: TCon) -> TCon:
+    """Return the service's pid type if `con` is `Pid<T>` for a `service_type`, or else `con`."""
+    argument = prune(con.args[0]) if con.name == "Pid" and con.args else None
+    return argument.pid if isinstance(argument, TCon) and argument.pid is not None else con
+
+
+def is_open_address(con: TCon) -> bool:
+    """Return whether `con` is the `Pid<T>` of a name or group whose `T` is not inferred yet."""
+    argument = prune(con.args[0]) if con.name == "Pid" and con.args else None
+    bounds = argument.bounds if isinstance(argument, TVar) else None
+    return any(getattr(bound, "trait", None) == CONCRETE for bound in bounds or ())
+
+
+def is_address(con: TCon) -> bool:
+    """Return whether values of a type refer to processes, and so do not contain its argument."""
+    return con.module is None and con.name in ("Pid", "Name", "Group")
 
 
 def prune(type_: Type) -> Type:

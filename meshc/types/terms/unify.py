@@ -20,7 +20,20 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from meshc.syntax.tree import Span
-from meshc.types.terms.term import ANYTHING, TCon, TFun, TTuple, TVar, Type, children, prune
+from meshc.types.terms.term import (
+    ANYTHING,
+    UNIT,
+    TCon,
+    TFun,
+    TTuple,
+    TVar,
+    Type,
+    children,
+    expand_pid,
+    is_open_address,
+    prune,
+    service_type,
+)
 
 Triggered = list[tuple[list[Any], Type]]
 """The constraints of newly bound variables, each list with the type that it now applies to."""
@@ -102,6 +115,10 @@ def _unify_heads(
 ) -> Failure | None:
     """Compare two known head constructors, and push their argument pairs onto `stack`."""
     if left.__class__ is TCon and right.__class__ is TCon:
+        if left.name == right.name == "Pid":
+            left, right = expand_pid(left), expand_pid(right)
+            if _names_service(left, right, stack) or _names_service(right, left, stack):
+                return None
         if left.services and right.services and left.services != right.services and not mixes:
             return Failure("mismatch", left, right)
         if left.name == right.name and same_module(left, right):
@@ -129,6 +146,17 @@ def _unify_heads(
         ):
             return None
     return Failure("mismatch", left, right)
+
+
+def _names_service(open_: TCon, pid: TCon, stack: list[tuple[Type, Type]]) -> bool:
+    """Infer the `T` of a name or group as the service of `pid`, if that service has no `receive`.
+
+    `open_` is the `Pid<T>`. Otherwise `T` would be `()`, which all such services share.
+    """
+    if not is_open_address(open_) or len(pid.services) != 1 or [*map(prune, pid.args)] != [UNIT]:
+        return False
+    stack.append((open_.args[0], service_type(pid)))
+    return True
 
 
 # `Ptr` is an opaque type that unifies with any of these.

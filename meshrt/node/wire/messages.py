@@ -28,7 +28,7 @@ from dataclasses import dataclass
 from itertools import chain, repeat
 from typing import Annotated, Any, ClassVar, TypeVar, dataclass_transform
 
-PROTOCOL_VERSION = 2
+PROTOCOL_VERSION = 3
 """The version in the handshake's HELLO. Increase it when a message changes its meaning or
 format.
 """
@@ -231,7 +231,10 @@ class LostPeer(Message):
 
 @message(0x10)
 class Send(Message):
-    """A message for the process `number` in the incarnation `creation` of the receiving node."""
+    """A message for the process `number` in the incarnation `creation` of the receiving node.
+
+    The number 0 addresses the node's process groups (`meshrt.node.groups`).
+    """
 
     number: U64
     creation: U32

@@ -58,6 +58,7 @@ from meshrt.node.wire.messages import PidTriple, ProtocolError
 from meshrt.values import NONE, TYPES, Atom, Struct, Variant
 from meshrt.values import call_error as call_error  # Registers the type for decoding.
 from meshrt.values import entity_error as entity_error  # Registers the type for decoding.
+from meshrt.values import name_error as name_error  # Registers the type for decoding.
 from meshrt.values.adt import wire_name
 from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map
@@ -66,6 +67,7 @@ from meshrt.values.collections.range import Range
 from meshrt.values.collections.set import Set
 from meshrt.values.decimal import Decimal, decimal_of, is_decimal
 from meshrt.values.sql_strings import EMPTY, NULL, Blob, SqlString
+from meshrt.values.structs import typed_names as typed_names  # Registers the types for decoding.
 
 STRUCT, VARIANT, LIST, MAP, SET, QUEUE, RANGE, ATOM, PID, DECIMAL, SQL, INSTANT = range(-1, -13, -1)
 

@@ -17,5 +17,6 @@ timers          the timer heap
 carrier         the pooled Trio tasks that run processes
 trio_call       calls of Trio functions from a process
 greenlet_guard  a guard against greenlet switches near the C recursion limit
+commit_hook     the hook that delays an effect until an entity's turn is committed
 run_state       module-level state that is cleared for each run
 """

@@ -4,4 +4,5 @@ bootstrap_status  the result of `Node.start_from_env`
 continuity        the results of `Continuity`
 form_part         a field or a file of an HTML form
 http_response     the response of the HTTP client
+typed_names       `Name<T>` and `Group<T>`
 """

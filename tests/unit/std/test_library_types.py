@@ -35,9 +35,11 @@ from meshrt.values.call_error import Crashed
 from meshrt.values.collections.iter import Iter
 from meshrt.values.decimal import decimal_of
 from meshrt.values.entity_error import Panicked
+from meshrt.values.name_error import Taken
 from meshrt.values.structs.bootstrap_status import BootstrapStatus
 from meshrt.values.structs.form_part import FormPart
 from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
+from meshrt.values.structs.typed_names import Group, Name
 from meshrt.web.http.response import Response
 from meshrt.web.http.routes import Router
 from meshrt.web.websocket.options import Options
@@ -63,6 +65,9 @@ VALUES: dict[str, Any] = {
     "Ordering": LESS,
     "CallError": Crashed("a"),
     "EntityError": Panicked("a"),
+    "NameError": Taken,
+    "Name": Name("a", "Int"),
+    "Group": Group("a", "Int"),
     "Json": "{}",
     "Bytes": b"a",
     "DateTime": 1,

@@ -1,0 +1,64 @@
+"""The members of process groups on this node. `meshrt.node.groups` connects the nodes.
+
+A group exists while it has members. Nothing is replicated, as in Phoenix's PubSub.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, Protocol
+
+from meshrt.process.core.run_state import per_run
+
+if TYPE_CHECKING:
+    from meshrt.process.core.process import Process
+
+Key = tuple[str, str] | str
+"""The identity of a group: the text and the type of a `Group<T>`, or the name of a room."""
+
+
+class Member(Protocol):
+    """A receiver of a group's messages: a process, or a WebSocket room."""
+
+    def send(self, message: object, /) -> None:
+        """Accept a message without waiting."""
+
+
+MEMBERS: Final[dict[Key, dict[Member, None]]] = per_run({})
+"""The members of each group, in the order in which they joined."""
+
+_joined: Final[dict[Process, dict[Key, None]]] = per_run({})
+
+
+def join(key: Key, process: Process) -> None:
+    """Add a process to a group until it leaves or exits."""
+    if not process.alive:
+        return
+    if process not in _joined:
+        _joined[process] = {}
+        process.at_exit(_leave_all)
+    _joined[process][key] = None
+    MEMBERS.setdefault(key, {})[process] = None
+
+
+def leave(key: Key, process: Process) -> None:
+    """Remove a process from a group, if it is a member."""
+    if key in _joined.get(process, ()):
+        del _joined[process][key]
+        _remove(key, process)
+
+
+def _leave_all(process: Process) -> None:
+    for key in _joined.pop(process, ()):
+        _remove(key, process)
+
+
+def _remove(key: Key, process: Process) -> None:
+    del MEMBERS[key][process]
+    if not MEMBERS[key]:
+        del MEMBERS[key]
+
+
+def deliver(key: Key, message: object) -> None:
+    """Send a message to the members of a group on this node."""
+    for member in MEMBERS.get(key, ()):
+        member.send(message)

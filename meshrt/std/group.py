@@ -1,0 +1,128 @@
+"""`Group`: typed publish and subscribe among the processes of a cluster."""
+
+from __future__ import annotations
+
+import sys
+
+from meshrt.library import mesh
+from meshrt.process import groups
+from meshrt.process.core.commit_hook import defer_until_commit
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.sendable import sendable
+from meshrt.values import List, Panic
+from meshrt.values.structs.typed_names import Group, known_type
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Generator
+    from typing import Any
+
+    from meshrt.node.driver import Node
+    from meshrt.process import Pid
+
+
+def _node() -> Node | None:
+    """Return the started node. A program that is not a node does not import the cluster code."""
+    api = sys.modules.get("meshrt.node.api")
+    return api.program_node() if api is not None and api.self_name() else None
+
+
+def _local(function: str, pid: Pid) -> Process:
+    if not isinstance(pid, Process):
+        raise Panic(f"Group.{function}: {pid} is on another node; call this function on that node")
+    return pid
+
+
+@mesh("Group.of", "(String) -> Group<T> where T: Concrete")
+def of(text: str, type_: str | None = None) -> Group:
+    """Return the group with this text for messages of type `T`.
+
+    Groups with the same text and different types are unrelated. Annotate `T` if the compiler cannot
+    infer it.
+
+    Example: Group.publish(Group.of("prices"), 450) == ()
+    """
+    return Group(text, known_type(type_))
+
+
+@mesh("Group.join", "(Group<T>, Pid<T>) -> ()", process=True)
+def join(group: Group, pid: Pid) -> None:
+    """Add a process to a group, so that it receives the messages that are published from now on.
+
+    The process leaves when it exits. Joining again has no effect. Panics if the process is on
+    another node.
+
+    Example: (fn news :: Group<Int> -> Group.join(news, Process.self()) end)(Group.of("a")) == ()
+    """
+    groups.join((group.text, group.type), _local("join", pid))
+
+
+@mesh("Group.leave", "(Group<T>, Pid<T>) -> ()", process=True)
+def leave(group: Group, pid: Pid) -> None:
+    """Remove a process from a group, if it is a member. Panics if it is on another node.
+
+    Example: (fn news :: Group<Int> -> Group.leave(news, Process.self()) end)(Group.of("a")) == ()
+    """
+    groups.leave((group.text, group.type), _local("leave", pid))
+
+
+@mesh("Group.publish", "(Group<T>, T) -> ()", process=True, parks=True)
+def publish(group: Group, message: object) -> None:
+    """Send a message to the members of a group on all connected nodes.
+
+    Each member receives it at most once, and in the order of its publisher. Blocks while the send
+    buffer of a responsive node is full. In an entity's handler, the message is sent when the turn
+    is committed. Panics if a node is connected and the message cannot be serialized.
+
+    Example: Group.publish(Group.of("prices"), ("tea", 450)) == ()
+    """
+    key, node = (group.text, group.type), _node()
+    sendable(message)
+    defer = defer_until_commit.value
+    if defer is not None and defer(lambda: _publish_committed(key, message)):
+        # A panic discards the turn together with the deferred publication.
+        if node is not None:
+            node.groups.check(key, message)
+        return
+    if node is not None:
+        node.groups.forward(key, message)
+    groups.deliver(key, message)
+    if node is not None:
+        node.groups.pace()
+
+
+def _publish_committed(key: groups.Key, message: object) -> None:
+    node = _node()
+    if node is not None:
+        try:
+            node.groups.forward(key, message)
+        except Panic as panic:
+            # The first peer connected after the handler ran.
+            node.report(f"Group.publish: {panic}")
+    groups.deliver(key, message)
+    scheduler.wake()
+
+
+@mesh("Group.local", "(Group<T>) -> List<Pid<T>>", process=True, reads=True)
+def local(group: Group) -> List:
+    """Return the members of a group on this node, in the order in which they joined.
+
+    Example: Group.local(Group.of("prices")).all(fn pid -> send(pid, 450) == () end)
+    """
+    return List.adopt([*groups.MEMBERS.get((group.text, group.type), ())])
+
+
+@mesh("Group.members", "(Group<T>) -> List<Pid<T>>", suspends=True)
+def members(me: Process, group: Group) -> Generator[Any, Any, List]:
+    """Return the members of a group on all connected nodes, starting with those on this node.
+
+    Omits the members on a node that is silent for a second, or that does not reply in 10 seconds.
+
+    Example: Group.members(Group.of("prices")).all(fn pid -> send(pid, 450) == () end)
+    """
+    node = _node()
+    if node is None:
+        return local(group)
+    remote = yield from node.groups.members(me, (group.text, group.type))
+    return List.adopt([*local(group), *map(node.pid, remote)])

@@ -1,0 +1,80 @@
+"""`Name`: typed cluster-wide process names, which are stored in the registry of `Global`."""
+
+from __future__ import annotations
+
+from meshrt.library import mesh
+from meshrt.process.core.process import NULL_PID
+from meshrt.values import NONE, Err, Ok, Panic, Some, Variant
+from meshrt.values.name_error import Taken, Undecided
+from meshrt.values.structs.typed_names import Name, known_type
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Generator
+    from typing import Any
+
+    from meshrt.process import Pid, Process
+
+_REJECTED, _UNDECIDED = 1, 2
+
+
+def _global_name(name: Name) -> str:
+    return f"Name<{name.type}> {name.text}"
+
+
+@mesh("Name.of", "(String) -> Name<T> where T: Concrete")
+def of(text: str, type_: str | None = None) -> Name:
+    """Return the name with this text for a process that receives `T`, or for the service `T`.
+
+    Names with the same text and different types are unrelated. Annotate `T` if the compiler cannot
+    infer it.
+
+    Example: Name.whereis(Name.of("orders")).map(fn desk -> send(desk, 450) end) == None
+    """
+    return Name(text, known_type(type_))
+
+
+@mesh("Name.register", "(Name<T>, Pid<T>) -> Result<(), NameError>", suspends=True)
+def register(me: Process, name: Name, pid: Pid) -> Generator[Any, Any, Variant]:
+    """Register a name for a process on all connected nodes, until the process exits.
+
+    The error is `Taken` if the name is registered already or the process has exited, and
+    `Undecided` if a majority of the nodes did not reply. Panics if the text and the type together
+    exceed 4089 bytes.
+
+    Example: (fn desk :: Name<Bool> -> Name.register(desk, Process.self()) end)(Name.of("a"))
+    == Ok(())
+    """
+    from meshrt.node import api
+    from meshrt.node.state.name_table import is_global_name
+
+    if not is_global_name(_global_name(name)):
+        raise Panic("Name.register: the name is too long or is not valid Unicode")
+    code = yield from api.register(me, _global_name(name), pid)
+    return Err(Taken if code == _REJECTED else Undecided) if code else Ok(None)
+
+
+@mesh("Name.whereis", "(Name<T>) -> Option<Pid<T>>", process=True, reads=True)
+def whereis(name: Name) -> Variant:
+    """Return the process with this name, or `None`. The lookup does not use the network.
+
+    Example: Name.whereis(Name.of("unknown")).map(fn desk -> send(desk, 450) end) == None
+    """
+    from meshrt.node import api
+
+    pid = api.whereis(_global_name(name))
+    return NONE if pid is NULL_PID else Some(pid)
+
+
+@mesh("Name.unregister", "(Name<T>) -> Result<(), NameError>", suspends=True)
+def unregister(me: Process, name: Name) -> Generator[Any, Any, Variant]:
+    """Remove a name from all connected nodes, if it is registered.
+
+    The error is `Undecided` if the node of its process does not reply.
+
+    Example: (fn name :: Name<Int> -> Name.unregister(name) end)(Name.of("unknown")).is_ok()
+    """
+    from meshrt.node import api
+
+    code = yield from api.unregister(me, _global_name(name))
+    return Err(Undecided) if code == _UNDECIDED else Ok(None)

@@ -1,0 +1,55 @@
+"""`Name<T>` and `Group<T>`: a text together with the printed message type."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from meshrt.values.adt import Struct
+from meshrt.values.panic import Panic
+from meshrt.values.to_string import inspect
+
+_DERIVES = frozenset({"Eq", "Hash", "Display", "Debug"})
+
+
+def known_type(printed: str | None) -> str:
+    """Return the printed type that the compiler supplies. Panics if the caller had none."""
+    if printed is None:
+        raise Panic("the type of a name or group is unknown; create it in a non-generic function")
+    return printed
+
+
+def fill_type(template: str, *arguments: str | None) -> str:
+    """Return a printed type, with `{0}`, `{1}`, … replaced by the printed type parameters."""
+    return template.format(*map(known_type, arguments))
+
+
+def _show(value: Any) -> str:
+    return f"{value.mesh_name}<{value.type}>({inspect(value.text)})"
+
+
+class Name(Struct):
+    """A cluster-wide name for a process that receives messages of the printed `type`."""
+
+    __slots__ = ("text", "type")
+
+    mesh_type = mesh_name = "Name"
+    mesh_derives = _DERIVES
+    mesh_display = mesh_inspect = _show
+
+    def __init__(self, text: str, type_: str) -> None:
+        self.text = text
+        self.type = type_
+
+
+class Group(Struct):
+    """A group of processes that receive messages of the printed `type`."""
+
+    __slots__ = ("text", "type")
+
+    mesh_type = mesh_name = "Group"
+    mesh_derives = _DERIVES
+    mesh_display = mesh_inspect = _show
+
+    def __init__(self, text: str, type_: str) -> None:
+        self.text = text
+        self.type = type_
