@@ -270,14 +270,6 @@ def is_responsive(name: str) -> bool:
     return session is not None and node.responsiveness.is_responsive(session.connection)
 
 
-def limit_backlog(name: str) -> None:
-    """Bound the memory that is queued for the node `name`. See `responsiveness`."""
-    node = program_node()
-    session = node.cluster.sessions.find(name)
-    if session is not None:
-        node.responsiveness.limit_backlog(session.connection)
-
-
 def _now() -> float:
     return trio.current_time()
 

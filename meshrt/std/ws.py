@@ -12,10 +12,9 @@ from meshrt.web.websocket.connection_ids import send as say
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
+    from collections.abc import Callable
     from typing import Any
 
-    from meshrt.process import Process
     from meshrt.values import List, Variant
     from meshrt.web.websocket.options import Options
 
@@ -220,8 +219,8 @@ def close(conn: int) -> int:
     return 0
 
 
-@mesh("Ws.join", "(Int, String) -> Int", suspends=True)
-def join(me: Process, conn: int, room: str) -> Generator[Any, Any, int]:
+@mesh("Ws.join", "(Int, String) -> Int", process=True)
+def join(conn: int, room: str) -> int:
     """Add a connection to a room, so that it receives the room's broadcasts from all nodes.
 
     Returns 0, or -1 if the connection is closed.
@@ -230,7 +229,7 @@ def join(me: Process, conn: int, room: str) -> Generator[Any, Any, int]:
     """
     from meshrt.web.websocket.rooms import join
 
-    return (yield from join(me, conn, room))
+    return join(conn, room)
 
 
 @mesh("Ws.leave", "(Int, String) -> Int", process=True)
@@ -248,8 +247,8 @@ def leave(conn: int, room: str) -> int:
 def broadcast(room: str, text: str) -> int:
     """Send a text message to every connection in a room, on all connected nodes.
 
-    Returns the number of local connections that did not get it. Blocks while a connection's send
-    buffer is full, and closes that connection after 10 seconds.
+    Returns the number of local connections that did not get it. Blocks while the send buffers of
+    all members are full. A member that falls too far behind the others is disconnected.
 
     Example: Ws.broadcast("an empty room", "hello") == 0
     """

@@ -1,250 +1,190 @@
-"""Rooms: groups of WebSocket connections that receive the same broadcasts.
+"""Rooms: process groups whose members are WebSocket connections.
 
-A room exists while it has members. Each node tracks its own members and runs a listener process for
-broadcasts from other nodes. The listener is in the global registry under a name that includes the
-node's name. For backpressure, a busy sender periodically waits until each listener acknowledges
-that its members have caught up. It does not wait for a hung node, whose messages stay queued.
+On each node, a `Room` is the only member of its group. A sender is paced by the fastest client in
+the cluster, and a client that falls too far behind is dropped, so a slow client cannot delay the
+others.
 """
 
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Generator
-from itertools import count
+from collections import deque
+from collections.abc import Callable, Generator, Iterator
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, cast
 
-from meshrt.process.core.pid import Pid
-from meshrt.process.core.process import Process
-from meshrt.process.core.reason import SHUTDOWN
 from meshrt.process.core.run_state import per_run
-from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
-from meshrt.web.websocket.backpressure import (
-    Backlog,
-    catching_up,
-    checkpoint,
-    let_others_run,
-    wait_for_all,
-)
+from meshrt.process.core.suspending import Suspending
+from meshrt.process.groups import MEMBERS
+from meshrt.process.scheduling.parking import parkable
+from meshrt.web.websocket import backpressure
 from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK, PEERS
 
 if TYPE_CHECKING:
-    from meshrt.process.core.timers import Timer
-    from meshrt.web.websocket.backpressure import Peer
+    from meshrt.node.groups import Groups
+    from meshrt.process.core.process import Process
 
 # Each member gets its own copy of a message. After this many bytes, other processes may run.
 _COPIED_AT_ONCE: Final = 4 << 20
 
-# The interval in seconds at which a waiting sender checks that the other nodes are responsive.
-_CHECK_INTERVAL: Final = 0.25
+# The longest interval in seconds at which a waiting sender checks the backlog of a room.
+_CHECK_INTERVAL: Final = 0.05
+
+# Above this many bytes from other nodes, a room stops waiting for its clients.
+_MAX_INBOX: Final = 256 << 20
+
+# The maximum number of rooms in `_unpaced`, which also counts rooms without local members.
+_MAX_COUNTED: Final = 4096
+
+_rooms_of: Final[dict[int, dict[str, None]]] = per_run({})
+# The number of characters that were broadcast to each room since its backlog was last checked.
+_unpaced: Final[dict[str, int]] = per_run({})
 
 
-class _PendingAck:
-    """A pending request for another node to acknowledge that its room members have caught up."""
+class Room:
+    """The connections of this node that are in one room.
 
-    behind = 0
-
-    def __init__(self, node: str) -> None:
-        self.node = node
-        self.backlog = Backlog()
-        self.backlog.since = monotonic()
-
-    def give_up(self) -> None:
-        """Stop waiting for a node that is slow or disconnected."""
-        self.backlog.clear()
-
-
-class _Relay:
-    """The state of forwarding between this node and the others.
-
-    Attributes:
-        listener: The process that receives broadcasts from other nodes.
-        known_as: The name of this node when the listener was started.
-        sent: The number of characters sent to other nodes since the last backpressure request.
-        waiting: The processes that wait until the listener is registered, or None once it is.
+    A relay process copies the broadcasts of other nodes. It waits for the fastest
+    client, because a node that was stalled receives many broadcasts at once.
     """
 
     def __init__(self) -> None:
-        self.clear()
+        self.numbers: dict[int, None] = {}
+        self._inbox: deque[str | bytes] = deque()
+        self._inbox_size = 0
+        self._relay: Process | None = None
 
-    def clear(self) -> None:
-        """Return to the state of a program that is not a node."""
-        self.listener: Process | None = None
-        self.known_as = ""
-        self.sent = 0
-        self.waiting: list[Process] | None = None
+    def send(self, message: object) -> None:
+        """Accept a broadcast from another node."""
+        if not isinstance(message, str | bytes):
+            return
+        self._inbox.append(message)
+        self._inbox_size += sys.getsizeof(message)
+        if self._relay is None or not self._relay.alive:
+            self._relay = spawn(self._run_relay)
+
+    def _run_relay(self, me: Process) -> Generator[Any, Any, None]:
+        def is_ready(allowed: int) -> bool:
+            behind = (self.backlog() or 0) - self._inbox_size
+            return behind <= allowed or self._inbox_size > _MAX_INBOX
+
+        while self._inbox:
+            message = self._inbox.popleft()
+            self._inbox_size -= sys.getsizeof(message)
+            self.copy(message, 0, backpressure.checkpoint)
+            # Senders normally wait before this limit, and they know the clients of all nodes.
+            if not is_ready(backpressure.UNSENT // 2):
+                for ms in _intervals():
+                    yield from me.sleep(ms)
+                    if is_ready(0):
+                        break
+        self._relay = None
+
+    def backlog(self, but: int = 0) -> int | None:
+        """Return the bytes that are buffered for the fastest client except `but`, if any."""
+        least = min((PEERS[n].behind for n in self.numbers if n != but), default=None)
+        return None if least is None else least + self._inbox_size
+
+    def copy(self, message: str | bytes, but: int, pause: Callable[[], None]) -> int:
+        """Send a message to each client except `but`. Return the number that did not get it."""
+        failed = copied = 0
+        for peer in [PEERS[number] for number in self.numbers if number != but]:
+            if copied > _COPIED_AT_ONCE:
+                copied = 0
+                pause()
+            if peer.unsent:
+                backpressure.drop_if_lagging(peer, HIGH_WATER_MARK)
+            failed += not peer.send_message(message)
+            copied += len(message)
+        return failed
 
 
-_relay: Final = per_run(_Relay())
-_rooms: Final[dict[str, dict[int, None]]] = per_run({})
-_rooms_of: Final[dict[int, set[str]]] = per_run({})
+def _intervals() -> Iterator[int]:
+    """Yield growing intervals in milliseconds between checks of a backlog, for `PEER_TIMEOUT`."""
+    end, ms = monotonic() + backpressure.PEER_TIMEOUT, 1
+    while monotonic() < end:
+        yield ms
+        ms = min(2 * ms, round(_CHECK_INTERVAL * 1000))
 
-# The backpressure requests that other nodes have not acknowledged yet.
-_pending_acks: Final[dict[int, _PendingAck]] = per_run({})
-_numbers: Final = count()
+
+def _room(name: str) -> Room:
+    """Return the room with this name. It is new and empty if it has no members on this node."""
+    return cast(Room, next(iter(MEMBERS[name]))) if name in MEMBERS else Room()
 
 
-def join(me: Process, number: int, room: str) -> Generator[Any, Any, int]:
+def _peers() -> Groups | None:
+    api = sys.modules.get("meshrt.node.api")
+    return api.program_node().groups if api is not None and api.self_name() else None
+
+
+def join(number: int, name: str) -> int:
     """Add a connection to a room. Return 0, or -1 if the connection does not exist.
 
     After this returns, the connection receives the room's broadcasts from every node.
     """
     if number not in PEERS:
         return -1
-    _rooms.setdefault(room, {})[number] = None
-    _rooms_of.setdefault(number, set()).add(room)
-    _listen()
-    if _relay.waiting is not None:
-        _relay.waiting.append(me)
-        me.awaiting = _relay.waiting
-        yield
+    room = _room(name)
+    room.numbers[number] = None
+    MEMBERS[name] = {room: None}
+    _rooms_of.setdefault(number, {})[name] = None
     return 0
 
 
-def leave(number: int, room: str) -> int:
+def leave(number: int, name: str) -> int:
     """Remove a connection from a room. Return 0, or -1 if the connection does not exist."""
     if number not in PEERS:
         return -1
-    if room in _rooms_of.get(number, ()):
-        _rooms_of[number].discard(room)
-        _take_out(number, room)
+    if name in _rooms_of.get(number, ()):
+        del _rooms_of[number][name]
+        _take_out(number, name)
     return 0
 
 
 def leave_all(number: int) -> None:
     """Remove a closed connection from all of its rooms."""
-    for room in _rooms_of.pop(number, ()):
-        _take_out(number, room)
+    for name in _rooms_of.pop(number, ()):
+        _take_out(number, name)
 
 
-def _take_out(number: int, room: str) -> None:
-    members = _rooms[room]
-    del members[number]
-    if not members:
-        del _rooms[room]
+def _take_out(number: int, name: str) -> None:
+    numbers = _room(name).numbers
+    del numbers[number]
+    if not numbers:
+        del MEMBERS[name]
 
 
-def broadcast(room: str, message: str | bytes, *, but: int = 0) -> int:
+def broadcast(name: str, message: str | bytes, *, but: int = 0) -> int:
     """Send a text or binary message to the members of a room on all nodes, except to `but`.
 
     Returns the number of this node's members that did not get it.
     """
-    _listen()
-    if _relay.known_as:
-        api = sys.modules["meshrt.node.api"]
-        for node in api.nodes():
-            api.post(_name_at(node), (room, message))
-        _relay.sent += len(message)
-        if _relay.sent > HIGH_WATER_MARK:
-            _relay.sent = 0
-            _wait_for_others(room)
-    return _broadcast_here(room, message, but, let_others_run)
-
-
-def _wait_for_others(room: str) -> None:
-    """Wait until the members of `room` on all responsive nodes have caught up."""
-    asked = {}
-    hung = []
-    api = sys.modules["meshrt.node.api"]
-    for node in api.nodes():
-        number = next(_numbers)
-        if not api.is_responsive(node):
-            hung.append(node)
-        # A node without a listener has no rooms and would never reply.
-        elif api.post(_name_at(node), (room, _relay.listener, number)):
-            asked[number] = _pending_acks[number] = _PendingAck(node)
-
-    timer: Timer
-
-    def check(_timer: Timer) -> None:
-        nonlocal timer
-        timer = scheduler.timers.start(monotonic() + _CHECK_INTERVAL, check)
-        for ack in asked.values():
-            if ack.backlog.since and not api.is_responsive(ack.node):
-                ack.give_up()
-
-    timer = scheduler.timers.start(monotonic() + _CHECK_INTERVAL, check)
-    try:
-        wait_for_all([*asked.values()])
-    finally:
-        scheduler.timers.cancel(timer)
-        for number in asked:
-            del _pending_acks[number]
-    for node in hung:
-        api.limit_backlog(node)
-
-
-def _answer(me: Process, room: str, asking: Pid, number: int) -> Generator[Any, Any, None]:
-    """Reply once the room has caught up. Runs in its own process, so other rooms do not wait."""
-    yield from catching_up(me, _behind(room))
-    asking.send(number)
-
-
-def _behind(room: str, but: int = 0) -> list[Peer]:
-    return [peer for peer in _members(room, but) if peer.unsent and peer.behind > HIGH_WATER_MARK]
-
-
-def _broadcast_here(room: str, message: str | bytes, but: int, pause: Callable[[], None]) -> int:
-    behind = _behind(room, but)
-    if behind:
-        wait_for_all(behind)
-    failed = copied = 0
-    for peer in _members(room, but):
-        if copied > _COPIED_AT_ONCE:
-            copied = 0
-            pause()
-        failed += not peer.send_message(message)
-        copied += len(message)
+    peers = _peers()
+    if peers is not None:
+        peers.forward(name, message)
+    failed = _room(name).copy(message, but, backpressure.let_others_run)
+    if len(_unpaced) > _MAX_COUNTED:
+        _unpaced.clear()
+    unpaced = _unpaced[name] = _unpaced.get(name, 0) + len(message)
+    if peers is not None:
+        peers.pace()
+    if unpaced > HIGH_WATER_MARK and parkable() is not None:
+        _pace(name, but)
+        _unpaced.pop(name, None)
     return failed
 
 
-def _members(room: str, but: int) -> list[Peer]:
-    return [PEERS[number] for number in _rooms.get(room, ()) if number != but]
-
-
-def _name_at(node: str) -> str:
-    return f"Ws.rooms {node}"
-
-
-def _listen() -> None:
-    """Start, restart or stop the listener to match the current name of this node."""
-    api = sys.modules.get("meshrt.node.api")
-    name = "" if api is None else api.self_name()
-    if name == _relay.known_as and (
-        not name or (_relay.listener is not None and _relay.listener.alive)
-    ):
-        return
-    if _relay.listener is not None and _relay.listener.alive:
-        _relay.listener.interrupt(SHUTDOWN)
-    _resume_waiters()
-    _relay.known_as = name
-    _relay.listener = None
-    if name:
-        _relay.waiting = []
-        _relay.listener = spawn(_run_listener, name)
-
-
-def _resume_waiters() -> None:
-    """Resume the processes that wait for the listener to be registered."""
-    waiting, _relay.waiting = _relay.waiting, None
-    for process in waiting or ():
-        process.answer(waiting, None)
-
-
-def _run_listener(me: Process, node: str) -> Generator[Any, Any, None]:
-    """Register the listener of this node, and handle the messages of other nodes."""
-    register = sys.modules["meshrt.node.api"].register
-    undecided = 2
-    code = yield from register(me, _name_at(node), me)
-    _resume_waiters()
-    while code == undecided:
-        code = yield from register(me, _name_at(node), me)
-    while True:
-        match (yield from me.receive()):
-            case (str(room), str() | bytes() as message):
-                _broadcast_here(room, message, 0, checkpoint)
-            case (str(room), Pid() as asking, int(number)):
-                spawn(_answer, room, asking, number)
-            case int(number) if number in _pending_acks:
-                _pending_acks[number].backlog.clear()
+@Suspending
+def _pace(me: Process, name: str, but: int) -> Generator[Any, Any, None]:
+    """If all clients of a room are behind, wait until one catches up, or for `PEER_TIMEOUT`."""
+    allowed = HIGH_WATER_MARK
+    for ms in _intervals():
+        # The first sleep lets the sockets of slower clients be written.
+        yield from me.sleep(ms)
+        peers = _peers()
+        remote = [] if peers is None else (yield from peers.backlogs(me, name))
+        own = _room(name).backlog(but)
+        if min(remote if own is None else [own, *remote], default=0) <= allowed:
+            return
+        allowed = 0

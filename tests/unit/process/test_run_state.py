@@ -62,7 +62,7 @@ def main(me):
     message_trace.keep(store)
     log.append((yield from get(me, store)))
     log.append((yield from api.start(me, "untidy@127.0.0.1:0", "a cookie that is long enough")))
-    log.append((yield from rooms.join(me, connection_ids.enter(object()), "lobby")))
+    log.append(rooms.join(connection_ids.enter(object()), "lobby"))
 """
 
 
