@@ -263,13 +263,6 @@ def is_congested(name: str) -> bool:
     return session is not None and session.connection.full
 
 
-def is_responsive(name: str) -> bool:
-    """Return whether the node `name` is connected and answers pings. See `responsiveness`."""
-    node = program_node()
-    session = node.cluster.sessions.find(name)
-    return session is not None and node.responsiveness.is_responsive(session.connection)
-
-
 def _now() -> float:
     return trio.current_time()
 

@@ -9,7 +9,9 @@ import pytest
 from meshrt.node import responsiveness
 from meshrt.node.driver import Node
 from meshrt.node.receiving import receive
+from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.messages import CallReply, PidTriple, Request, Send, SendMany
+from meshrt.node.wire.terms import TermCodec
 from meshrt.process import groups
 from meshrt.process.core.commit_hook import defer_until_commit
 from meshrt.process.core.process import Process
@@ -54,7 +56,8 @@ def test_remote_process_cannot_join() -> None:
 def test_publication_in_a_turn_waits_for_the_commit(monkeypatch: pytest.MonkeyPatch) -> None:
     def test(me: Process, node: Node, hung: Line, healthy: Line) -> Steps:
         effects: list[Any] = []
-        monkeypatch.setattr(node.groups, "check", lambda key, message: None)
+        codec = MessageCodec(TermCodec(lambda value: None, node.pid))
+        monkeypatch.setattr(Node, "codec", codec)
         defer_until_commit.value = lambda effect: effects.append(effect) is None
         group.join(NEWS, me)
         group.publish(NEWS, 5)
@@ -62,6 +65,8 @@ def test_publication_in_a_turn_waits_for_the_commit(monkeypatch: pytest.MonkeyPa
         effects.pop()()
         assert healthy.messages() == hung.messages() == [(KEY, 5)]
         assert (yield from me.receive()) == 5
+        with pytest.raises(Panic, match="cannot send a function"):
+            group.publish(NEWS, print)
 
     with_peers(test)
 

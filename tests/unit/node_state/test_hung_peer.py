@@ -167,10 +167,10 @@ def test_peer_is_responsive_again_once_it_sends_anything(monkeypatch: pytest.Mon
     monkeypatch.setattr(responsiveness, "PING_TIMEOUT", 0)
 
     def test(me: Process, node: Node, hung: Line, healthy: Line) -> Steps:
-        assert [api.is_responsive(hung.peer.name) for _ in range(2)] == [True, False]
+        is_responsive = node.responsiveness.is_responsive
+        assert [is_responsive(hung) for _ in range(2)] == [True, False]
         hung.last_received = node.now
-        assert api.is_responsive(hung.peer.name)
-        assert not api.is_responsive("unknown@h:1")
+        assert is_responsive(hung)
         yield from ()
 
     with_peers(test)
