@@ -62,7 +62,7 @@ def show_replies(
     try:
         cookie = cookie_source(options)
     except NoCookie as error:
-        return _failure(command, str(error))
+        return failure(command, str(error))
     timeout = max(options.timeout_ms, 1) / 1000
     first = True
     if every is not None:
@@ -74,13 +74,13 @@ def show_replies(
             text = ask(cookie(), timeout)
         except AdminRequestError as error:
             if every is None or first:
-                return _failure(command, str(error))
+                return failure(command, str(error))
             text = f"error: {printable(str(error))}\n"
             if options.json:
                 text = json_text({"error": str(error), "target": options.target})
         if every is not None and not options.json and sys.stdout.isatty():
             text = CLEAR_SCREEN + text
-        if not _written(text) or every is None:
+        if not written(text) or every is None:
             return 0
         first = False
         time.sleep(every)
@@ -100,12 +100,13 @@ def _redacted(value: object) -> object:
     return hide_passwords(value) if isinstance(value, str) else value
 
 
-def _failure(command: str, text: str) -> int:
+def failure(command: str, text: str) -> int:
+    """Print an error message, and return the exit status."""
     sys.stderr.write(f"meshc {command}: {printable(text)}\n")
     return 1
 
 
-def _written(text: str) -> bool:
+def written(text: str) -> bool:
     """Print `text`, and return False if the reader has closed the pipe."""
     try:
         sys.stdout.write(text)

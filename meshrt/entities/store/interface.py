@@ -20,6 +20,9 @@ Key = str | int | None
 Address = tuple[str, bytes]
 """The stored name of an entity type, and a key as `encode_key` returns it."""
 
+REWRITE = "(upgrade)"
+"""The handler name of a message that makes the owner store an upgraded state."""
+
 
 class StoreError(Exception):
     """A failed operation, which may still take effect. The text is a message for the user."""

@@ -11,7 +11,7 @@ from typing import Final
 
 import trio
 
-from meshrt.entities.store.interface import StoreFailure
+from meshrt.entities.store.interface import StoreError, StoreFailure
 from meshrt.entities.store.postgres import PostgresStore
 from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
 from meshrt.entities.store.sqlite_database import MEMORY
@@ -38,20 +38,31 @@ def memory_store() -> SqlStore:
     return SqliteStore(MEMORY)
 
 
-def read_only_store(setting: str | None) -> SqlStore:
-    """Return a store that reads in this OS process and creates nothing.
+async def existing_store(setting: str | None, *, read_only: bool) -> SqlStore:
+    """Open a store in this OS process, without creating it. Raises `StoreError`.
 
-    `setting` has the format of `MESH_STORE`, or is None for the default. Raises `StoreFailure`.
+    `setting` has the format of `MESH_STORE`, or is None for the default.
     """
+    if not read_only:
+        # Opening another database for writing would change its journal mode.
+        await (await existing_store(setting, read_only=True)).aclose()
     if setting is not None and setting.startswith(_POSTGRES):
-        return PostgresStore(setting, read_only=True)
-    path = _sqlite_path(setting)
-    if not os.path.exists(path):
-        raise StoreFailure(
-            f"there is no store at {path}. Run the command in the program's working directory, "
-            f"or set {STORE}"
-        )
-    return SqliteStore(path, read_only=True)
+        store: SqlStore = PostgresStore(setting, read_only=read_only)
+    else:
+        path = os.path.abspath(_sqlite_path(setting))
+        store = SqliteStore(path, read_only=read_only)
+        if not os.path.exists(path):
+            raise StoreFailure(
+                f"there is no store at {path}. Run the command in the program's working "
+                f"directory, or set {STORE}"
+            )
+    store.may_create = False
+    try:
+        await store.open()
+    except StoreError:
+        await store.aclose()
+        raise
+    return store
 
 
 class _LocalStore(SqliteProcessStore):
@@ -63,7 +74,7 @@ class _LocalStore(SqliteProcessStore):
         self._seed = seed
 
     async def open(self) -> str:
-        if not self._identifier:
+        if self.may_create:
             _sqlite_path(self._setting)
             if self._setting is None and self._seed:
                 await _check_seed(self._seed)

@@ -86,7 +86,8 @@ class PostgresStore(SqlStore):
     """A store in the PostgreSQL database at `url`, in the first schema of the search path."""
 
     def __init__(self, url: str, *, read_only: bool = False) -> None:
-        super().__init__("the PostgreSQL store", read_only)
+        super().__init__("the PostgreSQL store")
+        self._read_only = read_only
         self._url = url
         self._connection: Connection | None = None
 

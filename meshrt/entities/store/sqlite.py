@@ -74,7 +74,7 @@ class SqliteStore(SqlStore):
 
     def __init__(self, path: str, *, read_only: bool = False) -> None:
         self.path = path if path == MEMORY else os.path.abspath(path)
-        super().__init__(f"the store {self.path}", read_only)
+        super().__init__(f"the store {self.path}")
         self._database = Database(self.path, read_only)
 
     async def _exchange(self, writes: bool, steps: Sequence[Step]) -> Reply:
@@ -103,7 +103,7 @@ class SqliteStore(SqlStore):
         return (await self._run(False, (sql, [parameters])))[0]
 
     async def open(self) -> str:
-        if self.path != MEMORY and not (self._identifier or self._read_only):
+        if self.path != MEMORY and self.may_create:
             try:
                 self._create_file()
             except OSError as error:

@@ -136,15 +136,16 @@ class _ClaimRow(NamedTuple):
 
 
 class SqlStore(Store, ABC):
-    """The base class of the stores. A read-only store creates nothing.
+    """The base class of the stores.
 
     Attributes:
         name: The store's name in messages, such as "the store /srv/store.db". It has no password.
+        may_create: Whether `open` creates a missing store. It is false once a store has been open.
     """
 
-    def __init__(self, name: str, read_only: bool) -> None:
+    def __init__(self, name: str) -> None:
         self.name = name
-        self._read_only = read_only
+        self.may_create = True
         self._identifier = ""
         self._verified = False
 
@@ -169,7 +170,7 @@ class SqlStore(Store, ABC):
 
     async def open(self) -> str:
         if not await self._has_tables():
-            if self._identifier or self._read_only:
+            if not self.may_create:
                 raise StoreFailure(f"{self.name} has no entity tables. Check MESH_STORE")
             try:
                 await self._create_tables()
@@ -193,7 +194,7 @@ class SqlStore(Store, ABC):
                 f"{self.name} was replaced by another store while the program ran. Put the "
                 "original back, or restart all nodes to use the new one"
             )
-        self._identifier, self._verified = identifier, True
+        self._identifier, self._verified, self.may_create = identifier, True, False
         return identifier
 
     async def _verify(self) -> None:
@@ -202,7 +203,7 @@ class SqlStore(Store, ABC):
             await self.open()
 
     async def select(self, sql: str, *parameters: Any) -> list[Row]:
-        """Run a query with parameters `$1`, `$2`, …, and return its rows. Raises `StoreError`."""
+        """Return the rows of a statement with parameters `$1`, `$2`, …. Raises `StoreError`."""
         await self._verify()
         return await self._query(sql, *parameters)
 

@@ -120,8 +120,6 @@ def test_commits_are_synchronous_although_the_server_is_not(
 
 
 def test_store_reconnects_and_checks_its_identity(admin: Any, connect: Any) -> None:
-    with pytest.raises(StoreFailure, match="has no entity tables"):
-        trio.run(connect(read_only=True).open)
     store = connect()
     trio.run(store.join, MEMBER)
 

@@ -24,7 +24,7 @@ from meshrt.entities.store.interface import (
     StoreFailure,
     StoreUnavailable,
 )
-from meshrt.entities.store.opening import configured_store, read_only_store
+from meshrt.entities.store.opening import configured_store
 from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
 from meshrt.entities.store.sqlite_database import frame
 from meshrt.entities.store.tables import SqlStore
@@ -136,14 +136,6 @@ def test_store_shares_a_file_with_application_tables() -> None:
     edit("CREATE TABLE messages (text); CREATE TABLE states (text); PRAGMA user_version = 9")
     with joined(store := SqliteStore("store.db")):
         assert written(store) == [1]
-
-
-def test_reader_creates_nothing() -> None:
-    with pytest.raises(StoreFailure, match="there is no store at"):
-        read_only_store(None)
-    Path("empty.db").touch()
-    assert "has no entity tables" in failure(read_only_store("sqlite:empty.db"))
-    assert os.listdir() == ["empty.db"] and os.path.getsize("empty.db") == 0
 
 
 def test_store_from_a_newer_version_is_rejected_and_unchanged(stored: Path) -> None:

@@ -1,0 +1,143 @@
+"""The store's queries for `meshc entities`. They do not join the cluster.
+
+Every function raises `StoreError`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+import trio
+
+from meshrt.entities.store.interface import REWRITE, Address, StoreUnavailable
+from meshrt.entities.store.tables import MESSAGE_COLUMNS, SqlStore
+
+# The number of rows that an upgrade queues at a time, and the seconds between checks of the queue.
+_BATCH: Final = 500
+_POLL_INTERVAL: Final = 0.05
+
+
+class StateCount(NamedTuple):
+    """The number of stored entities of one type that have one state type."""
+
+    type: str
+    state_type: str
+    entities: int
+
+
+class Summary(NamedTuple):
+    """A stored entity without its state. `size` is the size of the state in bytes."""
+
+    key: bytes
+    state_type: str
+    size: int
+
+
+class Pending(NamedTuple):
+    """A stored message. The fields are those of `Message`, and the error of the last attempt."""
+
+    type: str
+    key: bytes
+    due: int
+    timer: bytes | None
+    handler: str
+    arguments: bytes
+    attempts: int
+    error: str
+
+
+_PENDING: Final = f"SELECT {', '.join(Pending._fields)} FROM _mesh_store_messages"
+
+
+async def count_states(store: SqlStore) -> list[StateCount]:
+    """Return the numbers of stored entities, sorted. This reads the whole table."""
+    sql = """
+        SELECT type, state_type, count(*) FROM _mesh_store_states WHERE state IS NOT NULL
+        GROUP BY type, state_type"""
+    return sorted(store.records(StateCount, await store.select(sql)))
+
+
+async def list_states(
+    store: SqlStore, type: str, after: bytes | None, limit: int, state_type: str = ""
+) -> list[Summary]:
+    """Return the first `limit` entities with a key above `after`, optionally of one state type."""
+    sql = f"""
+        SELECT key, state_type, length(state) FROM _mesh_store_states
+        WHERE type = $1 AND key {">=" if after is None else ">"} $2 AND state IS NOT NULL
+        AND $3 IN ('', state_type) ORDER BY key LIMIT $4"""
+    return store.records(Summary, await store.select(sql, type, after or b"", state_type, limit))
+
+
+async def messages_for(store: SqlStore, entity: Address, limit: int) -> list[Pending]:
+    """Return the first `limit` casts and timers of an entity, by due time."""
+    sql = f"{_PENDING} WHERE type = $1 AND key = $2 ORDER BY due, id LIMIT $3"
+    return store.records(Pending, await store.select(sql, *entity, limit))
+
+
+async def failed_messages(store: SqlStore, limit: int) -> list[Pending]:
+    """Return the oldest `limit` messages whose delivery has failed."""
+    sql = f"{_PENDING} WHERE attempts > 0 ORDER BY id LIMIT $1"
+    return store.records(Pending, await store.select(sql, limit))
+
+
+async def upgrade_states(
+    store: SqlStore, type: str, state_type: str, timeout: float
+) -> tuple[int, list[Pending]]:
+    """Make the owners rewrite the entities that have `state_type`, if it is an old type.
+
+    The requests are stored messages, so they also reach a program that is not a node. The work
+    stops when an owner leaves a row unchanged, which means that `state_type` is its current type.
+
+    Returns the number of upgraded entities and the failed requests. Raises `StoreUnavailable` if
+    the owners handle no request for `timeout` seconds.
+    """
+    upgraded, failures = 0, []
+    after: bytes | None = None
+    limit = 1
+    while batch := await list_states(store, type, after, limit, state_type):
+        keys = [row.key for row in batch]
+        failed = await _rewrite(store, type, state_type, keys, timeout)
+        left = {row.key for row in await list_states(store, type, after, limit, state_type)}
+        unchanged = left.intersection(keys)
+        upgraded += len(keys) - len(unchanged)
+        failures += failed
+        if unchanged.difference(each.key for each in failed):
+            break
+        after, limit = keys[-1], _BATCH
+    return upgraded, failures
+
+
+async def _rewrite(
+    store: SqlStore, type: str, state_type: str, keys: Sequence[bytes], timeout: float
+) -> list[Pending]:
+    """Queue a request for each row in the range of `keys`, and return those that fail."""
+    ours = "WHERE type = $1 AND handler = $2 AND key BETWEEN $3 AND $4"
+    parameters = type, REWRITE, keys[0], keys[-1]
+    try:
+        await store.select(
+            f"""INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS})
+            SELECT type, key, shard, 0, NULL, $2, '', $6, 0 FROM _mesh_store_states
+            WHERE type = $1 AND key BETWEEN $3 AND $4 AND state_type = $5 AND state IS NOT NULL""",
+            *parameters,
+            state_type,
+            b"\x90",  # The empty tuple of arguments.
+        )
+        waiting, due = -1, 0.0
+        while True:
+            pending = store.records(Pending, await store.select(f"{_PENDING} {ours}", *parameters))
+            before, waiting = waiting, sum(each.attempts == 0 for each in pending)
+            if not waiting:
+                return sorted(pending, key=lambda each: each.key)
+            if waiting != before:
+                due = trio.current_time() + timeout
+            elif trio.current_time() > due:
+                raise StoreUnavailable(
+                    f"no program handled a request for {type} within {timeout:g} s. Start the "
+                    "program, and run the command again"
+                )
+            await trio.sleep(_POLL_INTERVAL)
+    finally:
+        with trio.move_on_after(timeout) as scope:
+            scope.shield = True
+            await store.select(f"DELETE FROM _mesh_store_messages {ours}", *parameters)
