@@ -26,21 +26,32 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Col
 def mesh() -> Iterator[Any]:
     """Run the Mesh runtime for one test, and provide the `meshrt.python` module.
 
-    For example, the test can call `mesh.Inbox()` and `mesh.send(pid, 1)`.
+    For example, the test can call `mesh.Inbox()` and `mesh.send(pid, 1)`. Entities start with an
+    empty store in memory.
     """
     import meshrt.python
+    from meshrt.process.core.entity_hooks import entity_hooks
 
-    with meshrt.python.running():
-        yield meshrt.python
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(entity_hooks, "is_testing", True)
+        with meshrt.python.running():
+            yield meshrt.python
 
 
 @pytest.fixture
-def mesh_cluster(mesh: Any) -> Iterator[Cluster]:
-    """Provide a `Cluster` for one test. The pytest process becomes one of its nodes."""
-    from meshc.pytest_plugin.cluster import Cluster
+def mesh_cluster(mesh: Any, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
+    """Provide a `Cluster` for one test. The pytest process becomes one of its nodes.
 
-    cluster = Cluster()
-    try:
-        yield cluster
-    finally:
-        cluster.stop()
+    The nodes share an empty temporary store for their entities.
+    """
+    from meshc.pytest_plugin.cluster import Cluster
+    from meshrt.process.core.entity_hooks import entity_hooks
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(entity_hooks, "is_testing", False)
+        patch.setenv("MESH_STORE", f"sqlite:{tmp_path_factory.mktemp('mesh-store') / 'store.db'}")
+        cluster = Cluster()
+        try:
+            yield cluster
+        finally:
+            cluster.stop()

@@ -47,6 +47,7 @@ from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.messages import Call, CallReply, Message, PidTriple, Request, Spawn
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.process.behaviours.stopping import shut_down
+from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import PROCESSES, Process, local
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Atom
@@ -73,6 +74,7 @@ class Node:
 
     def __init__(self, nursery: trio.Nursery) -> None:
         self.nursery = nursery
+        entity_hooks.node.value = self
         self.report = Reporter()
         # The OS may preempt this thread between the two clock reads, so take the best of five
         # samples.
@@ -83,7 +85,7 @@ class Node:
         # The processes that monitor all nodes.
         self._all_node_monitors: set[int] = set()
         self._flushing = False
-        self._starting = False
+        self.is_starting = False
         self._wire: TransportConfig | None = None
         self._listener: Listener | None = None
         self._serving = trio.CancelScope()
@@ -149,14 +151,14 @@ class Node:
 
         If `cookie` was read from `cookie_file`, the node reads that file again at each handshake.
         """
-        if self.cluster.started or self._starting:
+        if self.cluster.started or self.is_starting:
             self.report("start: this node is already started")
             return ALREADY_STARTED
-        self._starting = True
+        self.is_starting = True
         try:
             return await self._start(text, cookie, cookie_file)
         finally:
-            self._starting = False
+            self.is_starting = False
 
     async def _start(self, text: str, cookie: str, cookie_file: str) -> int:
         # These imports take 0.1 s, so only programs that start a node should pay for them.
@@ -210,6 +212,7 @@ class Node:
         scheduler.hold(HOLD)
         self.nursery.start_soon(self._serve, self._wire, listener, self._serving)
         self.nursery.start_soon(self._run_timer)
+        entity_hooks.node_started()
         return STARTED
 
     def _expect_peers(self, *hosts: str) -> None:
@@ -219,6 +222,8 @@ class Node:
 
     async def stop(self, reason: str) -> bool:
         """Send `Goodbye`, flush queued messages and stop the node. Return False if not started."""
+        if self.cluster.started and entity_hooks.node_stopping is not None:
+            await entity_hooks.node_stopping()
         if not self.cluster.started:
             return False
         self._wire = None
@@ -364,6 +369,7 @@ class Node:
             self._connections.discard(connection)
         else:
             self.nursery.start_soon(connection.run, self)
+            entity_hooks.connections_changed()
         scheduler.wake()
 
     def messages_received(self, connection: Connection, messages: list[Message]) -> None:
@@ -397,6 +403,7 @@ class Node:
         self._unpushed.discard(connection)
         self.cluster.connection_lost(connection, reason, self.now)
         self.flush()
+        entity_hooks.connections_changed()
         if not self._connections:
             self._all_closed.set()
         scheduler.wake()

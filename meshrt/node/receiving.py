@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from meshrt.node.groups import receive_publication
 from meshrt.node.wire.messages import Call, CallReply, Message, Request, Send, SendMany
+from meshrt.process.core.entity_hooks import ENTITY_RECEIVER, entity_hooks
 
 if TYPE_CHECKING:
     from meshrt.node.state.cluster import Cluster
@@ -75,6 +76,8 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
                     process.send(message.message)
                 elif not message.number:
                     receive_publication(message.message)
+                elif message.number == ENTITY_RECEIVER:
+                    entity_hooks.received(message.message)
         elif message.__class__ is Request:
             host.serve(connection, message)
         elif message.__class__ is CallReply:
@@ -108,4 +111,7 @@ def _deliver_many(message: SendMany, find: Callable[[int], Receiver | None]) -> 
         elif not number:
             for term in messages[at : at + many]:
                 receive_publication(term)
+        elif number == ENTITY_RECEIVER:
+            for term in messages[at : at + many]:
+                entity_hooks.received(term)
         at += many

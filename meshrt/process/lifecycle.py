@@ -34,6 +34,7 @@ from meshrt.process.behaviours.job import Job
 from meshrt.process.behaviours.shutdown_order import shutdown_order
 from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.carrier import TERMINATE_SECONDS, assign_carrier
+from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import NULL_PID, PROCESSES, Process
 from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.run_state import clear_run_state
@@ -94,6 +95,7 @@ class _Program:
                 around.start_soon(dispatch)
                 async with trio.open_nursery() as scheduler.nursery:
                     scheduler.main = self.process = spawn(self.main)
+                    entity_hooks.program_started()
                     await self.ended.wait()
                     if self.requested:
                         # `exit` does not wait for requests in flight.

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from operator import attrgetter
+
 from meshrt.library import mesh
+from meshrt.process.behaviours.call_failure import catch_failed_call
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -22,9 +25,9 @@ def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, An
 
     Example: Entity.attempt(fn -> 1 end) == Ok(1)
     """
-    from meshrt.entities.errors import catch_failed_entity_call
+    from meshrt.entities.errors import EntityCallFailed
 
-    return (yield from catch_failed_entity_call(me, function))
+    return (yield from catch_failed_call(me, function, EntityCallFailed, attrgetter("error")))
 
 
 @mesh("Entity.key", "() -> K", process=True)

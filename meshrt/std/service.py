@@ -32,7 +32,7 @@ def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, An
 
     Example: Service.attempt(fn -> Supervisor.count(Process.whereis("none")) end) == Err(NoProcess)
     """
-    return (yield from catch_failed_call(me, function, _call_error))
+    return (yield from catch_failed_call(me, function, CallFailed, _call_error))
 
 
 def _call_error(failure: CallFailed) -> Variant:

@@ -86,10 +86,12 @@ def _run(
         _print(f"  {shown}\n")
         return
     from meshrt.process import PROCESSES, scheduler, spawn
+    from meshrt.process.core.entity_hooks import entity_hooks
     from meshrt.process.core.reason import KILLED
 
     if SETTINGS.terminal:
         _print(f"  {_styled(2, 'running:')} {shown}")
+    entity_hooks.reset_test()
     before = set(PROCESSES.values())
     test.begin(record)
     begun = monotonic()
@@ -111,6 +113,7 @@ def _run(
         record.is_aborted = True
         if not record.called_exit:
             record.failures.append(f"the test process exited: {process.exit_reason.text}")
+    entity_hooks.reset_test()
     if SETTINGS.strict and not record.is_aborted:
         yield from _report_leaks(me, before)
     left = [other for other in list(PROCESSES.values()) if other not in before]

@@ -188,6 +188,7 @@ class Runner:
     def inside(self, program: Program, file: str, writing: int, events: Events | None) -> int:
         """Run the tests in the child process, and return its exit status."""
         from meshrt.loader import install, start
+        from meshrt.process.core.entity_hooks import entity_hooks
         from meshrt.std.test import SETTINGS
 
         def tell(*what: object) -> None:
@@ -207,6 +208,7 @@ class Runner:
             if events is not None or options.quiet:
                 for stream in 1, 2:
                     os.dup2(nothing if events is None else events.output, stream)
+            entity_hooks.is_testing = True
             # Reset the start time, which was set when the first file was compiled.
             SETTINGS.started = monotonic()
             SETTINGS.only = options.only

@@ -16,7 +16,7 @@ of the other failures. Any other reason, such as a signature mismatch, is classi
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
-from typing import Any, Final
+from typing import Any, Final, TypeVar
 
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -24,6 +24,8 @@ from meshrt.process.core.suspending import call
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
+
+F = TypeVar("F", bound=Panic)
 
 OVERLOADED: Final = "overloaded"
 """The reason of a call that a full mailbox rejected."""
@@ -49,10 +51,10 @@ class CallFailed(Panic):
 
 @preemptible_in_callback
 def catch_failed_call(
-    me: Process, function: Callable[..., Any], error_of: Callable[[CallFailed], Variant]
+    me: Process, function: Callable[..., Any], kind: type[F], error_of: Callable[[F], Variant]
 ) -> Generator[Any, Any, Variant]:
-    """Return `Ok(function())`, or `Err(error_of(failure))` if a call in `function` fails."""
+    """Return `Ok(function())`, or `Err(error_of(failure))` if it panics with a `kind`."""
     try:
         return Ok((yield from call(me, function)))
-    except CallFailed as failure:
+    except kind as failure:
         return Err(error_of(failure))

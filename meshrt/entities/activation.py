@@ -1,0 +1,246 @@
+"""Activations: the record of an entity that is in its owner's memory.
+
+An entity takes its next request without waiting for the commit of the previous one. Its state is
+serialized once for each commit, so a state that cannot be stored is found late. The activation then
+rolls back to the turn that caused it, and the later turns run again.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Container
+from hashlib import blake2b
+from typing import Any, Final
+
+from meshrt.entities.placement import shard_of
+from meshrt.entities.protocol import MAX_NAME, OK, REDIRECTED, REFUSED, REWRITE, Request
+from meshrt.entities.replies import Replies
+from meshrt.entities.serialization import UnreadableState, decode_state, decode_term
+from meshrt.entities.store.interface import Address, Message, RequestRow, StateRow, decode_key
+from meshrt.entities.turn import ABSENT, Behaviour, Handler, State, Turn
+from meshrt.values.panic import Panic
+
+ID_LIFETIME: Final = 24 * 3600 * 1000
+"""The milliseconds for which the reply to a request with an `id:` is kept."""
+
+_KEY_CLASSES: Final = {"String": str, "Int": int, None: type(None)}
+
+# The handler of the requests that the runtime serves itself.
+_IDENTITY: Final = Handler(lambda _me, state: state, "", False, True, False)
+
+
+class IdRecord:
+    """The state of an `id:` while `users` requests with it are in the activation.
+
+    Attributes:
+        is_loaded: Whether the store has been asked for it.
+        outcome: The digest of the first request and its reply, or None if there was none.
+    """
+
+    __slots__ = ("is_loaded", "outcome", "users")
+
+    def __init__(self) -> None:
+        self.is_loaded = False
+        self.outcome: tuple[bytes, bytes] | None = None
+        self.users = 0
+
+
+class Activation:
+    """An active entity.
+
+    Attributes:
+        state: The state after the last finished turn, or None until it is loaded.
+        problem: The reason why every request is refused, or "".
+        queue: The turns that have not started, or None if there are none.
+        running: The turn that has started and not finished, or None.
+        finished: The turns that the next commit covers.
+        unanswered: The number of turns in any stage.
+        ids: The `id:` values of those turns, or None.
+        size: The size of the state when it was last loaded or stored, in bytes.
+        checks_each_state: Whether every turn serializes its state, because a recent one could not
+            be stored. This prevents repeated rollbacks.
+    """
+
+    __slots__ = (
+        *("address", "behaviour", "checks_each_state", "finished", "ids", "problem", "queue"),
+        *("replies", "running", "shard", "size", "state", "unanswered", "used_at"),
+    )
+
+    def __init__(self, behaviour: Behaviour, key: bytes) -> None:
+        self.behaviour = behaviour
+        self.address: Address = (behaviour.name, key)
+        self.shard = shard_of(behaviour.name, key)
+        self.state: State | None = None
+        self.problem = ""
+        self.replies = Replies()
+        self.queue: deque[Turn] | None = None
+        self.running: Turn | None = None
+        self.finished: list[Turn] = []
+        self.ids: dict[bytes, IdRecord] | None = None
+        self.unanswered = self.size = 0
+        self.used_at = 0.0
+        self.checks_each_state = False
+
+    def load(self, row: StateRow | None) -> None:
+        """Take over the stored row. An unreadable row is left alone, and never replaced."""
+        self.state = ABSENT
+        if row is None:
+            return
+        behaviour = self.behaviour
+        try:
+            self.replies = Replies(row.replies)
+            if row.state is None:
+                return
+            is_current = row.state_type == behaviour.state_type
+            upgrade = None if is_current else behaviour.upgrades.get(row.state_type)
+            if not is_current and upgrade is None:
+                raise UnreadableState(
+                    f"it has the type {row.state_type}, but this build expects "
+                    f"{behaviour.state_type} and has no `upgrade` for it"
+                )
+            value, unknown_fields = decode_state(row.state)
+            if upgrade is not None and unknown_fields is not None:
+                raise UnreadableState("`upgrade` would lose fields that this build does not know")
+        except UnreadableState as error:
+            self.problem = f"the stored state cannot be read: {error}"
+        else:
+            self.state, self.size = State(value, True, unknown_fields, upgrade), len(row.state)
+
+    def prepare(self, turn: Turn) -> bool:
+        """Return True if `turn` must run. Otherwise set its outcome."""
+        assert self.state is not None
+        request = turn.request
+        turn.before = turn.after = self.state
+        if turn.message is None and self._is_repetition(turn):
+            return False
+        if self.problem:
+            turn.fail(self.problem, REFUSED)
+            return False
+        try:
+            turn.handler, turn.arguments = self._resolve(turn)
+        except UnreadableState as error:
+            turn.fail(str(error), REFUSED)
+            return False
+        if request.delay is not None:
+            fields = (request.handler, request.signature, request.data)
+            turn.cast(Message(*self.address, self.shard, 0, None, *fields), request.delay)
+        return True
+
+    def _is_repetition(self, turn: Turn) -> bool:
+        request = turn.request
+        if self.replies.is_obsolete(request):
+            turn.fail("", REDIRECTED)
+            return True
+        reply = self.replies.find(request)
+        if reply is None and request.id is not None:
+            assert self.ids is not None
+            if (outcome := self.ids[request.id].outcome) is not None:
+                digest, reply = outcome
+                if digest != _digest(request):
+                    turn.fail("the id was used with another handler or other arguments", REFUSED)
+                    return True
+        if reply is not None:
+            turn.data = reply
+        return reply is not None
+
+    def _resolve(self, turn: Turn) -> tuple[Handler, tuple[Any, ...]]:
+        """Return the handler and the arguments. Raises `UnreadableState` if they do not match."""
+        request, behaviour = turn.request, self.behaviour
+        if turn.before is ABSENT and not _is_key(request.key, behaviour.key_type):
+            raise UnreadableState("the key does not have the type that the owner's build expects")
+        if request.handler == REWRITE:
+            return _IDENTITY, ()
+        handler = behaviour.handlers.get(request.handler)
+        if handler is None or handler.signature != request.signature:
+            raise UnreadableState(
+                f"the owner's build has no handler {request.handler}{request.signature}"
+            )
+        arguments = turn.arguments
+        if arguments is None:
+            try:
+                arguments = decode_term(request.data)
+            except UnreadableState as error:
+                raise UnreadableState(f"the owner cannot read the arguments: {error}") from None
+            # A handler's first two parameters are the process and the state.
+            count = handler.function.__code__.co_argcount - 2
+            if arguments.__class__ is not tuple or len(arguments) != count:
+                raise UnreadableState(f"{request.handler} takes {count} arguments")
+        return (handler, arguments) if request.delay is None else (_IDENTITY, ())
+
+    def apply(self, turn: Turn) -> None:
+        """Continue from the result of a turn that has run without a panic."""
+        request = turn.request
+        if request.handler == REWRITE and turn.after.exists:
+            turn.changes_row = True
+        # A local caller shares this member's fate, so it never repeats a request that has run.
+        is_remote_write = turn.origin is not None and (
+            turn.changes_row or turn.casts or turn.timers
+        )
+        if is_remote_write and request.id is None:
+            turn.changes_row = True
+        if self.checks_each_state and turn.changes_row and not _can_store(turn):
+            return
+        if request.id is not None:
+            assert self.ids is not None
+            self.ids[request.id].outcome = (_digest(request), turn.data)
+            turn.keeps_reply = True
+        elif is_remote_write:
+            self.replies.add(request, turn.data)
+            turn.keeps_reply = True
+        self.state = turn.after
+
+    def row(self, members: Container[int]) -> StateRow | None:
+        """Return the row that the finished turns need, or None. Raises as `State.encode` does."""
+        assert self.state is not None
+        if not any(turn.changes_row for turn in self.finished):
+            return None
+        data = self.state.encode()
+        self.size = len(data or b"")
+        self.checks_each_state &= self.queue is not None
+        replies = self.replies.encode(members)
+        return StateRow(*self.address, self.shard, self.behaviour.state_type, data, replies)
+
+    def roll_back(self) -> list[Turn]:
+        """Fail the first turn whose state cannot be stored. Remove and return the later turns."""
+        turns = self.finished
+        kept = [turn.keeps_reply for turn in turns]
+        first = next(n for n, turn in enumerate(turns) if turn.changes_row and not _can_store(turn))
+        for turn, keeps_reply in zip(turns[first:], kept[first:], strict=True):
+            if keeps_reply and turn.request.id is None:
+                self.replies.remove(turn.request)
+            elif keeps_reply:
+                assert self.ids is not None and turn.request.id is not None
+                self.ids[turn.request.id].outcome = None
+        self.state, self.checks_each_state = turns[first].before, True
+        self.finished = turns[: first + 1]
+        return turns[first + 1 :]
+
+
+def request_row(turn: Turn, wall: int) -> RequestRow:
+    """Return the row for a turn with an `id:`, at the wall-clock time `wall`."""
+    request = turn.request
+    assert request.id is not None and turn.status == OK
+    expiry = wall + ID_LIFETIME
+    return RequestRow(request.type, request.key, request.id, _digest(request), turn.data, expiry)
+
+
+def _can_store(turn: Turn) -> bool:
+    """Return whether the turn's state can be stored, and fail the turn if not."""
+    try:
+        turn.after.encode()
+    except Panic as failure:
+        turn.fail(failure.message)
+        return False
+    return True
+
+
+def _digest(request: Request) -> bytes:
+    head = f"{request.handler}\0{request.delay}\0".encode()
+    return blake2b(head + request.data, digest_size=16).digest()
+
+
+def _is_key(key: bytes, key_type: str | None) -> bool:
+    try:
+        return len(key) <= MAX_NAME + 1 and type(decode_key(key)) is _KEY_CLASSES[key_type]
+    except ValueError:
+        return False

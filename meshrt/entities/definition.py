@@ -1,0 +1,205 @@
+"""Entity types and their client functions, as generated code and the runtime define them.
+
+    Account = EntityType("Main.Account", init, key_type="String", state_type="Int")
+    Account_balance = Account.call("balance", balance, "() -> Int", brief=True)
+    Account_credit = Account.cast("credit", credit, "(Int)", brief=True)
+
+    cents = yield from Account_balance(me, "ann")
+    yield from Account_credit(me, "ann", 100, id="payment-17")
+
+Handlers have the same form as those of a service, but must not modify the state or the arguments in
+place. A failed call raises `EntityCallFailed`.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Generator, Mapping
+from typing import Any, Final
+
+from meshrt.entities import protocol
+from meshrt.entities.client import Call
+from meshrt.entities.errors import EntityCallFailed
+from meshrt.entities.placement import shard_of
+from meshrt.entities.runtime import current_driver, register
+from meshrt.entities.serialization import UnreadableState, decode_term
+from meshrt.entities.store.interface import Key, Message, Store, decode_key, encode_key
+from meshrt.entities.turn import RUNNING, Behaviour, Handler, current_turn, encode_name, serialize
+from meshrt.process.core.process import Process
+from meshrt.values import Some
+from meshrt.values.collections.list import List
+from meshrt.values.panic import Panic
+
+CALL_TIMEOUT: Final = 15_000
+"""The default timeout of a call in milliseconds. It is long enough to cover a failover."""
+
+
+class EntityType(Behaviour):
+    """An entity type, which the program hosts from its creation.
+
+    Args:
+        name: The stored name, such as `Main.Account`.
+        init: `init(me, key)`, or `init(me)` without a key, returns the first state.
+        key_type: `String`, `Int`, or None for a type with a single instance.
+        state_type: The Mesh type of the state, which is stored with it.
+        upgrades: For each former state type, the function `upgrade(me, old)` that converts it.
+    """
+
+    def __init__(
+        self,
+        name: str,
+        init: Callable[..., Any],
+        *,
+        key_type: str | None,
+        state_type: str,
+        upgrades: Mapping[str, Callable[..., Any]] | None = None,
+    ) -> None:
+        super().__init__(name, init, key_type, state_type, upgrades or {})
+        register(self)
+
+    def call(
+        self,
+        name: str,
+        function: Callable[..., Any],
+        types: str = "",
+        *,
+        brief: bool = False,
+        suspends: bool = False,
+    ) -> Callable[..., Generator[Any, Any, Any]]:
+        """Register a call handler, and return `client(me, key, *arguments, id, timeout)`.
+
+        Other builds identify the handler by `name` and `types`. `timeout` is in milliseconds.
+        """
+        self.handlers[name] = Handler(function, types, True, brief and not suspends, suspends)
+
+        def client(
+            me: Process,
+            key: Key,
+            *arguments: Any,
+            id: str | None = None,
+            timeout: float | None = None,
+        ) -> Generator[Any, Any, Any]:
+            return self._request(me, key, name, types, arguments, id, None, timeout)
+
+        return client
+
+    def cast(
+        self,
+        name: str,
+        function: Callable[..., Any],
+        types: str = "",
+        *,
+        brief: bool = False,
+        suspends: bool = False,
+    ) -> Any:
+        """Register a cast handler, and return its client function.
+
+        That is like a call's, and also takes `after` in milliseconds and `timer`. In a turn it
+        stores a message and does not wait. Its attribute `in_turn` does only that, takes no
+        process, and is not a generator.
+        """
+        self.handlers[name] = Handler(function, types, False, brief and not suspends, suspends)
+
+        def in_turn(
+            key: Key, *arguments: Any, after: int | None = None, timer: str | None = None
+        ) -> None:
+            turn = current_turn(f"{self.name.removeprefix('Main.')}.{name}")
+            encoded = _encode_key(key)
+            timer_name = None if timer is None else encode_name(timer, "timer name")
+            data = serialize(arguments, "the arguments", protocol.MAX_ARGUMENTS)
+            shard = shard_of(self.name, encoded)
+            turn.cast(Message(self.name, encoded, shard, 0, timer_name, name, types, data), after)
+
+        def client(
+            me: Process,
+            key: Key,
+            *arguments: Any,
+            id: str | None = None,
+            timeout: float | None = None,
+            after: int | None = None,
+            timer: str | None = None,
+        ) -> Generator[Any, Any, None]:
+            if me not in RUNNING:
+                if timer is not None:
+                    raise Panic("`timer:` can be used only by an entity, in a cast to itself")
+                yield from self._request(me, key, name, types, arguments, id, after, timeout)
+            elif id is not None:
+                raise Panic("a cast from an entity takes effect exactly once, so remove its `id:`")
+            else:
+                in_turn(key, *arguments, after=after, timer=timer)
+
+        client.in_turn = in_turn  # type: ignore[attr-defined]
+        return client
+
+    def rewrite(self, me: Process, key: Key) -> Generator[Any, Any, None]:
+        """Make the owner store the entity's state again, which applies any `upgrade`."""
+        yield from self._request(me, key, protocol.REWRITE, "", (), None, None, None)
+
+    def _request(
+        self,
+        me: Process,
+        key: Key,
+        handler: str,
+        types: str,
+        arguments: tuple[Any, ...],
+        id_: str | None,
+        delay: int | None,
+        timeout: float | None,
+    ) -> Generator[Any, Any, Any]:
+        try:
+            encoded = _encode_key(key)
+            data = serialize(arguments, "the arguments", protocol.MAX_ARGUMENTS)
+            encoded_id = None if id_ is None else encode_name(id_, "id")
+            driver = current_driver()
+        except Panic as failure:
+            raise self._failed(handler, protocol.REFUSED, failure.message) from None
+        deadline = time.monotonic() + (CALL_TIMEOUT if timeout is None else timeout) / 1000
+        fields = (self.name, encoded, handler, types, data, encoded_id, delay)
+        call = Call(fields, arguments, deadline, me)
+        yield from driver.call(me, call)
+        assert call.status is not None
+        if call.status != protocol.OK:
+            raise self._failed(handler, call.status, call.value)
+        try:
+            return call.value if call.data is None else decode_term(call.data)
+        except UnreadableState as error:
+            text = f"this build cannot read the reply: {error}"
+            raise self._failed(handler, protocol.UNKNOWN, text) from None
+
+    def _failed(self, handler: str, status: int, text: str) -> Panic:
+        return EntityCallFailed(f"{self.name}.{handler}".rstrip("."), status, text)
+
+    def keys(self, me: Process, after: Any, limit: int) -> Generator[Any, Any, List]:
+        """Return at most `limit` stored keys in order, after the key in the Option `after`."""
+        if limit < 0:
+            raise Panic(f"the limit of `keys` must not be negative, but is {limit}")
+        # Keys of the other type, which an earlier build may have stored, sort before or after.
+        prefix = encode_key("" if self.key_type == "String" else 0)[:1]
+        start = encode_key(after._0) if isinstance(after, Some) else bytes([prefix[0] - 1])
+        pages = []
+
+        async def query(store: Store) -> None:
+            pages.append(await store.keys(self.name, start, limit))
+
+        driver = current_driver()
+        driver.writer.queries.append(query)
+        try:
+            yield from me.trio(driver.until, lambda: pages, CALL_TIMEOUT / 1000)
+        finally:
+            if query in driver.writer.queries:
+                driver.writer.queries.remove(query)
+        if not pages:
+            text = driver.writer.error or "the store did not answer in time"
+            raise self._failed("keys", protocol.UNAVAILABLE, text)
+        try:
+            return List.adopt([decode_key(key) for key in pages[0] if key.startswith(prefix)])
+        except ValueError:
+            raise self._failed("keys", protocol.REFUSED, "the store has a corrupt key") from None
+
+
+def _encode_key(key: Key) -> bytes:
+    encoded = encode_key(key)
+    if len(encoded) > protocol.MAX_NAME:
+        assert isinstance(key, str)
+        encode_name(key, "key")
+    return encoded

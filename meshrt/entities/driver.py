@@ -1,0 +1,368 @@
+"""The driver, which runs a `Host` on Trio and the scheduler.
+
+It has one Trio task, which steps the writer. All other events come from processes, connections and
+timers. Each is handled synchronously and ends with `_drive`, so the state needs no locks.
+"""
+
+from __future__ import annotations
+
+import secrets
+import time
+from collections.abc import Awaitable, Callable, Generator, Mapping
+from functools import partial
+from math import inf
+from typing import Any, Final
+
+import trio
+
+from meshrt import log
+from meshrt.crash_report import report
+from meshrt.entities import protocol
+from meshrt.entities.client import Call
+from meshrt.entities.host import Host
+from meshrt.entities.placement import shards_to_release
+from meshrt.entities.settings import Settings
+from meshrt.entities.store.interface import Store
+from meshrt.entities.turn import RUNNING, Behaviour, Turn
+from meshrt.entities.writer import Clock, Writer
+from meshrt.node.wire import names
+from meshrt.node.wire.messages import Send
+from meshrt.process.core.entity_hooks import ENTITY_RECEIVER, entity_hooks
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import KILLED, PROGRAM_END
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
+from meshrt.process.core.timers import Timer
+
+# The number of turns that one event runs before other processes get the CPU.
+_TURNS: Final = 256
+
+# Intervals in seconds: between two checks of timeouts, two dials, and two equal log lines.
+_EXPIRY_INTERVAL: Final = 0.01
+_DIAL_INTERVAL: Final = 1.0
+_LOG_INTERVAL: Final = 60.0
+
+# Timeouts in seconds. The first two fit into the time that shutdown allows for finishing requests.
+_HOOKS_TIMEOUT: Final = 3.0
+_DRAIN_TIMEOUT: Final = 6.0
+_EXIT_TIMEOUT: Final = 3.0
+
+
+class SystemClock:
+    """The clocks of the operating system."""
+
+    def now(self) -> float:
+        """Return the monotonic time in seconds."""
+        return time.monotonic()
+
+    def wall(self) -> int:
+        """Return the milliseconds since the Unix epoch."""
+        return int(time.time() * 1000)
+
+
+class Driver:
+    """The running entity runtime of a program. It starts to join the store at once.
+
+    Attributes:
+        before_drain: Functions that are awaited when a shutdown or `Node.stop` begins, while the
+            member still owns its shards. They share a timeout of 3 seconds.
+        after_step: Functions that are called after each store operation, successful or not.
+        is_stopped: Whether the driver has stopped for good.
+    """
+
+    def __init__(
+        self, types: Mapping[str, Behaviour], settings: Settings, store: Store, clock: Clock
+    ) -> None:
+        self.host = Host(types, settings, self._log)
+        self.writer = Writer(self.host, store, clock, lambda: secrets.randbits(63) or 1)
+        self.before_drain: list[Callable[[], Awaitable[object]]] = []
+        self.after_step: list[Callable[[], None]] = []
+        self.is_stopped = self._is_draining = self._is_posted = False
+        self._store = store
+        # The store of a test outlives its drivers.
+        self._closes_store = not entity_hooks.is_testing
+        self._processes: dict[Turn, Process] = {}
+        self._sessions: dict[str, object] = {}
+        self._logged: dict[str, float] = {}
+        self._expiry: Timer | None = None
+        self._dialled_at = -inf
+        self._scope = trio.CancelScope()
+        self._sleep: trio.CancelScope | None = None
+        self._wake_at = inf
+        self._stepped = trio.lowlevel.ParkingLot()
+        self.synchronize()
+        scheduler.nursery.start_soon(self._run, name="entities")
+
+    def _log(self, text: str) -> None:
+        now = time.monotonic()
+        self._logged = {line: at for line, at in self._logged.items() if now - at < _LOG_INTERVAL}
+        if text not in self._logged:
+            self._logged[text] = now
+            log.write("warning", f"entities: {text}")
+
+    # The writer's task.
+
+    async def _run(self) -> None:
+        host, writer = self.host, self.writer
+        try:
+            with self._scope:
+                while not (writer.has_left or (host.is_closed and not host.membership.me.id)):
+                    self._wake_at = writer.next_due()
+                    if (delay := self._wake_at - time.monotonic()) > 0:
+                        with trio.move_on_after(delay) as self._sleep:
+                            await trio.sleep_forever()
+                        self._sleep = None
+                        continue
+                    await self._step()
+                    scheduler.hooks.in_turn(self._after_step)
+                    await trio.lowlevel.checkpoint()
+        finally:
+            self.stop()
+            if self._closes_store:
+                with trio.move_on_after(1, shield=True):
+                    await self._store.aclose()
+
+    async def _step(self) -> None:
+        try:
+            await self.writer.step()
+        except Exception as failure:
+            # Only a bug or a damaged row gets here. The store is intact, but memory may not be.
+            report(failure)
+            self.writer.discard("the entity runtime has restarted")
+            await trio.sleep(self.host.settings.heartbeat)
+
+    def _after_step(self) -> None:
+        for listener in self.after_step:
+            listener()
+        self.synchronize()
+        self._stepped.unpark_all()
+
+    async def until(self, condition: Callable[[], object], timeout: float = inf) -> bool:
+        """Wait until `condition()` holds after a store operation, for at most `timeout` seconds.
+
+        Returns whether it holds. The wait also ends when the driver stops.
+        """
+        self.wake()
+        with trio.move_on_after(timeout):
+            while not (condition() or self.is_stopped):
+                await self._stepped.park()
+        return bool(condition())
+
+    def wake(self) -> None:
+        """Wake the writer if it now has something to do. Call this after changing the host."""
+        if self._sleep is not None and self.writer.next_due() < self._wake_at:
+            self._sleep.cancel()
+            self._sleep = None
+
+    # Events.
+
+    def call(self, me: Process, call: Call) -> Generator[Any, Any, None]:
+        """Make a call, and suspend `me` until it has a status."""
+        host = self.host
+        turn = RUNNING.get(me)
+        if turn is not None and (entity := host.owner.running.get(turn)) is not None:
+            # The callee must not act on a state that may never be committed.
+            def is_committed() -> bool:
+                return entity.unanswered <= 1 + len(entity.queue or ())
+
+            timeout = max(call.deadline - time.monotonic(), 0)
+            if not (is_committed() or (yield from me.trio(self.until, is_committed, timeout))):
+                call.status = protocol.UNAVAILABLE
+                call.value = "the caller's earlier turns were not committed in time"
+                return
+        if self._expiry is None or call.deadline < self._expiry.due:
+            self._expire_at(call.deadline)
+        me.awaiting = call
+        try:
+            host.call(call, time.monotonic())
+            self._drive()
+            yield
+        finally:
+            host.client.close(call)
+
+    def _expire_at(self, due: float) -> None:
+        if self._expiry is not None:
+            scheduler.timers.cancel(self._expiry)
+        self._expiry = None if due == inf else scheduler.timers.start(due, self._expire)
+
+    def _expire(self, _timer: Timer) -> None:
+        client, now = self.host.client, time.monotonic()
+        client.expire(now, self.writer.error)
+        due = min((call.deadline for call in client.calls.values()), default=inf)
+        self._expire_at(max(due, now + _EXPIRY_INTERVAL))
+        self._drive()
+
+    def receive(self, batch: object) -> None:
+        """Handle a message from another node."""
+        self.host.receive(batch, time.monotonic())
+        self._drive()
+
+    def synchronize(self) -> None:
+        """Take over the entity types, the node's name and its connections, and dial the members."""
+        host, membership, now = self.host, self.host.membership, time.monotonic()
+        node = entity_hooks.node.value
+        name = node.cluster.name if node is not None and node.cluster.started else ""
+        if name != membership.me.node or len(host.types) != len(membership.me.types):
+            membership.me = membership.me._replace(node=name, types=tuple(sorted(host.types)))
+            host.wants_view = True
+        if node is not None and name:
+            sessions = {session.name: session for session in node.cluster.sessions.all()}
+            known, self._sessions = self._sessions, sessions
+            connections = {
+                peer: membership.connections[peer] if known.get(peer) is session else now
+                for peer, session in sessions.items()
+            }
+            if connections != membership.connections:
+                host.set_connections(connections, now)
+            self._dial(node, now)
+        self._drive()
+
+    def _dial(self, node: Any, now: float) -> None:
+        membership = self.host.membership
+        missing = [
+            member.node
+            for member in membership.others()
+            if member.node not in membership.connections and member.node != membership.me.node
+        ]
+        if missing and now - self._dialled_at >= _DIAL_INTERVAL:
+            self._dialled_at = now
+            for name in missing:
+                try:
+                    names.parse(name)
+                except names.InvalidName:
+                    continue
+                node.cluster.sessions.want(name, node.now)
+            node.flush()
+
+    # Effects.
+
+    def _drive(self) -> None:
+        """Run the turns that are ready, resume the callers, and wake the writer."""
+        host = self.host
+        owner = host.owner
+        while owner.abandoned:
+            if (process := self._processes.get(owner.abandoned.pop())) is not None:
+                process.interrupt(KILLED)
+        budget = _TURNS
+        while owner.ready and budget:
+            budget -= 1
+            turn = owner.ready.popleft()
+            if turn not in owner.running:
+                continue
+            if turn.is_brief:
+                _run_brief(turn)
+                owner.finish(turn, time.monotonic())
+            else:
+                self._spawn(turn)
+        if host.client.done:
+            done, host.client.done = host.client.done, []
+            for call in done:
+                call.waiter.answer(call, None)
+        if (owner.ready or host.outbox) and not self._is_posted:
+            # The processes that are runnable now add their requests to the same batch.
+            self._is_posted = True
+            scheduler.post(self._continue)
+        if self._sleep is not None:
+            self.wake()
+
+    def _continue(self) -> None:
+        self._is_posted = False
+        self._flush()
+        self._drive()
+
+    def _flush(self) -> None:
+        host, node = self.host, entity_hooks.node.value
+        outbox, host.outbox = host.outbox, {}
+        if node is None or not host.store_id:
+            return
+        for name, items in outbox.items():
+            if (session := node.cluster.sessions.find(name)) is not None:
+                for batch in protocol.batches(host.store_id, host.membership.me.node, items):
+                    session.connection.send(Send(ENTITY_RECEIVER, session.creation, batch))
+
+    def _spawn(self, turn: Turn) -> None:
+        process = self._processes[turn] = spawn(turn.run)
+        if turn.message is None:
+            # During shutdown a new process exits at once, but a terminate clause may be the caller.
+            process.pending = None
+        RUNNING[process] = turn
+        process.at_exit(partial(self._exited, turn))
+
+    def _exited(self, turn: Turn, process: Process) -> None:
+        del RUNNING[process], self._processes[turn]
+        reason = process.exit_reason
+        assert reason is not None
+        if reason is PROGRAM_END and not turn.has_value:
+            turn.fail("", protocol.REDIRECTED)
+        elif not turn.has_value:
+            turn.fail(reason.text)
+        self.host.owner.finish(turn, time.monotonic())
+        self._drive()
+
+    # Shutdown.
+
+    @property
+    def is_busy(self) -> bool:
+        """Whether the program must not exit yet. Timers do not count, nor casts in an outage."""
+        host = self.host
+        if host.client.calls:
+            return True
+        return host.inbox.has_casts and not (self.writer.error or host.membership.me.leaving)
+
+    async def drain(self) -> None:
+        """Hand over the shards that other members can take. Calls continue to work."""
+        host, membership = self.host, self.host.membership
+        if not self._is_draining:
+            self._is_draining = True
+            with trio.move_on_after(_HOOKS_TIMEOUT):
+                async with trio.open_nursery() as nursery:
+                    for hook in self.before_drain:
+                        nursery.start_soon(hook)
+        membership.me = membership.me._replace(leaving=True)
+        if membership.me.id:
+            host.rebalance(time.monotonic())
+        await self.until(
+            lambda: self.writer.error or not shards_to_release(membership, time.monotonic()),
+            _DRAIN_TIMEOUT,
+        )
+
+    async def leave(self) -> None:
+        """Drain, let the open calls finish, commit all turns, delete the member's row and stop."""
+        host, writer = self.host, self.writer
+        with trio.move_on_after(_EXIT_TIMEOUT if scheduler.ending else inf):
+            await self.drain()
+            await self.until(lambda: writer.error or not host.client.calls, _EXIT_TIMEOUT)
+            host.is_closed = True
+            host.rebalance(time.monotonic())
+            await self.until(lambda: writer.error or not host.membership.me.id, _DRAIN_TIMEOUT)
+        self.stop()
+
+    def stop(self) -> None:
+        """Stop at once. Uncommitted turns are lost, and open calls fail."""
+        if self.is_stopped:
+            return
+        self.is_stopped = True
+        self._scope.cancel()
+        self._flush()
+        text = "the entity runtime has stopped"
+        self.writer.discard(text)
+        self.host.fail_calls(protocol.UNAVAILABLE, text)
+        self._expire_at(inf)
+        self._drive()
+        self._stepped.unpark_all()
+
+
+def _run_brief(turn: Turn) -> None:
+    # Without a running process, nothing that the handler calls can park the stack or preempt it.
+    running, scheduler.running = scheduler.running, None
+    RUNNING[None] = turn
+    try:
+        turn.run_brief()
+    except Exception as failure:
+        turn.fail(report(failure))
+    except (SystemExit, KeyboardInterrupt) as request:
+        turn.fail("the handler stopped the program")
+        scheduler.hooks.stop(request)
+    finally:
+        del RUNNING[None]
+        scheduler.running = running

@@ -1,0 +1,40 @@
+"""Failed entity calls, and their conversion to `EntityError`."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from meshrt.entities import protocol
+from meshrt.values import Variant, entity_error
+from meshrt.values.panic import Panic
+
+_WITH_TEXT: Final = {
+    protocol.PANICKED: entity_error.Panicked,
+    protocol.REFUSED: entity_error.Refused,
+}
+_WITHOUT_TEXT: Final = {
+    protocol.OVERLOADED: entity_error.Overloaded,
+    protocol.UNAVAILABLE: entity_error.Unavailable,
+    protocol.UNKNOWN: entity_error.Unknown,
+}
+_SUMMARIES: Final = {
+    protocol.PANICKED: "panicked",
+    protocol.REFUSED: "was refused",
+    protocol.OVERLOADED: "is overloaded",
+    protocol.UNAVAILABLE: "is unavailable",
+    protocol.UNKNOWN: "may or may not have taken effect",
+}
+
+
+class EntityCallFailed(Panic):
+    """The panic of a process whose call of `target`, such as `Account.balance`, failed.
+
+    Attributes:
+        error: The `EntityError` for the `protocol` status.
+    """
+
+    def __init__(self, target: str, status: int, text: str) -> None:
+        variant = _WITH_TEXT.get(status)
+        self.error: Variant = _WITHOUT_TEXT[status] if variant is None else variant(text)
+        target = target.removeprefix("Main.")
+        super().__init__(f"entity call failed: {target} {_SUMMARIES[status]}: {text}")

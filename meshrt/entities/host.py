@@ -1,0 +1,258 @@
+"""The host: one program's client, owner and inbox, and its exchange with other members.
+
+The host performs no I/O and reads no clock. Its driver sends the items in `outbox`, runs the
+owner's turns and delivers the client's results. The `Writer` connects it to the store.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Final
+
+from meshrt.entities import protocol
+from meshrt.entities.batch import Batch
+from meshrt.entities.client import Call, Client
+from meshrt.entities.inbox import Inbox
+from meshrt.entities.membership import Membership
+from meshrt.entities.owner import Owner
+from meshrt.entities.placement import shards_to_claim, shards_to_release
+from meshrt.entities.protocol import Item, Reply, Request
+from meshrt.entities.settings import Settings
+from meshrt.entities.store.interface import View
+from meshrt.entities.turn import Behaviour, Turn
+
+# A rebalancing member closes at most this many shards in each interval of this many seconds.
+_HANDOVER_SHARDS: Final = 32
+_HANDOVER_INTERVAL: Final = 0.1
+
+
+class Host:
+    """The state of a program that hosts the entity `types`. `log(text)` reports a problem.
+
+    Attributes:
+        store_id: The identifier of the store, or "" until it is open.
+        outbox: The items to send, by node. An empty list still tells the node the `store_id`.
+        to_claim, to_release: The names that the next commit claims and releases.
+        held_since: The time at which each shard was acquired.
+        wants_view: Whether the members and claims should be read again soon.
+        is_closed: Whether the member is giving up all shards, even if no other can take them.
+        on_view: Functions that are called after each view.
+        on_fenced: Functions that are called when the member has lost its row.
+    """
+
+    def __init__(
+        self, types: Mapping[str, Behaviour], settings: Settings, log: Callable[[str], None]
+    ) -> None:
+        self.types = types
+        self.settings = settings
+        self.log = log
+        self.membership = Membership(settings)
+        self.client = Client(self.membership, self._send)
+        self.store_id = ""
+        self.outbox: dict[str, list[Item]] = {}
+        self.wants_view = self.is_closed = False
+        self.on_view: list[Callable[[], None]] = []
+        self.on_fenced: list[Callable[[], None]] = []
+        # The identifiers of the connected nodes' stores.
+        self._peer_stores: dict[str, str] = {}
+        self._store_conflict = ""
+        self._handover_at = 0.0
+        self._reset()
+
+    def _reset(self) -> None:
+        self.owner = Owner(self.membership, self._answer)
+        self.inbox = Inbox(self.owner, self.types)
+        self.to_claim: dict[str, None] = {}
+        self.to_release: dict[str, None] = {}
+        self.held_since: dict[str, float] = {}
+
+    # Calls.
+
+    def call(self, call: Call, now: float) -> None:
+        """Start a call of a local process."""
+        if self._store_conflict:
+            self.client.fail(call, protocol.REFUSED, self._store_conflict)
+        else:
+            self.client.start(call, now)
+
+    def fail_calls(self, status: int, text: str) -> None:
+        """Fail all open calls."""
+        for call in list(self.client.calls.values()):
+            self.client.fail(call, status, text)
+
+    def _send(self, node: str | None, request: Request, call: Call, now: float) -> None:
+        if node is None:
+            turn = Turn(self.types[request.type], request, call.deadline, None, call.arguments)
+            self.owner.admit(turn, now)
+        else:
+            self._post(node, request)
+
+    def _answer(self, turn: Turn) -> None:
+        request = turn.request
+        if turn.message is not None:
+            self.inbox.done(turn.message)
+        elif turn.origin is not None:
+            self._reply(turn.origin, request, turn.status, turn.data)
+        else:
+            data = None if turn.has_value else turn.data
+            self.client.answered(request.number, request.attempt, turn.status, data, turn.value)
+
+    def _reply(self, node: str, request: Request, status: int, data: bytes) -> None:
+        # The caller may have seen a newer view than this member.
+        self.wants_view |= status == protocol.REDIRECTED
+        self._post(node, Reply(request.member, request.number, request.attempt, status, data))
+
+    def _post(self, node: str, item: Item) -> None:
+        self.outbox.setdefault(node, []).append(item)
+
+    # Other nodes.
+
+    def set_connections(self, connections: Mapping[str, float], now: float) -> None:
+        """Take over the connected nodes, each with the time at which its connection was opened."""
+        before, self.membership.connections = self.membership.connections, connections
+        for node, opened in before.items():
+            if connections.get(node) != opened:
+                self._peer_stores.pop(node, None)
+        for node, opened in connections.items():
+            if before.get(node) != opened:
+                self.outbox.setdefault(node, [])
+        self._compare_stores()
+        self.client.reroute(now)
+
+    def opened(self, store_id: str) -> None:
+        """Record the identifier of the store, and tell it to the connected nodes."""
+        self.store_id = store_id
+        for node in self.membership.connections:
+            self.outbox.setdefault(node, [])
+        self._compare_stores()
+
+    def receive(self, batch: object, now: float) -> None:
+        """Handle a batch from another node. A malformed one is dropped."""
+        parsed = protocol.parse_batch(batch)
+        if parsed is None or parsed[1] not in self.membership.connections:
+            return
+        store_id, node, items = parsed
+        if self._peer_stores.get(node) != store_id:
+            # The node may have started its entities after this one introduced itself.
+            self.outbox.setdefault(node, [])
+            self._peer_stores[node] = store_id
+            self._compare_stores()
+            self.wants_view = True
+        for item in items:
+            if isinstance(item, Request):
+                behaviour = self.types.get(item.type)
+                if behaviour is None or store_id != self.store_id:
+                    self._reply(node, item, protocol.REDIRECTED, b"")
+                elif len(item.id or b"") > protocol.MAX_NAME:
+                    self._reply(node, item, protocol.REFUSED, b"the id is too long")
+                else:
+                    self.owner.admit(Turn(behaviour, item, now + item.timeout, node), now)
+            elif isinstance(item, Reply):
+                if item.member == self.membership.me.id:
+                    self.client.answered(item.number, item.attempt, item.status, item.data)
+            elif item == protocol.CLAIMS_CHANGED:
+                self.wants_view = True
+            elif item == protocol.MESSAGES_STORED:
+                self.inbox.fetch_at = 0.0
+
+    def _compare_stores(self) -> None:
+        """Refuse calls unless most connected nodes use this store.
+
+        A single misconfigured node thus cannot stop a larger cluster.
+        """
+        foreign = [node for node, id_ in self._peer_stores.items() if id_ != self.store_id]
+        self._store_conflict = ""
+        if not foreign or not self.store_id:
+            return
+        text = (
+            f"the node {foreign[0]} uses another store than this node. "
+            "Set MESH_STORE to the same database on all nodes"
+        )
+        self.log(text)
+        if 2 * len(foreign) > len(self._peer_stores):
+            self._store_conflict = text
+            self.fail_calls(protocol.REFUSED, text)
+
+    def announce_claims(self) -> None:
+        """Tell the other members that the members or claims have changed."""
+        for member in self.membership.others():
+            self._post(member.node, protocol.CLAIMS_CHANGED)
+
+    # The store.
+
+    def viewed(self, view: View, now: float) -> None:
+        """Take over a view: open the shards that this member has won, and rebalance."""
+        membership, owner = self.membership, self.owner
+        membership.update(view, now)
+        if not membership.me.id:
+            return
+        for claim in view.claims or ():
+            is_new = claim.owner == membership.me.id and claim.name not in self.held_since
+            if is_new and claim.name.startswith("shard:"):
+                owner.epochs[claim.name] = claim.epoch
+                self.held_since[claim.name] = now
+                self.inbox.expect()
+        self.rebalance(now)
+        self.client.reroute(now)
+        for listener in self.on_view:
+            listener()
+
+    def rebalance(self, now: float) -> None:
+        """Claim the shards that belong on this member, and close those that belong elsewhere."""
+        membership, owner = self.membership, self.owner
+        if self.is_closed:
+            owner.close(list(owner.epochs), now)
+            return
+        self.to_claim.update(dict.fromkeys(shards_to_claim(membership)))
+        shards = [shard for shard in shards_to_release(membership, now) if shard in owner.epochs]
+        if membership.me.leaving:
+            owner.close(shards, now)
+        elif shards:
+            self.wants_view = True
+            if now >= self._handover_at:
+                self._handover_at = now + _HANDOVER_INTERVAL
+                owner.close(shards[:_HANDOVER_SHARDS], now)
+
+    def collect(self, now: float, wall: int) -> Batch:
+        """Return everything that the next commit must contain."""
+        batch = self.owner.collect(now, wall)
+        batch.release += self.to_release
+        batch.claim += (name for name in self.to_claim if name not in self.to_release)
+        self.to_claim = {name: None for name in self.to_claim if name in self.to_release}
+        self.to_release = {}
+        return batch
+
+    def committed(self, batch: Batch, now: float, wall: int) -> None:
+        """Release the replies of a confirmed batch, and notify the receivers of its messages."""
+        membership, inbox = self.membership, self.inbox
+        receivers: dict[str, None] = {}
+        for message in batch.messages:
+            if message.shard not in self.held_since:
+                claim = membership.claims.get(message.shard)
+                if claim is not None and claim.owner in membership.members and message.due <= wall:
+                    receivers[membership.members[claim.owner].node] = None
+            elif message.due:
+                inbox.fetch_at = min(inbox.fetch_at, now + (message.due - wall + 1) / 1000)
+            else:
+                inbox.expect((message.type, message.key))
+        for node in receivers:
+            self._post(node, protocol.MESSAGES_STORED)
+        self.owner.committed(batch, now)
+        self.owner.passivate(now, self.settings.max_entities)
+        for name in batch.release:
+            self.held_since.pop(name, None)
+        if batch.claim or batch.release:
+            self.announce_claims()
+
+    def fenced(self, text: str) -> None:
+        """Discard all entities and unsent replies, because the member has lost its row."""
+        abandoned = [*self.owner.abandoned, *self.owner.running]
+        self._reset()
+        self.owner.abandoned = abandoned
+        self.membership.reset()
+        # The owners forget this member's replies, so its calls cannot be repeated safely.
+        for call in list(self.client.calls.values()):
+            if self.client.is_in_doubt(call):
+                self.client.fail(call, protocol.UNKNOWN, text)
+        for listener in self.on_fenced:
+            listener()

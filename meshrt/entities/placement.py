@@ -1,0 +1,76 @@
+"""Placement: the shard of a key, and the node on which a shard belongs.
+
+Every member computes the same placement from the same rows, so there is no coordinator. Placement
+is only a preference. The claims in the store decide which member owns a shard.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import cache, lru_cache
+from typing import Final
+from zlib import crc32
+
+from meshrt.entities.membership import Membership
+from meshrt.node.placement import ranked
+
+SHARDS: Final = 256
+"""The number of shards of each entity type. Stored rows depend on it."""
+
+
+@cache
+def _shards(type_name: str) -> tuple[str, ...]:
+    return tuple(f"shard:{type_name}:{number}" for number in range(SHARDS))
+
+
+def shard_of(type_name: str, key: bytes) -> str:
+    """Return the name of the claim that covers an entity."""
+    return _shards(type_name)[crc32(key) % SHARDS]
+
+
+@lru_cache(maxsize=1024)
+def _homes(type_name: str, nodes: tuple[str, ...]) -> tuple[str, ...]:
+    if len(nodes) == 1:
+        return nodes * SHARDS
+    return tuple(ranked(shard, nodes)[0] for shard in _shards(type_name))
+
+
+def _placement(membership: Membership, leaving: bool) -> Iterator[tuple[str, str]]:
+    """Yield each shard of this member's types with its node.
+
+    A type whose hosts are all leaving is placed among those if `leaving` is set, and is otherwise
+    skipped.
+    """
+    members = [membership.me, *membership.others()]
+    for name in membership.me.types:
+        hosts = [member for member in members if name in member.types]
+        staying = [member for member in hosts if not member.leaving]
+        if staying or leaving:
+            nodes = tuple(sorted(member.node for member in staying or hosts))
+            yield from zip(_shards(name), _homes(name, nodes), strict=True)
+
+
+def shards_to_claim(membership: Membership) -> list[str]:
+    """Return the shards without an owner that belong on this member.
+
+    The last hosts of a type serve it while they leave, because their own shutdown may call it.
+    """
+    claims, here = membership.claims, membership.me.node
+    return [
+        shard
+        for shard, node in _placement(membership, leaving=True)
+        if node == here and (shard not in claims or claims[shard].owner is None)
+    ]
+
+
+def shards_to_release(membership: Membership, now: float) -> list[str]:
+    """Return the shards of this member that belong on another node that can take them now."""
+    claims, me = membership.claims, membership.me
+    return [
+        shard
+        for shard, node in _placement(membership, leaving=False)
+        if node != me.node
+        and shard in claims
+        and claims[shard].owner == me.id
+        and (me.leaving or membership.is_settled(node, now))
+    ]

@@ -1,0 +1,117 @@
+"""The messages between members, and the limits on their contents.
+
+A member sends a *batch* to a node: its store's identifier, its node name and a tuple of items. An
+item is a `Request`, a `Reply` or a hint. Arguments and replies are serialized separately, so a
+value that the receiver cannot decode fails only its own call.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import product
+from types import NoneType
+from typing import Any, Final, NamedTuple
+
+MAX_NAME: Final = 512
+"""The maximum size of a key, an `id:` or a timer name, in bytes."""
+MAX_STATE: Final = 1 << 20
+MAX_ARGUMENTS: Final = 1 << 20
+MAX_REPLY: Final = 4 << 20
+
+# The statuses of a reply. After `REDIRECTED`, the caller looks up the owner again and retries.
+OK, REDIRECTED, PANICKED, REFUSED, OVERLOADED = range(5)
+# The failures that only the caller's own member reports.
+UNAVAILABLE, UNKNOWN = 5, 6
+
+# Hints only save the receiver from waiting for its next poll of the store.
+CLAIMS_CHANGED: Final = "claims"
+MESSAGES_STORED: Final = "messages"
+
+REWRITE: Final = ""
+"""The handler name of a request that stores the state again, in this build's state type."""
+
+_BATCH_ITEMS: Final = 512
+_BATCH_BYTES: Final = 1 << 20
+
+
+class Request(NamedTuple):
+    """One attempt of a call.
+
+    Attributes:
+        key: The result of `encode_key`.
+        data: The serialized arguments.
+        id: The caller's `id:`, or None.
+        delay: For a cast with `after:`, its delay in milliseconds. Otherwise None.
+        member: The id of the calling member.
+        number: The call's number, which is unique for the member.
+        floor: The lowest number for which the member still awaits a reply from this entity.
+        epoch: The epoch in which the caller believes that the receiver owns the shard.
+        timeout: The remaining time, in seconds.
+    """
+
+    type: str
+    key: bytes
+    handler: str
+    signature: str
+    data: bytes
+    id: bytes | None = None
+    delay: int | None = None
+    member: int = 0
+    number: int = 0
+    attempt: int = 0
+    floor: int = 0
+    epoch: int = 0
+    timeout: float = float("inf")
+
+
+class Reply(NamedTuple):
+    """The answer to an attempt. `data` is the serialized reply, or the UTF-8 text of a failure."""
+
+    member: int
+    number: int
+    attempt: int
+    status: int
+    data: bytes
+
+
+Item = Request | Reply | str
+
+_SHAPES: Final[dict[tuple[type, ...], Any]] = {
+    (int, int, int, int, bytes): Reply,
+    **{
+        (str, bytes, str, str, bytes, id_, delay, int, int, int, int, int, float): Request
+        for id_, delay in product((bytes, NoneType), (int, NoneType))
+    },
+}
+
+
+def batches(store: str, node: str, items: Sequence[Item]) -> Iterator[tuple[Any, ...]]:
+    """Split `items` into batches that fit into a message. There is always at least one batch."""
+    batch: list[object] = []
+    size = 0
+    for item in items:
+        if len(batch) == _BATCH_ITEMS or size > _BATCH_BYTES:
+            yield store, node, tuple(batch)
+            batch, size = [], 0
+        if isinstance(item, str):
+            batch.append(item)
+        else:
+            batch.append(tuple(item))
+            size += len(item.data)
+    yield store, node, tuple(batch)
+
+
+def parse_batch(batch: object) -> tuple[str, str, list[Item]] | None:
+    """Return the store, the node and the items of a received batch, or None if it is malformed.
+
+    Items of an unknown shape are skipped, so that a later version can add some.
+    """
+    if not isinstance(batch, tuple) or tuple(map(type, batch)) != (str, str, tuple):
+        return None
+    items: list[Item] = []
+    for item in batch[2]:
+        if item.__class__ is str:
+            items.append(item)
+        elif item.__class__ is tuple and (shape := _SHAPES.get(tuple(map(type, item)))):
+            items.append(tuple.__new__(shape, item))
+    return batch[0], batch[1], items

@@ -1,0 +1,75 @@
+"""Deduplication of retries: the replies that an entity stores with its state.
+
+For each calling member, the entity keeps a floor and the replies of changing turns from the floor
+up. The caller raises the floor once it no longer awaits a reply, so no clock is needed. This is the
+scheme of RIFL (Lee et al., "Implementing Linearizability at Large Scale and Low Latency", 2015).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container
+from typing import Any
+
+import msgpack
+
+from meshrt.entities.protocol import Request
+from meshrt.entities.serialization import UnreadableState
+
+
+class Replies:
+    """The kept replies of one entity, read from the result of `encode`.
+
+    Raises `UnreadableState` if `data` is corrupt.
+    """
+
+    __slots__ = ("_callers",)
+
+    def __init__(self, data: bytes = b"") -> None:
+        # Maps a member to a list of its floor and its replies by number.
+        self._callers: dict[int, list[Any]] = _decode(data) if data else {}
+
+    def is_obsolete(self, request: Request) -> bool:
+        """Raise the caller's floor, and return whether `request` is below it."""
+        caller = self._callers.get(request.member)
+        if caller is None:
+            return False
+        caller[0] = floor = max(caller[0], request.floor)
+        return bool(request.number < floor)
+
+    def find(self, request: Request) -> bytes | None:
+        """Return the reply if an earlier attempt of `request` has taken effect."""
+        caller = self._callers.get(request.member)
+        return None if caller is None else caller[1].get(request.number)
+
+    def add(self, request: Request, reply: bytes) -> None:
+        """Keep the reply of a turn that has taken effect."""
+        self._callers.setdefault(request.member, [request.floor, {}])[1][request.number] = reply
+
+    def remove(self, request: Request) -> None:
+        """Undo `add` for a turn that is rolled back."""
+        self._callers[request.member][1].pop(request.number, None)
+
+    def encode(self, members: Container[int]) -> bytes:
+        """Drop the replies below the floors and those of former members, and serialize the rest."""
+        if not self._callers:
+            return b""
+        self._callers = {
+            member: [floor, {n: reply for n, reply in replies.items() if n >= floor}]
+            for member, (floor, replies) in self._callers.items()
+            if member in members
+        }
+        data: bytes = msgpack.packb(self._callers)
+        return data
+
+
+def _decode(data: bytes) -> dict[int, list[Any]]:
+    try:
+        callers: dict[int, list[Any]] = msgpack.unpackb(data, strict_map_key=False)
+        if all(
+            type(floor) is int and all((type(n), type(r)) == (int, bytes) for n, r in kept.items())
+            for floor, kept in callers.values()
+        ):
+            return callers
+    except (ValueError, TypeError, AttributeError, msgpack.UnpackException):
+        pass
+    raise UnreadableState("its kept replies are corrupt")

@@ -1,0 +1,152 @@
+"""The lifetime of a program's entity runtime.
+
+The runtime starts with the first call or with the node, whichever comes first. A program that does
+neither starts it after a second, so that its timers fire. `Node.stop` stops the runtime, and a
+later call starts a new one.
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from contextlib import suppress
+from typing import Final
+
+import trio
+
+from meshrt import log
+from meshrt.entities.driver import Driver, SystemClock
+from meshrt.entities.settings import Settings
+from meshrt.entities.store.opening import configured_store, memory_store
+from meshrt.entities.turn import Behaviour, defer_effect
+from meshrt.process.core.commit_hook import defer_until_commit
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.run_state import RunLocal
+from meshrt.process.core.scheduler import scheduler
+from meshrt.values.panic import Panic
+
+TYPES: Final[dict[str, Behaviour]] = {}
+"""The entity types of the loaded modules, by stored name."""
+
+# The seconds for which a program may take to start its node before it counts as not being one.
+_START_DELAY: Final = 1.0
+
+
+class Sandbox(SystemClock):
+    """The in-memory store of a test, and a wall clock that only `Entity.advance` moves."""
+
+    def __init__(self) -> None:
+        self.store = memory_store()
+        self.time = super().wall()
+
+    def wall(self) -> int:
+        return self.time
+
+
+_driver: Final[RunLocal[Driver]] = RunLocal()
+_sandbox: Final[RunLocal[Sandbox]] = RunLocal()
+
+
+def register(behaviour: Behaviour) -> None:
+    """Make this program host an entity type. Any thread may call this, also before a run."""
+    TYPES[behaviour.name] = behaviour
+    if (token := scheduler.token) is not None:
+        with suppress(trio.RunFinishedError):
+            token.run_sync_soon(_start_later)
+
+
+def running_driver() -> Driver | None:
+    """Return the driver if it is running."""
+    driver = _driver.value
+    return None if driver is None or driver.is_stopped else driver
+
+
+def current_driver() -> Driver:
+    """Return the driver, and start it if necessary. Panics if a setting is invalid."""
+    driver = _driver.value
+    if driver is not None and not driver.is_stopped:
+        return driver
+    try:
+        settings = Settings.from_environment(os.environ)
+    except ValueError as error:
+        raise Panic(str(error)) from None
+    if driver is None:
+        scheduler.before_shutdown(_drain)
+        scheduler.at_shutdown(_leave)
+    defer_until_commit.value = defer_effect
+    if entity_hooks.is_testing:
+        driver = Driver(TYPES, settings, sandbox().store, sandbox())
+    else:
+        driver = Driver(TYPES, settings, configured_store(), SystemClock())
+    _driver.value = driver
+    return driver
+
+
+def sandbox() -> Sandbox:
+    """Return the store and the clock of the running test."""
+    if _sandbox.value is None:
+        _sandbox.value = Sandbox()
+    return _sandbox.value
+
+
+def _start() -> None:
+    """Start to host the entity types, if there are any."""
+    if running_driver() or (TYPES and not entity_hooks.is_testing and not scheduler.stopping):
+        try:
+            current_driver().synchronize()
+        except Panic as failure:
+            log.write("error", f"entities: {failure.message}")
+
+
+def _start_later() -> None:
+    def start(_timer: object) -> None:
+        node = entity_hooks.node.value
+        if node is not None and node.is_starting:
+            _start_later()
+        else:
+            _start()
+
+    if TYPES:
+        scheduler.timers.start(time.monotonic() + _START_DELAY, start)
+        scheduler.wake()
+
+
+async def _drain() -> None:
+    if driver := running_driver():
+        await driver.drain()
+
+
+async def _leave() -> None:
+    if driver := running_driver():
+        await driver.leave()
+
+
+def _connections_changed() -> None:
+    if driver := running_driver():
+        driver.synchronize()
+
+
+def _received(batch: object) -> None:
+    if driver := running_driver():
+        driver.receive(batch)
+
+
+def _reset_test() -> None:
+    if entity_hooks.is_testing:
+        if driver := running_driver():
+            driver.stop()
+        _sandbox.clear()
+
+
+def _is_busy() -> bool:
+    driver = running_driver()
+    return driver is not None and driver.is_busy
+
+
+entity_hooks.program_started = _start_later
+entity_hooks.node_started = _start
+entity_hooks.node_stopping = _leave
+entity_hooks.connections_changed = _connections_changed
+entity_hooks.received = _received
+entity_hooks.reset_test = _reset_test
+scheduler.add_wait_check(_is_busy)

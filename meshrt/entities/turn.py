@@ -1,0 +1,281 @@
+"""Turns: one run of a handler, with the effects that are stored if it succeeds.
+
+A turn changes nothing but itself. The owner applies the result, so a panic leaves no trace.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator, Mapping
+from typing import Any, Final, NamedTuple
+
+from meshrt.entities.protocol import MAX_NAME, MAX_REPLY, MAX_STATE, OK, PANICKED, Request
+from meshrt.entities.serialization import encode_state, encode_term
+from meshrt.entities.store.interface import Key, Message, decode_key
+from meshrt.node.wire.terms import Unsendable
+from meshrt.process.core.run_state import per_run
+from meshrt.process.core.scheduler import scheduler
+from meshrt.values.panic import Panic
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+_MAX_TEXT: Final = 4096
+
+# The memory that a request is assumed to take besides its arguments, in bytes.
+_OVERHEAD: Final = 64
+
+
+class Handler(NamedTuple):
+    """A call or cast handler. `signature` identifies its types across builds."""
+
+    function: Callable[..., Any]
+    signature: str
+    replies: bool
+    brief: bool
+    suspends: bool
+
+
+class Behaviour:
+    """The code of an entity type. `definition.EntityType` describes the arguments."""
+
+    def __init__(
+        self,
+        name: str,
+        init: Callable[..., Any],
+        key_type: str | None,
+        state_type: str,
+        upgrades: Mapping[str, Callable[..., Any]],
+    ) -> None:
+        self.name = name
+        self.init = init
+        self.key_type = key_type
+        self.state_type = state_type
+        self.upgrades = upgrades
+        self.handlers: dict[str, Handler] = {}
+
+
+class State:
+    """An immutable version of an entity's state.
+
+    Attributes:
+        exists: Whether the state belongs in the store. The result of `init` does not.
+        unknown_fields: The fields that a newer build stored, which are written back.
+        upgrade: The function that must first convert `value`, or None.
+    """
+
+    __slots__ = ("exists", "unknown_fields", "upgrade", "value")
+
+    def __init__(
+        self,
+        value: Any,
+        exists: bool,
+        unknown_fields: object = None,
+        upgrade: Callable[..., Any] | None = None,
+    ) -> None:
+        self.value = value
+        self.exists = exists
+        self.unknown_fields = unknown_fields
+        self.upgrade = upgrade
+
+    def encode(self) -> bytes | None:
+        """Serialize the state, or return None if it does not exist. Raises `Panic`."""
+        if not self.exists:
+            return None
+        try:
+            data = encode_state(self.value, self.unknown_fields)
+        except Unsendable as error:
+            raise Panic(f"the state cannot be stored: it contains {error.kind}") from None
+        if len(data) > MAX_STATE:
+            raise Panic(f"the state has {len(data)} bytes, but the limit is {MAX_STATE}")
+        return data
+
+
+ABSENT: Final = State(None, False)
+"""The state of an entity whose next turn starts with `init`."""
+
+
+class Cast(NamedTuple):
+    """A message that a turn stores, and its delay in milliseconds or None."""
+
+    message: Message
+    delay: int | None
+
+
+class Turn:
+    """A request on its way through its owner: queued, running, and then waiting for the commit.
+
+    Attributes:
+        origin: The node of a remote caller, or None.
+        message: The stored message that the request delivers, or None.
+        arguments: The decoded arguments, or None if they have not been decoded yet.
+        deadline: The monotonic time after which the turn no longer starts.
+        size: The bytes that count towards the owner's limit of uncommitted data.
+        before, after: The entity's state.
+        status, data: The outcome, as in a `Reply`.
+        value: The reply as a value, if `has_value` is set.
+        casts: The messages to store, except for named timers.
+        timers: The named timers to set, or to cancel if the value is None.
+        effects: The functions to call after the commit.
+        changes_row: Whether the entity's row must be written.
+        keeps_reply: Whether the reply is stored for deduplication.
+    """
+
+    __slots__ = (
+        *("after", "arguments", "before", "behaviour", "casts", "changes_row", "data", "deadline"),
+        *("deletes", "effects", "handler", "has_value", "keeps_reply", "message", "origin"),
+        *("request", "size", "status", "timers", "value"),
+    )
+
+    handler: Handler
+
+    def __init__(
+        self,
+        behaviour: Behaviour,
+        request: Request,
+        deadline: float,
+        origin: str | None = None,
+        arguments: tuple[Any, ...] | None = None,
+        message: Message | None = None,
+    ) -> None:
+        self.behaviour = behaviour
+        self.request = request
+        self.deadline = deadline
+        self.origin = origin
+        self.arguments = arguments
+        self.message = message
+        self.size = len(request.data) + _OVERHEAD
+        self.before = self.after = ABSENT
+        self.status = OK
+        self.data = b""
+        self.value: Any = None
+        self.casts: tuple[Cast, ...] | list[Cast] = ()
+        self.timers: dict[bytes, Cast | None] | None = None
+        self.effects: list[Callable[[], None]] | None = None
+        self.has_value = self.deletes = self.changes_row = self.keeps_reply = False
+
+    def restarted(self) -> Turn:
+        """Return a turn for the same request that has not run yet."""
+        return Turn(
+            self.behaviour, self.request, self.deadline, self.origin, self.arguments, self.message
+        )
+
+    @property
+    def is_brief(self) -> bool:
+        """Whether `run_brief` can run the turn. `init` and `upgrade` may loop, so they cannot."""
+        return self.handler.brief and self.before is not ABSENT and self.before.upgrade is None
+
+    def run_brief(self) -> None:
+        """Run a brief turn without a process. Raises the handler's exception."""
+        state = self.before
+        self._complete(state, self.handler.function(None, state.value, *self.arguments or ()))
+
+    @preemptible_in_callback
+    def run(self, me: Any) -> Generator[Any, Any, None]:
+        """Run the turn in the process `me`. Raises the handler's exception."""
+        state, behaviour = self.before, self.behaviour
+        if state is ABSENT:
+            key = () if behaviour.key_type is None else (self.key,)
+            state = State(behaviour.init(me, *key), False)
+        elif state.upgrade is not None:
+            state = State(state.upgrade(me, state.value), True)
+        result = self.handler.function(me, state.value, *self.arguments or ())
+        if self.handler.suspends:
+            result = yield from result
+        self._complete(state, result)
+
+    def _complete(self, state: State, result: Any) -> None:
+        if self.handler.replies:
+            result, self.value = result
+        self.data = serialize(self.value, "the reply", MAX_REPLY)
+        self.has_value = True
+        if self.deletes:
+            state, self.timers, self.changes_row = ABSENT, None, True
+        elif result is not state.value or (not state.exists and self._sends()):
+            state, self.changes_row = State(result, True, state.unknown_fields), True
+        self.after = state
+
+    def _sends(self) -> bool:
+        return bool(self.casts) or (self.timers is not None and any(self.timers.values()))
+
+    def fail(self, text: str, status: int = PANICKED) -> None:
+        """Discard the turn's effects, and make its outcome a failure."""
+        if len(text) > _MAX_TEXT:
+            text = text[: _MAX_TEXT - 1] + "…"
+        self.status, self.data = status, text.encode(errors="replace")
+        self.after, self.casts, self.timers, self.effects = self.before, (), None, None
+        self.has_value = self.deletes = self.changes_row = self.keeps_reply = False
+
+    def cancels(self, timer: bytes | None) -> bool:
+        """Return whether the turn removes or replaces a pending timer with this name."""
+        return timer is not None and (self.deletes or timer in (self.timers or ()))
+
+    # The operations of a running handler.
+
+    @property
+    def key(self) -> Key:
+        """The entity's key."""
+        return decode_key(self.request.key)
+
+    def delete(self) -> None:
+        """Delete the entity's state and named timers when the turn commits."""
+        self.deletes = True
+
+    def cancel(self, timer: str) -> None:
+        """Cancel the named timer."""
+        self._set_timer(encode_name(timer, "timer name"), None)
+
+    def cast(self, message: Message, delay: int | None) -> None:
+        """Store `message` with the turn. Panics if it is a named timer of another entity."""
+        if message.timer is None:
+            if not isinstance(self.casts, list):
+                self.casts = []
+            self.casts.append(Cast(message, delay))
+        elif (message.type, message.key) == (self.request.type, self.request.key):
+            self._set_timer(message.timer, Cast(message, delay))
+        else:
+            raise Panic("an entity can use `timer:` only in a cast to itself")
+
+    def _set_timer(self, name: bytes, cast: Cast | None) -> None:
+        if self.timers is None:
+            self.timers = {}
+        self.timers[name] = cast
+
+
+RUNNING: Final[dict[object, Turn]] = per_run({})
+"""The running turns by process. A brief turn runs outside of any process, so its key is None."""
+
+
+def current_turn(function: str) -> Turn:
+    """Return the turn of the running code. Outside of a turn, the Mesh `function` panics."""
+    turn = RUNNING.get(scheduler.running)
+    if turn is None:
+        raise Panic(f"`{function}` can be used only in the handler of an entity")
+    return turn
+
+
+def defer_effect(effect: Callable[[], None]) -> bool:
+    """Keep `effect` until the running turn is committed. Return False outside of a turn."""
+    turn = RUNNING.get(scheduler.running)
+    if turn is None:
+        return False
+    if turn.effects is None:
+        turn.effects = []
+    turn.effects.append(effect)
+    return True
+
+
+def serialize(value: object, what: str, limit: int) -> bytes:
+    """Serialize a value of at most `limit` bytes. The `Panic` for a failure calls it `what`."""
+    try:
+        data = encode_term(value)
+    except Unsendable as error:
+        raise Panic(f"{what} cannot be serialized: found {error.kind}") from None
+    if len(data) > limit:
+        raise Panic(f"{what} would take {len(data)} bytes, but the limit is {limit}")
+    return data
+
+
+def encode_name(name: str, what: str) -> bytes:
+    """Encode a key, an `id:` or a timer name. Raises `Panic` if it is too long."""
+    data = name.encode("utf-8", "surrogatepass")
+    if len(data) > MAX_NAME:
+        raise Panic(f"the {what} has {len(data)} bytes, but the limit is {MAX_NAME}")
+    return data

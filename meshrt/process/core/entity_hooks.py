@@ -1,0 +1,45 @@
+"""The hooks through which lower layers notify the entity runtime.
+
+The runtime installs them when it is imported, so a program without entities does not load it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from typing import Any, Final
+
+from meshrt.process.core.run_state import RunLocal
+
+ENTITY_RECEIVER: Final = 2**63 - 1
+"""The process number to which other nodes address the entity runtime."""
+
+
+def _nothing(*_arguments: object) -> None:
+    """Do nothing. This is the default of each hook."""
+
+
+class EntityHooks:
+    """The events that the entity runtime observes.
+
+    Attributes:
+        node: The program's `Node`, once it exists.
+        is_testing: Whether entities use an in-memory store and a clock that tests control.
+        program_started, node_started: Called after the start.
+        node_stopping: Awaited before the node closes its connections.
+        connections_changed: Called after a connection to a node has opened or closed.
+        received: Called with a message for `ENTITY_RECEIVER`.
+        reset_test: Called before and after each test.
+    """
+
+    def __init__(self) -> None:
+        self.node: RunLocal[Any] = RunLocal()
+        self.is_testing = False
+        self.program_started: Callable[[], None] = _nothing
+        self.node_started: Callable[[], None] = _nothing
+        self.node_stopping: Callable[[], Awaitable[None]] | None = None
+        self.connections_changed: Callable[[], None] = _nothing
+        self.received: Callable[[object], None] = _nothing
+        self.reset_test: Callable[[], None] = _nothing
+
+
+entity_hooks: Final = EntityHooks()
