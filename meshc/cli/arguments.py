@@ -15,7 +15,7 @@ from meshc.cli.parser import USAGE_ERROR, Parser, UsageError
 COMMANDS = (
     *("run", "check", "build", "test", "fmt", "verify", "repl", "explain", "doc", "lsp"),
     *("dap", "init", "python", "stubs", "deps", "publish", "migrate", "cluster", "observe"),
-    "entities",
+    *("entities", "compat"),
 )
 """The command names, in the order of `--help`. Each has a module that defines `HELP`,
 `DESCRIPTION`, `add_options(parser)` and `execute(options)`, which returns the exit status.

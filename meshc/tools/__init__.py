@@ -8,5 +8,6 @@ repl                the REPL
 library_index       the public modules and functions of the standard library
 docsite             the HTML documentation generator
 python_signatures   checks and generates `@python` declarations
+compat              compatibility checks between two builds
 packages            git dependencies and the package registry
 """

@@ -1,0 +1,27 @@
+"""Command-line arguments of `meshc compat`."""
+
+from __future__ import annotations
+
+import argparse
+
+from meshc.cli.parser import Parser
+
+HELP = "check that two builds can run in one cluster"
+DESCRIPTION = (
+    "Compare two versions of a program before a rolling upgrade. Each difference in entities, "
+    "services, remotely callable functions, names, groups and their types is reported as safe, "
+    "staged or breaking. The command fails if a difference is breaking."
+)
+
+
+def add_options(parser: Parser) -> None:
+    parser.add_argument("old", metavar="OLD", help="the deployed project directory or .mpl file")
+    parser.add_argument("new", metavar="NEW", help="the project directory or .mpl file to deploy")
+    parser.add_argument("--strict", action="store_true", help="also fail if a difference is staged")
+    parser.add_argument("--no-color", action="store_true", help="disable coloured output")
+
+
+def execute(options: argparse.Namespace) -> int:
+    from meshc.cli.commands.compat import compat
+
+    return compat(options.old, options.new, strict=options.strict, no_color=options.no_color)

@@ -1,0 +1,309 @@
+"""`meshc compat`, which classifies the differences between two builds."""
+
+from __future__ import annotations
+
+from functools import cache
+from itertools import permutations
+from pathlib import Path
+
+import pytest
+
+from meshc.build.pipeline import analyse_program
+from meshc.discovery import InputFile, Inputs
+from meshc.tools.compat.comparison import differences
+from meshc.tools.compat.contract import Contract, contract_of
+from meshrt.entities.serialization import UnreadableState, decode_state, encode_state
+from tests.support.project_files import write_files
+from tests.unit.cli.test_command_line import meshc
+from tests.unit.entities import test_serialization as stored
+from tests.unit.entities.test_serialization import build as build
+
+CART = """\
+struct Item do
+  name :: String
+  note :: String = ""
+end
+
+type Status do
+  Open
+  Paid(Int)
+end
+
+struct Contents do
+  items :: List<Item>
+  status :: Status
+  visits :: Int = 0
+end
+
+struct Receipt do
+  cents :: Int
+end
+
+@entity service Cart do
+  fn init(_key :: String) = Contents { items: [], status: Open }
+
+  call Pay(_cents :: Int) :: Receipt? do |cart|
+    (cart, None)
+  end
+
+  cast Touch() do |cart|
+    cart
+  end
+end
+"""
+TOUCH = "  cast Touch() do |cart|\n    cart\n  end\n"
+INIT = "Contents { items: [], status: Open }\n"
+UPGRADE = "\n  fn upgrade(old :: Contents) = old.visits\n"
+COUNTER = "@entity service Counter do\n  fn init() = 0\nend\n"
+
+REMOTE = """\
+struct Order do
+  count :: Int
+end
+
+fn price(order :: Order) = order.count
+
+fn local(n :: Int) = n
+
+actor worker(_limit :: Int) do
+  receive do
+    n -> println("${n + 1}")
+  end
+end
+
+service Till do
+  call Open(_key :: Int) :: Bool do |state|
+    (state, true)
+  end
+end
+
+fn ask(order) = Node.call("a@b", price, order)
+
+fn start(limit) = Node.spawn("a@b", worker, limit)
+"""
+
+ADDRESSES = """\
+struct Price do
+  cents :: Int
+end
+
+fn desk() -> Name<Int> = Name.of("desk")
+
+fn prices(shop :: String) -> Group<Price> = Group.of("prices/${shop}")
+"""
+
+
+@cache
+def contract(text: str) -> Contract:
+    inputs = Inputs("main.mpl", True, None, [InputFile("main.mpl", "main.mpl", text.encode())])
+    return contract_of(analyse_program(inputs, needs_main=False).modules)
+
+
+def edited(text: str, *edits: str) -> str:
+    """Apply `edits`, which alternate between a substring and its replacement."""
+    for before, after in zip(edits[::2], edits[1::2], strict=True):
+        assert before in text
+        text = text.replace(before, after)
+    return text
+
+
+def compare(old: str, new: str) -> list[str]:
+    return [f"{each.severity}: {each.text}" for each in differences(contract(old), contract(new))]
+
+
+def field(struct: str, declaration: str) -> tuple[str, str]:
+    """Return the edit that adds a field to a struct."""
+    return f"struct {struct} do\n", f"struct {struct} do\n  {declaration}\n"
+
+
+ENTITY_CHANGES = {
+    "safe: entity Main.Counter was added": ("struct Item", COUNTER + "struct Item"),
+    "safe: field Main.Receipt.tip was added with a default": field("Receipt", "tip :: Int = 0"),
+    "safe: field Main.Receipt.tax was added with a default": field("Receipt", "tax :: Int?"),
+    "safe: field Main.Contents.tip was added with a default": field("Contents", "tip :: Int = 0"),
+    "safe: field Main.Contents.visits was removed, and had a default": ("visits :: Int = 0", ""),
+    "staged: handler poke of entity Main.Cart was added": (
+        *(TOUCH, TOUCH + TOUCH.replace("Touch", "Poke")),
+    ),
+    "staged: variant Main.Status.Lost was added": ("  Open\n", "  Lost\n  Open\n"),
+    "staged: field Main.Item.tip was added with a default inside a stored state": (
+        field("Item", "tip :: Int = 0")
+    ),
+    "staged: state of entity Main.Cart changed from Main.Contents to Int, with an upgrade": (
+        *(INIT, "0\n" + UPGRADE),
+    ),
+    "breaking: state of entity Main.Cart changed from Main.Contents to Int, without an upgrade": (
+        *(INIT, "0\n"),
+    ),
+    "breaking: field Main.Item.name changed from String to Int": ("name :: String", "name :: Int"),
+    "breaking: field Main.Item.note changed from String to Int": ('String = ""', "Int = 0"),
+    "breaking: field Main.Item.name was renamed to title": ("name ::", "title ::"),
+    "breaking: field Main.Contents.visits was renamed to views": ("visits ::", "views ::"),
+    "breaking: field Main.Receipt.tip was added without a default": field("Receipt", "tip :: Int"),
+    "breaking: field Main.Item.name was removed, and had no default": ("name :: String", ""),
+    "breaking: field Main.Item.note was removed inside a stored state": ('note :: String = ""', ""),
+    "breaking: field Main.Item.name gained a default": ("name :: String", 'name :: String = ""'),
+    "breaking: field Main.Item.note lost its default": (' = ""', ""),
+    "breaking: variant Main.Status.Paid was removed": ("  Paid(Int)\n", ""),
+    "breaking: variant Main.Status.Paid changed from (Int) to (Float)": ("(Int)", "(Float)"),
+    "breaking: type Main.Receipt became a sum type": (
+        *("struct Receipt do\n  cents :: Int", "type Receipt do\n  Cents(Int)"),
+    ),
+    "breaking: handler touch of entity Main.Cart changed from () to (Int)": (
+        *("Touch()", "Touch(_times :: Int)"),
+    ),
+    "breaking: handler touch of entity Main.Cart changed from () to () -> ()": (
+        *(TOUCH, "  call Touch() do |cart|\n    (cart, ())\n  end\n"),
+    ),
+    "breaking: handler touch of entity Main.Cart was removed": (TOUCH, ""),
+    "breaking: key of entity Main.Cart changed from String to Int": ("y :: String", "y :: Int"),
+    "breaking: key of entity Main.Cart changed from String to none": ("_key :: String", ""),
+}
+
+REMOTE_CHANGES = {
+    "breaking: function price/1 changed from (Main.Order) -> Int to (Main.Order) -> Bool": (
+        *("order.count", "order.count > 0"),
+    ),
+    "breaking: function price/1 was removed": ('Node.call("a@b", price, order)', "price(order)"),
+    "breaking: field Main.Order.tip was added without a default": field("Order", "tip :: Int"),
+    "breaking: actor worker/1 changed from (Int) -> Pid<Int> to (Int) -> Pid<Float>": (
+        *("n + 1", "n + 1.0"),
+    ),
+    "breaking: handler open of service Main.Till changed from (Int) -> Bool to () -> Bool": (
+        *("_key :: Int", ""),
+    ),
+    "staged: function local/1 was added": ("fn local", "pub fn local"),
+    "staged: function report/0 was added": ("fn local", "@cluster pub fn report() = 1\nfn local"),
+}
+
+ADDRESS_CHANGES = {
+    'breaking: name "desk" changed from Int to String': ("Name<Int>", "Name<String>"),
+    'breaking: group "prices/*" changed from Main.Price to Int': ("Group<Price>", "Group<Int>"),
+    "breaking: field Main.Price.cents changed from Int to Float": (":: Int", ":: Float"),
+    'safe: name "till" of type Int was added': (
+        *("fn desk", 'fn till() -> Name<Int> = Name.of("till")\nfn desk'),
+    ),
+}
+
+
+@pytest.mark.parametrize(
+    ("program", "expected", "edits"),
+    [
+        pytest.param(program, expected, edits, id=expected)
+        for program, changes in [
+            (CART, ENTITY_CHANGES),
+            (REMOTE, REMOTE_CHANGES),
+            (ADDRESSES, ADDRESS_CHANGES),
+        ]
+        for expected, edits in changes.items()
+    ],
+)
+def test_change_gets_its_class(program: str, expected: str, edits: tuple[str, ...]) -> None:
+    assert compare(program, edited(program, *edits)) == [expected]
+
+
+@pytest.mark.parametrize(
+    "name", ["OUTER_FIELDS", "INNER_FIELD", "RETYPED", "NEW_VARIANT", "REQUIRED_FIELD"]
+)
+def test_class_agrees_with_the_decoder_of_stored_states(name: str, build: stored.Build) -> None:
+    def can_read(writer: str, reader: str) -> bool:
+        data = encode_state(build(writer), None)
+        build(reader)
+        try:
+            decode_state(data)
+        except UnreadableState:
+            return False
+        return True
+
+    entity = "\n@entity service Shop do\n  fn init() = value()\nend\n"
+    for old, new in permutations([stored.OLD, getattr(stored, name)]):
+        expected = "safe" if can_read(new, old) else "staged"
+        found = differences(contract(old + entity), contract(new + entity))
+        assert [each.severity for each in found] == [expected if can_read(old, new) else "breaking"]
+
+
+def test_changes_that_other_nodes_cannot_see_are_not_reported() -> None:
+    fields = "  items :: List<Item>\n", "  status :: Status\n"
+    assert compare(CART, edited(CART, "".join(fields), "".join(reversed(fields)))) == []
+    assert compare(CART, edited(CART, "_cents", "_amount")) == []
+    assert compare(REMOTE, edited(REMOTE, "local(n :: Int)", "local(n :: Float)")) == []
+    assert compare(ADDRESSES, edited(ADDRESSES, "shop", "town")) == []
+    unused = "struct Unused do\n  n :: Int\nend\n"
+    assert compare(CART + unused, CART + unused.replace("Int", "Float")) == []
+
+
+def test_renamed_entity_is_breaking_unless_it_keeps_its_stored_name() -> None:
+    assert compare(CART, edited(CART, "service Cart", "service Basket")) == [
+        'breaking: entity Main.Cart was removed; if it was renamed, write @entity("Main.Cart")',
+        "safe: entity Main.Basket was added",
+    ]
+    assert compare(CART, edited(CART, " service Cart", '("Main.Cart") service Basket')) == []
+
+
+def test_old_state_type_must_stay_readable_while_it_has_an_upgrade() -> None:
+    upgraded = edited(CART, INIT, "0\n" + UPGRADE)
+    assert compare(upgraded, upgraded) == []
+    assert compare(upgraded, edited(upgraded, "name :: String", "name :: Int")) == [
+        "breaking: field Main.Item.name changed from String to Int"
+    ]
+    without = edited(upgraded, UPGRADE, "")
+    assert compare(upgraded, without) == [
+        "breaking: upgrade of entity Main.Cart from Main.Contents was removed; "
+        "run `meshc entities upgrade` first"
+    ]
+    assert compare(without, upgraded) == [
+        "staged: upgrade of entity Main.Cart from Main.Contents was added"
+    ]
+
+
+@pytest.mark.parametrize(
+    "edits", [field("Item", "parent :: Contents?"), (INIT, f"[{INIT.strip()}]\n")]
+)
+def test_state_struct_that_is_also_nested_counts_as_nested(edits: tuple[str, str]) -> None:
+    old = edited(CART, *edits)
+    assert compare(old, edited(old, *field("Contents", "tip :: Int = 0"))) == [
+        "staged: field Main.Contents.tip was added with a default inside a stored state"
+    ]
+
+
+def test_type_passed_through_a_generic_function_is_compared() -> None:
+    old = 'fn named<T>(text :: String) -> Name<T> = Name.of(text)\nfn a() -> Name<Int> = named("a")'
+    assert compare(old, edited(old, "<Int>", "<Bool>")) == [
+        'breaking: name "*" changed from Int to Bool'
+    ]
+
+
+def test_command_prints_positions_and_fails_for_breaking_changes(tmp_path: Path) -> None:
+    def project(name: str, cart: str, price: str) -> None:
+        files = {"main.mpl": "fn main() = ()\n", "carts.mpl": cart}
+        write_files(tmp_path / name, files | {"prices.mpl": f"pub fn price() = {price}\n"})
+
+    def run(*arguments: str) -> tuple[int, str, str]:
+        done = meshc("compat", *arguments, cwd=tmp_path)
+        return done.returncode, done.stdout, done.stderr
+
+    project("old", CART, "1")
+    project("new", edited(CART, "  Open\n", "  Open\n  Lost\n"), "1.0")
+    report = (
+        "new/carts.mpl:8:3: staged: variant Carts.Status.Lost was added\n"
+        "new/prices.mpl:1:8: safe: function Prices.price/0 changed from () -> Int to () -> Float, "
+        "but no build starts it on another node\n"
+        "1 safe, 1 staged, 0 breaking\n"
+    )
+    assert run("old", "new") == (0, report, "")
+    assert run("old", "new", "--strict") == (1, report, "")
+    assert run("old", "old", "--strict") == (0, "0 safe, 0 staged, 0 breaking\n", "")
+    status, out, _ = run("new", "old")
+    assert status == 1
+    assert "new/carts.mpl:8:3: breaking: variant Carts.Status.Lost was removed\n" in out
+
+
+def test_command_names_the_program_that_cannot_be_compiled(tmp_path: Path) -> None:
+    write_files(tmp_path, {"good.mpl": "fn main() = ()\n", "bad.mpl": "fn main() = nonsense\n"})
+    done = meshc("compat", "good.mpl", "bad.mpl", cwd=tmp_path)
+    assert (done.returncode, done.stdout) == (1, "")
+    assert "[E0004]" in done.stderr
+    assert done.stderr.endswith("because 'bad.mpl' does not compile.\n")
+    done = meshc("compat", "missing", "good.mpl", cwd=tmp_path)
+    assert (done.returncode, done.stdout) == (1, "")
+    assert done.stderr == "error: Project directory 'missing' does not exist\n"
