@@ -150,7 +150,12 @@ class PostgresStore(SqlStore):
             return []
         parameters = _Parameters()
         keys = parameters.table(_NAMED[: len(wanted[0])], wanted)
-        sql = f"SELECT {columns} FROM _mesh_store_{table} WHERE ({key}) IN (SELECT * FROM {keys})"
+        # `LIMIT` forces one index lookup for each key. With outdated statistics, the planner would
+        # scan the table.
+        sql = f"""
+            SELECT found.* FROM {keys} AS wanted, LATERAL (
+                SELECT {columns} FROM _mesh_store_{table} WHERE ({key}) = ROW(wanted.*) LIMIT 1
+            ) AS found"""
         return await self.select(sql, *parameters)
 
     async def due_messages(
