@@ -42,6 +42,7 @@ SUMMARIES: Final = {
     "Job": "concurrent and parallel function calls",
     "JSON": "an alias of `Json`, except that `JSON.encode` accepts only a `Json` value",
     "Json": "JSON parsing and encoding",
+    "Lease": "activities that run on one node at a time",
     "List": "immutable lists",
     "Log": "logging to standard error",
     "Map": "immutable maps, in insertion order",

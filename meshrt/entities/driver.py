@@ -67,6 +67,7 @@ class Driver:
         before_drain: Functions that are awaited when a shutdown or `Node.stop` begins, while the
             member still owns its shards. They share a timeout of 3 seconds.
         after_step: Functions that are called after each store operation, successful or not.
+        is_draining: Whether a shutdown or `Node.stop` has begun.
         is_stopped: Whether the driver has stopped for good.
     """
 
@@ -77,7 +78,7 @@ class Driver:
         self.writer = Writer(self.host, store, clock, lambda: secrets.randbits(63) or 1)
         self.before_drain: list[Callable[[], Awaitable[object]]] = []
         self.after_step: list[Callable[[], None]] = []
-        self.is_stopped = self._is_draining = self._is_posted = False
+        self.is_stopped = self.is_draining = self._is_posted = False
         self._store = store
         # The store of a test outlives its drivers.
         self._closes_store = not entity_hooks.is_testing
@@ -312,8 +313,8 @@ class Driver:
     async def drain(self) -> None:
         """Hand over the shards that other members can take. Calls continue to work."""
         host, membership = self.host, self.host.membership
-        if not self._is_draining:
-            self._is_draining = True
+        if not self.is_draining:
+            self.is_draining = True
             with trio.move_on_after(_HOOKS_TIMEOUT):
                 async with trio.open_nursery() as nursery:
                     for hook in self.before_drain:

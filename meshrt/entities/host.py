@@ -38,6 +38,8 @@ class Host:
         is_closed: Whether the member is giving up all shards, even if no other can take them.
         on_view: Functions that are called after each view.
         on_fenced: Functions that are called when the member has lost its row.
+        on_failure: Functions that are called with the reason whenever all open calls fail.
+        store_conflict: The reason why this node must not use its store, or "".
     """
 
     def __init__(
@@ -53,9 +55,10 @@ class Host:
         self.wants_view = self.is_closed = False
         self.on_view: list[Callable[[], None]] = []
         self.on_fenced: list[Callable[[], None]] = []
+        self.on_failure: list[Callable[[str], None]] = []
         # The identifiers of the connected nodes' stores.
         self._peer_stores: dict[str, str] = {}
-        self._store_conflict = ""
+        self.store_conflict = ""
         self._handover_at = 0.0
         self._reset()
 
@@ -70,8 +73,8 @@ class Host:
 
     def call(self, call: Call, now: float) -> None:
         """Start a call of a local process."""
-        if self._store_conflict:
-            self.client.fail(call, protocol.REFUSED, self._store_conflict)
+        if self.store_conflict:
+            self.client.fail(call, protocol.REFUSED, self.store_conflict)
         else:
             self.client.start(call, now)
 
@@ -79,6 +82,8 @@ class Host:
         """Fail all open calls."""
         for call in list(self.client.calls.values()):
             self.client.fail(call, status, text)
+        for listener in self.on_failure:
+            listener(text)
 
     def _send(self, node: str | None, request: Request, call: Call, now: float) -> None:
         if node is None:
@@ -161,7 +166,7 @@ class Host:
         A single misconfigured node thus cannot stop a larger cluster.
         """
         foreign = [node for node, id_ in self._peer_stores.items() if id_ != self.store_id]
-        self._store_conflict = ""
+        self.store_conflict = ""
         if not foreign or not self.store_id:
             return
         text = (
@@ -170,7 +175,7 @@ class Host:
         )
         self.log(text)
         if 2 * len(foreign) > len(self._peer_stores):
-            self._store_conflict = text
+            self.store_conflict = text
             self.fail_calls(protocol.REFUSED, text)
 
     def announce_claims(self) -> None:

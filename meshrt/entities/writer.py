@@ -145,7 +145,7 @@ class Writer:
             # The other program may be about to start its node.
             self._refused_since = min(self._refused_since, now)
             is_final = now - self._refused_since >= host.settings.settling_time
-            if is_final and (membership.me.node or host.client.calls):
+            if is_final and (membership.me.node or host.client.calls or host.on_failure):
                 host.log(_SHARED_STORE)
                 host.fail_calls(REFUSED, _SHARED_STORE)
             return
@@ -215,7 +215,7 @@ class Writer:
         self._pending, self._row = None, row
         membership.me = membership.me._replace(seq=row.seq)
         host.committed(batch, clock.now(), clock.wall())
-        if host.is_closed and not host.held_since:
+        if host.is_closed and not (host.held_since or host.to_release):
             await self._store.evict(row.id, row.seq)
             host.announce_claims()
             self.has_left = True

@@ -77,7 +77,13 @@ def outcomes(text: str, directory: Path) -> tuple[list[str], str]:
     path.write_text(text)
     done = forking.run(
         [sys.executable, "-m", "meshc", "run", "--no-color", str(path)],
-        env={**os.environ, "XDG_CACHE_HOME": str(directory / "cache")},
+        env={
+            **os.environ,
+            "XDG_CACHE_HOME": str(directory / "cache"),
+            "MESH_STORE": f"sqlite:{directory / 'store.db'}",
+            # A stall of the machine must not end a lease.
+            "MESH_LEASE_MS": "600000",
+        },
         capture_output=True,
         text=True,
         timeout=120,

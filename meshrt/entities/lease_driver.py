@@ -1,0 +1,157 @@
+"""The driver of leases, which runs each body for as long as its lease is certain."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Generator
+from typing import Any, Final
+
+import trio
+
+from meshrt.entities.driver import Driver
+from meshrt.entities.leases import Leases
+from meshrt.entities.runtime import current_driver
+from meshrt.entities.turn import encode_name
+from meshrt.process.behaviours import job
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import Reason
+from meshrt.process.core.run_state import RunLocal
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.timers import Timer
+from meshrt.values import Err, Variant
+from meshrt.values.panic import Panic
+
+_LOST: Final = Reason("killed", "lost")
+
+
+class _Contender:
+    """One call of `hold` by `process`."""
+
+    def __init__(self, process: Process) -> None:
+        self.process = process
+
+
+class _Watchdog:
+    """The leases of `driver`, and the processes that may run only while its membership is certain.
+
+    Attributes:
+        bodies: Those processes, each with the name of its lease or None.
+    """
+
+    def __init__(self, driver: Driver) -> None:
+        self.driver = driver
+        self.leases = Leases[_Contender](driver.host)
+        self.bodies: dict[Process, str | None] = {}
+        self._timer: Timer | None = None
+        driver.host.on_view.append(self._grant)
+        driver.host.on_failure.append(self._refuse)
+        driver.host.on_fenced.append(self._check)
+        driver.after_step.append(self._check)
+        driver.before_drain.append(self._drain)
+
+    def _may_run(self) -> bool:
+        driver = self.driver
+        is_confirmed = time.monotonic() < self.leases.expiry(driver.writer.confirmed_at)
+        return is_confirmed and not (driver.is_draining or driver.host.store_conflict)
+
+    def _grant(self) -> None:
+        host = self.driver.host
+        if host.store_conflict:
+            self._refuse(host.store_conflict)
+        for contender, token in self.leases.advance(time.monotonic(), self._may_run()):
+            contender.process.answer(contender, (host.membership.me.id, token))
+
+    def _refuse(self, text: str) -> None:
+        for contender in self.leases.waiters():
+            contender.process.answer(contender, text)
+
+    def start(self, me: Process, member: int, name: str | None, *call: Any) -> Process | None:
+        """Start a job of `me` with a function and its arguments, unless `member` is in doubt."""
+        if member != self.driver.host.membership.me.id or not self._may_run():
+            return None
+        body = job.start(me, *call)
+        self.bodies[body] = name
+        body.at_exit(self.bodies.pop)
+        self._check()
+        return body
+
+    def _check(self, timer: Timer | None = None) -> None:
+        """Kill the bodies if they must stop. Otherwise check again when they would expire."""
+        if timer is not None:
+            self._timer = None
+        if not self._may_run():
+            for body in self.bodies:
+                body.interrupt(_LOST)
+        elif self.bodies and self._timer is None:
+            due = self.leases.expiry(self.driver.writer.confirmed_at)
+            self._timer = scheduler.timers.start(due, self._check)
+
+    async def _drain(self) -> None:
+        self._check()
+        for body in list(self.bodies):
+            exited = trio.Event()
+            body.at_exit(lambda _body, exited=exited: exited.set())  # type: ignore[misc]
+            await exited.wait()
+
+
+_watchdog: Final[RunLocal[_Watchdog]] = RunLocal()
+
+
+def _current_watchdog() -> _Watchdog:
+    driver = current_driver()
+    if _watchdog.value is None or _watchdog.value.driver is not driver:
+        _watchdog.value = _Watchdog(driver)
+    return _watchdog.value
+
+
+def hold(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any, Any, Variant]:
+    """Implement `Lease.hold`."""
+    encode_name(name, "lease name")
+    if not name.isprintable():
+        raise Panic("a lease name must contain only printable characters")
+    watchdog = _current_watchdog()
+    if watchdog.bodies.get(me) == name:
+        raise Panic(f"the process already holds the lease `{name}`, and would wait forever")
+
+    def withdraw(_body: object = None) -> None:
+        watchdog.leases.withdraw(name, contender)
+        watchdog.driver.wake()
+
+    contender = me.awaiting = _Contender(me)
+    watchdog.leases.request(name, contender)
+    watchdog.driver.wake()
+    body = None
+    scheduler.operations += 1
+    try:
+        granted: tuple[int, int] | str = yield
+        if isinstance(granted, str):
+            return Err(granted)
+        member, token = granted
+        body = watchdog.start(me, member, name, function, token)
+    finally:
+        scheduler.operations -= 1
+        if body is None:
+            withdraw()
+    if body is None:
+        return Err(_LOST.text)
+    # If the caller is killed, the body takes a few more steps to exit.
+    body.at_exit(withdraw)
+    outcome: Variant = yield from job.wait(me, body)
+    return outcome
+
+
+def run_while_member(
+    me: Process, member: int, function: Callable[..., Any], *arguments: Any
+) -> Generator[Any, Any, Variant | None]:
+    """Call a function value in a job of `me`, which is killed like the body of a lease.
+
+    `member` is the id that this program must still have in the store. The job has stopped one lease
+    time after that member's eviction at the latest, unless the node is paused.
+
+    Returns `Ok(result)`, `Err(reason)` after a crash, or None if the job was killed or not started.
+    """
+    body = _current_watchdog().start(me, member, None, function, *arguments)
+    if body is None:
+        return None
+    outcome: Variant = yield from job.wait(me, body)
+    return None if body.exit_reason is _LOST and isinstance(outcome, Err) else outcome

@@ -1,0 +1,108 @@
+"""Leases: the rules that let one process in a cluster at a time hold a name.
+
+A lease is a claim in the store, and the claim's epoch is its fencing token (Gray and Cheriton,
+"Leases", 1989; Burrows, "The Chubby lock service", 2006). Two rules keep holders apart:
+
+* A holder stops 4/5 of the lease time after its member began its last successful commit.
+* The next holder waits for the whole lease time, unless the previous one released the claim.
+
+The eviction of a member follows its last commit, so the wait outlasts the holder even if the
+eviction was premature. The rules perform no I/O, and all times are monotonic seconds.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from typing import Final, Generic, TypeVar
+
+from meshrt.entities.host import Host
+
+Contender = TypeVar("Contender")
+
+_PREFIX: Final = "lease:"
+
+
+class _Lease(Generic[Contender]):
+    """A name that this member holds or waits for.
+
+    Attributes:
+        waiters: The local contenders, in the order of their arrival.
+        holder: The contender that may still be running, or None.
+        safe_epoch: The epoch that directly follows a release, and so needs no wait.
+        epoch: The last epoch that this member has won.
+        usable_at: The time from which no holder of an earlier epoch can be running.
+        is_spent: Whether `epoch` has had its holder.
+    """
+
+    def __init__(self) -> None:
+        self.waiters: deque[Contender] = deque()
+        self.holder: Contender | None = None
+        self.safe_epoch = 1
+        self.epoch = 0
+        self.usable_at = 0.0
+        self.is_spent = False
+
+
+class Leases(Generic[Contender]):
+    """The leases of the member `host`. The driver calls `advance` after each view."""
+
+    def __init__(self, host: Host) -> None:
+        self._host = host
+        self._leases: dict[str, _Lease[Contender]] = {}
+
+    def expiry(self, confirmed_at: float) -> float:
+        """Return the time at which holders stop, if the last commit began at `confirmed_at`."""
+        return confirmed_at + self._host.settings.lease * 4 / 5
+
+    def waiters(self) -> list[Contender]:
+        """Return the contenders that are waiting."""
+        return [waiter for lease in self._leases.values() for waiter in lease.waiters]
+
+    def request(self, name: str, contender: Contender) -> None:
+        """Add a contender for `name`. It must eventually be passed to `withdraw`."""
+        self._leases.setdefault(_PREFIX + name, _Lease()).waiters.append(contender)
+        self._host.wants_view = True
+
+    def withdraw(self, name: str, contender: Contender) -> None:
+        """Remove a waiter, or a holder that has stopped running."""
+        lease = self._leases[_PREFIX + name]
+        if lease.holder is contender:
+            lease.holder = None
+            self._host.to_release[_PREFIX + name] = None
+        else:
+            lease.waiters.remove(contender)
+
+    def advance(self, now: float, may_grant: bool) -> list[tuple[Contender, int]]:
+        """Claim and release names, and return the new holders with their tokens.
+
+        The view must be fresh, so that it shows the result of every earlier claim and release.
+        `may_grant` is false while holders would have to stop.
+        """
+        host, granted = self._host, []
+        for name, lease in list(self._leases.items()):
+            claim = host.membership.claims.get(name)
+            is_wanted = may_grant and bool(lease.waiters)
+            host.to_claim.pop(name, None)
+            if lease.holder is not None:
+                continue
+            if claim is None or claim.owner != host.membership.me.id:
+                if claim is not None and claim.released:
+                    lease.safe_epoch = claim.epoch + 1
+                if is_wanted and (claim is None or claim.owner is None):
+                    host.to_claim[name] = None
+                elif not lease.waiters:
+                    del self._leases[name]
+                continue
+            if claim.epoch != lease.epoch:
+                wait = 0.0 if claim.epoch == lease.safe_epoch else host.settings.lease
+                lease.epoch, lease.usable_at, lease.is_spent = claim.epoch, now + wait, False
+            # An earlier release would tell the next member that it need not wait.
+            if now < lease.usable_at:
+                continue
+            if is_wanted and not lease.is_spent:
+                lease.holder = lease.waiters.popleft()
+                granted.append((lease.holder, lease.epoch))
+            else:
+                host.to_release[name] = None
+            lease.is_spent = True
+        return granted

@@ -1,0 +1,35 @@
+"""`Lease`: activities that run on one node of a cluster at a time."""
+
+from __future__ import annotations
+
+from meshrt.library import mesh
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
+    from typing import Any
+
+    from meshrt.process import Process
+
+
+@mesh("Lease.hold", "(String, (Int) -> T) -> Result<T, String>", suspends=True)
+def hold(me: Process, name: str, body: Callable[..., Any]) -> Generator[Any, Any, Any]:
+    """Wait until no process in the cluster holds the lease `name`, and then call `body(token)`.
+
+    The body runs in a new process, which is killed if the caller exits. The lease is released when
+    the body has stopped. The result is `Ok(value)`, `Err(reason)` if the body crashed, or
+    `Err("lost")` if the node stops or has not reached the store for 4 seconds. If the store cannot
+    be used at all, the body does not run and the `Err` has the reason.
+
+    Each holder gets a greater token than the previous one. A body on a paused node can run briefly
+    after its successor has started, so pass the token to each resource that must be safe, and make
+    that resource reject smaller tokens. After a node failure, the next holder waits for 5 seconds.
+    Both times scale with `MESH_LEASE_MS`. Contenders on different nodes have no particular order.
+
+    Panics if `name` is longer than 512 bytes or is not printable, or if the caller holds the lease.
+
+    Example: Lease.hold("export", fn token -> token > 0 end) == Ok(true)
+    """
+    from meshrt.entities import lease_driver
+
+    return (yield from lease_driver.hold(me, name, body))

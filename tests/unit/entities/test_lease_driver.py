@@ -1,0 +1,152 @@
+"""`Lease.hold` and `run_while_member` under the scheduler, with an SQLite store in this process."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from pathlib import Path
+from typing import Any
+
+import pytest
+import trio
+
+from meshrt.entities import runtime
+from meshrt.entities.lease_driver import hold, run_while_member
+from meshrt.entities.store.opening import configured_store
+from meshrt.entities.store.sqlite import SqliteStore
+from meshrt.process import Process, Suspending, run, spawn
+from meshrt.process.core.reason import KILLED
+from meshrt.values import Err, Ok
+
+Steps = Generator[Any, Any, Any]
+
+
+@pytest.fixture(autouse=True)
+def store(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(runtime, "TYPES", {})
+    monkeypatch.setattr(runtime, "configured_store", lambda: SqliteStore(f"{tmp_path}/store.db"))
+    # No lease expires, and a holder that fails to release its lease makes the test hang.
+    monkeypatch.setenv("MESH_LEASE_MS", "10000000")
+
+
+def result_of(main: Callable[[Process], Steps]) -> Any:
+    results = []
+
+    def record(me: Process) -> Steps:
+        results.append((yield from main(me)))
+
+    assert run(record) == 0
+    return results[0]
+
+
+def token(value: int) -> int:
+    return value
+
+
+def endless(observer: Process) -> Suspending:
+    """Return a body that sends its process to `observer` and never returns."""
+
+    def body(me: Process, *_token: int) -> Steps:
+        observer.send(me)
+        yield from me.receive()
+
+    return Suspending(body)
+
+
+def start_holder(me: Process) -> Steps:
+    """Return a process that holds a lease and later sends its result, and the lease's body."""
+
+    def holder(process: Process) -> Steps:
+        me.send((yield from hold(process, "export", endless(me))))
+
+    return spawn(holder), (yield from me.receive())
+
+
+def test_result_or_panic_is_returned_and_the_lease_is_released() -> None:
+    def main(me: Process) -> Steps:
+        results = []
+        for name, body in ("a", token), ("a", lambda _token: 1 // 0), ("a", token), ("b", token):
+            results.append((yield from hold(me, name, body)))
+        return results
+
+    first, crashed, third, other = result_of(main)
+    assert (first, third, other) == (Ok(1), Ok(3), Ok(1)) and "division by zero" in crashed._0
+
+
+def test_body_dies_with_its_caller_before_the_next_holder_starts() -> None:
+    def main(me: Process) -> Steps:
+        holder, body = yield from start_holder(me)
+        waiter = spawn(hold, "export", token)
+        yield me.yield_turn()
+        waiter.interrupt(KILLED)
+        holder.interrupt(KILLED)
+        return (yield from hold(me, "export", lambda token: (token, body.alive)))
+
+    assert result_of(main) == Ok((2, False))
+
+
+def test_stopping_runtime_kills_the_body_and_releases_the_lease() -> None:
+    def main(me: Process) -> Steps:
+        _, body = yield from start_holder(me)
+        yield from me.trio(runtime.current_driver().leave)
+        return (yield from me.receive()), body.alive, (yield from hold(me, "export", token))
+
+    assert result_of(main) == (Err("lost"), False, Ok(2))
+
+
+def test_next_run_of_the_program_does_not_wait() -> None:
+    def exit_while_holding(me: Process) -> Steps:
+        yield from start_holder(me)
+
+    result_of(exit_while_holding)
+    assert result_of(lambda me: hold(me, "export", token)) == Ok(2)
+    assert result_of(lambda me: hold(me, "export", token)) == Ok(3)
+
+
+def test_fenced_member_kills_its_bodies() -> None:
+    def main(me: Process) -> Steps:
+        yield from start_holder(me)
+        driver = runtime.current_driver()
+        member = driver.host.membership.me.id
+        before = yield from run_while_member(me, member, token, 7)
+
+        def evicted(process: Process) -> Steps:
+            yield from process.trio(driver._store.select, "DELETE FROM _mesh_store_members")
+            yield from process.receive()
+
+        during = yield from run_while_member(me, member, Suspending(evicted))
+        yield from me.trio(driver.until, lambda: driver.host.membership.me.id)
+        after = yield from run_while_member(me, member, token, 7)
+        return before, during, after, (yield from me.receive())
+
+    assert result_of(main) == (Ok(7), None, None, Err("lost"))
+
+
+def test_body_is_killed_while_the_store_hangs(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MESH_LEASE_MS", "100")
+
+    def body(me: Process, _token: int) -> Steps:
+        monkeypatch.setattr(SqliteStore, "_exchange", lambda *_: trio.sleep_forever())
+        yield from me.receive()
+
+    def main(me: Process) -> Steps:
+        result = yield from hold(me, "export", Suspending(body))
+        runtime.current_driver().stop()
+        return result
+
+    assert result_of(main) == Err("lost")
+
+
+def test_unusable_store_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(runtime, "configured_store", configured_store)
+    monkeypatch.setenv("MESH_STORE", "redis://cache")
+    assert result_of(lambda me: hold(me, "export", token))._0.startswith("MESH_STORE is invalid")
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [("export", "already holds the lease"), ("a\0", "printable"), ("é" * 257, "514 bytes")],
+    ids=["nested", "NUL", "long"],
+)
+def test_invalid_request_panics(name: str, text: str) -> None:
+    nested = Suspending(lambda me, _token: hold(me, name, token))
+    assert text in result_of(lambda me: hold(me, "export", nested))._0

@@ -1,0 +1,158 @@
+"""The rules of leases, on real writers with a shared store in memory and a simulated clock."""
+
+from __future__ import annotations
+
+import random
+from contextlib import suppress
+from itertools import count
+
+import pytest
+
+from meshrt.entities.host import Host
+from meshrt.entities.leases import Leases
+from meshrt.entities.settings import Settings
+from meshrt.entities.store.opening import memory_store
+from meshrt.entities.writer import Writer
+from tests.support.tiers import sampled
+
+TICK = 0.05
+
+
+class Node:
+    """A member whose holders stop when the rules require it."""
+
+    def __init__(self, cluster: Cluster, name: str) -> None:
+        self.cluster = cluster
+        self.host = host = Host({}, Settings(), lambda _line: None)
+        host.membership.me = host.membership.me._replace(node=name)
+        self.writer = Writer(host, cluster.store, cluster, lambda: next(cluster.ids))
+        self.leases = Leases[str](host)
+        self.holder: str | None = None
+        self.reaches_store = True
+        host.on_view.append(self._grant)
+
+    def _may_run(self) -> bool:
+        return self.cluster.time < self.leases.expiry(self.writer.confirmed_at)
+
+    def _grant(self) -> None:
+        for holder, token in self.leases.advance(self.cluster.time, self._may_run()):
+            self.holder = holder
+            assert sum(node.holder is not None for node in self.cluster.nodes) == 1
+            self.cluster.grants.append((holder, token))
+
+    def finish(self) -> None:
+        if self.holder is not None:
+            self.leases.withdraw("export", self.holder)
+            self.holder = None
+
+    def tick(self) -> None:
+        while self.reaches_store and self.writer.next_due() <= self.cluster.time:
+            with suppress(StopIteration):
+                self.writer.step().send(None)
+            if not self._may_run():
+                self.finish()
+        if not self._may_run():
+            self.finish()
+
+
+class Cluster:
+    """Nodes without connections, so each is evicted after one second. It is also their clock."""
+
+    def __init__(self) -> None:
+        self.time = 100.0
+        self.ids = count(1)
+        self.store = memory_store()
+        self.grants: list[tuple[str, int]] = []
+        self.nodes = [Node(self, name) for name in "abc"]
+        self.run(1)
+
+    def now(self) -> float:
+        return self.time
+
+    def wall(self) -> int:
+        return int(self.time * 1000)
+
+    def run(self, seconds: float) -> list[tuple[str, int]]:
+        """Advance the clock, and return the grants of this period."""
+        before = len(self.grants)
+        for _ in range(round(seconds / TICK)):
+            self.time += TICK
+            for node in self.nodes:
+                node.tick()
+        return self.grants[before:]
+
+
+def test_released_lease_passes_on_at_once_with_a_greater_token() -> None:
+    cluster = Cluster()
+    a, b, _ = cluster.nodes
+    for contender in "first", "gone", "second":
+        a.leases.request("export", contender)
+    assert cluster.run(0.1) == [("first", 1)]
+    a.leases.withdraw("export", "gone")
+    assert cluster.run(6) == []
+    a.finish()
+    assert cluster.run(0.1) == [("second", 2)]
+    b.leases.request("export", "remote")
+    a.finish()
+    assert cluster.run(0.3) == [("remote", 3)]
+
+
+def test_holder_stops_before_the_successor_of_its_evicted_node_starts() -> None:
+    cluster = Cluster()
+    a, b, _ = cluster.nodes
+    a.leases.request("export", "a")
+    b.leases.request("export", "b")
+    assert cluster.run(1) == [("a", 1)]
+    a.reaches_store = False
+    assert (
+        cluster.run(3.5) == [] and a.holder and b.host.membership.claims["lease:export"].epoch == 2
+    )
+    assert cluster.run(0.6) == [] and not a.holder
+    assert cluster.run(1.5) == []
+    assert cluster.run(1.4) == [("b", 2)]
+
+
+def test_contender_that_gives_up_does_not_shorten_the_wait_after_an_eviction() -> None:
+    cluster = Cluster()
+    a, b, c = cluster.nodes
+    a.leases.request("export", "a")
+    b.leases.request("export", "b")
+    cluster.run(1)
+    a.reaches_store = False
+    cluster.run(2)
+    b.leases.withdraw("export", "b")
+    c.leases.request("export", "c")
+    assert cluster.run(3.5) == []
+    assert cluster.run(2) == [("c", 3)]
+
+
+def test_claim_of_a_contender_that_has_given_up_is_released() -> None:
+    cluster = Cluster()
+    a, b, _ = cluster.nodes
+    a.leases.request("export", "a")
+    a.leases.advance(cluster.time, True)
+    a.host.wants_view = False
+    a.leases.withdraw("export", "a")
+    b.leases.request("export", "b")
+    assert cluster.run(0.5) == [("b", 2)]
+    b.finish()
+    cluster.run(0.5)
+    assert not a.leases._leases and not b.leases._leases
+
+
+@pytest.mark.parametrize("seed", sampled(range(12), 4))
+def test_holders_never_overlap_and_tokens_increase(seed: int) -> None:
+    cluster, choices = Cluster(), random.Random(seed)
+    for step in range(120):
+        node, action = choices.choice(cluster.nodes), choices.randrange(6)
+        if action < 2:
+            node.leases.request("export", str(step))
+        elif action == 2 and node.leases.waiters():
+            node.leases.withdraw("export", choices.choice(node.leases.waiters()))
+        elif action == 3:
+            node.finish()
+        elif action > 3:
+            node.reaches_store = node.holder is None
+        cluster.run(choices.choice([0.05, 0.3, 1.5]))
+    tokens = [token for _, token in cluster.grants]
+    assert len(tokens) > 2 and tokens == sorted(set(tokens))
