@@ -13,10 +13,17 @@ from hashlib import blake2b
 from typing import Any, Final
 
 from meshrt.entities.placement import shard_of
-from meshrt.entities.protocol import MAX_NAME, OK, REDIRECTED, REFUSED, REWRITE, Request
+from meshrt.entities.protocol import MAX_NAME, OK, REDIRECTED, REFUSED, Request
 from meshrt.entities.replies import Replies
 from meshrt.entities.serialization import UnreadableState, decode_state, decode_term
-from meshrt.entities.store.interface import Address, Message, RequestRow, StateRow, decode_key
+from meshrt.entities.store.interface import (
+    REWRITE,
+    Address,
+    Message,
+    RequestRow,
+    StateRow,
+    decode_key,
+)
 from meshrt.entities.turn import ABSENT, Behaviour, Handler, State, Turn
 from meshrt.values.panic import Panic
 

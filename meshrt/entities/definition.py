@@ -131,10 +131,6 @@ class EntityType(Behaviour):
         client.in_turn = in_turn  # type: ignore[attr-defined]
         return client
 
-    def rewrite(self, me: Process, key: Key) -> Generator[Any, Any, None]:
-        """Make the owner store the entity's state again, which applies any `upgrade`."""
-        yield from self._request(me, key, protocol.REWRITE, "", (), None, None, None)
-
     def _request(
         self,
         me: Process,

@@ -27,9 +27,6 @@ UNAVAILABLE, UNKNOWN = 5, 6
 CLAIMS_CHANGED: Final = "claims"
 MESSAGES_STORED: Final = "messages"
 
-REWRITE: Final = ""
-"""The handler name of a request that stores the state again, in this build's state type."""
-
 _BATCH_ITEMS: Final = 512
 _BATCH_BYTES: Final = 1 << 20
 
