@@ -90,10 +90,11 @@ class Activation:
 
     def load(self, row: StateRow | None) -> None:
         """Take over the stored row. An unreadable row is left alone, and never replaced."""
-        self.state = ABSENT
+        self.state, behaviour = ABSENT, self.behaviour
+        if not _is_key(self.address[1], behaviour.key_type):
+            self.problem = "the key does not have the type that the owner's build expects"
         if row is None:
             return
-        behaviour = self.behaviour
         try:
             self.replies = Replies(row.replies)
             if row.state is None:
@@ -129,8 +130,9 @@ class Activation:
             turn.fail(str(error), REFUSED)
             return False
         if request.delay is not None:
-            fields = (request.handler, request.signature, request.data)
-            turn.cast(Message(*self.address, self.shard, 0, None, *fields), request.delay)
+            name, signature = request.handler, request.signature
+            message = Message(*self.address, self.shard, 0, None, name, signature, request.data)
+            turn.cast(message, request.delay)
         return True
 
     def _is_repetition(self, turn: Turn) -> bool:
@@ -153,8 +155,6 @@ class Activation:
     def _resolve(self, turn: Turn) -> tuple[Handler, tuple[Any, ...]]:
         """Return the handler and the arguments. Raises `UnreadableState` if they do not match."""
         request, behaviour = turn.request, self.behaviour
-        if turn.before is ABSENT and not _is_key(request.key, behaviour.key_type):
-            raise UnreadableState("the key does not have the type that the owner's build expects")
         if request.handler == REWRITE:
             return _IDENTITY, ()
         handler = behaviour.handlers.get(request.handler)

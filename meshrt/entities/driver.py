@@ -203,6 +203,10 @@ class Driver:
         host, membership, now = self.host, self.host.membership, time.monotonic()
         node = entity_hooks.node.value
         name = node.cluster.name if node is not None and node.cluster.started else ""
+        if membership.me.node and not name:
+            # A call during `Node.stop` started this driver.
+            self.stop()
+            return
         if name != membership.me.node or len(host.types) != len(membership.me.types):
             membership.me = membership.me._replace(node=name, types=tuple(sorted(host.types)))
             host.wants_view = True

@@ -48,6 +48,8 @@ class Owner:
         abandoned: The turns that the driver must stop. Their results are ignored.
         running: The entity of each turn that is ready or running.
         uncommitted: The bytes that the unanswered turns take.
+        loads: The rows that turns are waiting for.
+        changed: The entities with finished turns that are not in a batch yet.
     """
 
     def __init__(self, membership: Membership, answer: Callable[[Turn], None]) -> None:
@@ -142,14 +144,17 @@ class Owner:
             size += len(cast.message.arguments)
         turn.size += size
         self.uncommitted += size
-        if entity.queue and (turn.timers or turn.deletes):
+        is_interrupted = turn.status == REDIRECTED
+        if entity.queue and (turn.timers or turn.deletes or is_interrupted):
             queued, entity.queue = entity.queue, deque()
             for later in queued:
-                if later.message is not None and turn.cancels(later.message.timer):
+                # No stored message may overtake one that must run again.
+                message = later.message
+                if message is not None and (is_interrupted or turn.cancels(message.timer)):
                     self._redirect(entity, later)
                 else:
                     entity.queue.append(later)
-        if turn.status == REDIRECTED:
+        if is_interrupted:
             self._redirect(entity, turn)
         else:
             self.defer_reply(entity, turn)

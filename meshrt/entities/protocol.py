@@ -73,7 +73,7 @@ class Reply(NamedTuple):
 
 Item = Request | Reply | str
 
-_SHAPES: Final[dict[tuple[type, ...], Any]] = {
+_SHAPES: Final[dict[tuple[object, ...], Any]] = {
     (int, int, int, int, bytes): Reply,
     **{
         (str, bytes, str, str, bytes, id_, delay, int, int, int, int, int, float): Request

@@ -9,7 +9,7 @@ from collections.abc import Callable, Generator, Mapping
 from typing import Any, Final, NamedTuple
 
 from meshrt.entities.protocol import MAX_NAME, MAX_REPLY, MAX_STATE, OK, PANICKED, Request
-from meshrt.entities.serialization import encode_state, encode_term
+from meshrt.entities.serialization import UnknownFields, encode_state, encode_term
 from meshrt.entities.store.interface import Key, Message, decode_key
 from meshrt.node.wire.terms import Unsendable
 from meshrt.process.core.run_state import per_run
@@ -67,7 +67,7 @@ class State:
         self,
         value: Any,
         exists: bool,
-        unknown_fields: object = None,
+        unknown_fields: UnknownFields | None = None,
         upgrade: Callable[..., Any] | None = None,
     ) -> None:
         self.value = value
