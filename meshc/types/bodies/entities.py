@@ -105,7 +105,7 @@ class EntityChecking(ServiceChecking):
             span,
             label=label,
             helps=[
-                'write `fn init(key :: String)`, and join the parts of a longer key: `"${a}/${b}"`'
+                'write `fn init(key :: String)`; for a compound key, join its parts: `"${a}/${b}"`'
             ],
         )
         return False

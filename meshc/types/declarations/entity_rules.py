@@ -1,7 +1,8 @@
 """Rules for entities that are checked after type inference.
 
 The rules follow direct calls, and the functions that the standard library calls back in the same
-process. They cannot see other function values, dynamic dispatch or other processes.
+process. The search for cycles cannot see other function values, dynamic dispatch or other
+processes.
 """
 
 from __future__ import annotations
@@ -108,15 +109,22 @@ def _target(module: TypedModule, node: tree.Node) -> Ref | None:
 
 
 def _uses(
-    cx: Context, roots: Iterable[tree.Node], modules: Mapping[str, TypedModule]
+    cx: Context,
+    roots: Iterable[tree.Node],
+    modules: Mapping[str, TypedModule],
+    *,
+    with_values: bool = False,
 ) -> Iterator[_Use]:
-    """Yield the nodes that `roots` run in their own process, nearest first."""
+    """Yield the nodes that `roots` run in their own process, nearest first.
+
+    If `with_values` is true, assume that they call every function that they mention.
+    """
     seen: set[FunctionRef] = set()
     pending: deque[tuple[tree.Node, TypedModule, tuple[Label, ...]]]
     pending = deque((root, cx.typed, ()) for root in roots)
     while pending:
         root, module, path = pending.popleft()
-        for node in _executed(module, root):
+        for node in descendants(root) if with_values else _executed(module, root):
             ref = _target(module, node)
             yield _Use(node, ref, module, path)
             if isinstance(ref, FunctionRef) and ref not in seen and ref.module in modules:
@@ -174,7 +182,8 @@ def _runs_callbacks_here(ref: LibraryRef) -> bool:
 def _check_never_waits(
     cx: Context, function: tree.FunctionDef, modules: Mapping[str, TypedModule]
 ) -> None:
-    for use in _uses(cx, [function.clause], modules):
+    # A state cannot hold a function, so these functions mention one only to call it.
+    for use in _uses(cx, [function.clause], modules, with_values=True):
         if _may_wait(cx, use):
             first, *rest = (*use.path, Label(use.node.span, "this may wait", use.module.source))
             cx.error(
