@@ -23,6 +23,7 @@ import json
 import os
 import subprocess
 import sys
+import tempfile
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -68,7 +69,9 @@ def _expected(program: Path, kind: str) -> str | None:
 
 
 def _environment(cache_home: Path) -> dict[str, str]:
-    return {**os.environ, "XDG_CACHE_HOME": str(cache_home)}
+    # Every run gets an empty entity store outside the repository.
+    store = Path(tempfile.mkdtemp(dir=cache_home), "store.db")
+    return {**os.environ, "XDG_CACHE_HOME": str(cache_home), "MESH_STORE": f"sqlite:{store}"}
 
 
 def _meshc(
@@ -98,6 +101,7 @@ SLOW = {
     "actors/cores/failures.mpl",
     "actors/cores/results.mpl",
     "actors/preemption_in_callbacks.mpl",
+    "entities/client_functions.mpl",
     "lowering/message_flood_order.mpl",
     "patterns/many_literals.mpl",
     "python/processes/with_busy_processes.mpl",

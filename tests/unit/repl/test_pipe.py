@@ -362,3 +362,12 @@ def test_earlier_functions_find_keys_after_eq_and_hash_are_implemented(tmp_path:
     done = repl("\n".join(inputs) + "\n", tmp_path)
     assert done.stderr == ""
     assert done.stdout.endswith("(true, true, true) :: (Bool, Bool, Bool)\n")
+
+
+def test_entities_of_the_project_work_but_new_ones_are_rejected(tmp_path: Path) -> None:
+    entity = "@entity service Total do\n  call Next() :: Int do |n| (n + 1, n + 1) end\nend\n"
+    (tmp_path / "main.mpl").write_text('fn main() = println("")\n')
+    (tmp_path / "sums.mpl").write_text(entity)
+    done = repl(f"from Sums import Total\nTotal.next()\n{entity}Total.next()\n", tmp_path, ".")
+    assert done.stdout.splitlines()[-2:] == ["1 :: Int", "2 :: Int"]
+    assert "an entity cannot be defined in the REPL" in done.stderr

@@ -1,0 +1,34 @@
+type Mood do
+  Unknown
+  Refused(Int)
+end deriving(Debug)
+
+struct Lease do
+  days :: Int
+end
+
+fn describe(error :: EntityError) -> String do
+  case error do
+    Panicked(text) -> text
+    Refused(text) -> "refused: ${text}"
+    Overloaded -> "entity overloaded"
+    Unavailable -> "unavailable"
+    Unknown -> "unknown"
+  end
+end
+
+fn is_overloaded(result :: Result<Int, CallError>) -> Bool do
+  case result do
+    Err(Overloaded) -> true
+    _ -> false
+  end
+end
+
+fn main() do
+  let lease = Lease { days: 3 }
+  println("${inspect([Unknown, Refused(lease.days)])}")
+  println("${describe(Overloaded)}, ${describe(Unknown)}, ${describe(EntityError.Refused("no"))}")
+  println("${is_overloaded(Err(Overloaded))} ${is_overloaded(Err(CallError.Overloaded))}")
+  let failed :: Result<Int, EntityError> = Err(EntityError.Overloaded)
+  println("${failed == Err(Overloaded)} ${Err(Overloaded) == failed} ${Overloaded}")
+end

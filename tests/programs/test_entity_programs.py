@@ -1,0 +1,88 @@
+"""End-to-end tests of entities that need the test clock, or several builds."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+from tests.support import forking
+
+SEATS = """\
+@entity service Seat do
+  fn init(_number :: Int) = ""
+
+  call Hold(customer :: String) :: Bool do |holder|
+    if holder == "" do
+      Seat.expire(Entity.key(), after: 600000, timer: "hold")
+      (customer, true)
+    else
+      (holder, false)
+    end
+  end
+
+  cast Paid() do |holder|
+    Entity.cancel("hold")
+    holder
+  end
+
+  cast Expire() do |_holder|
+    ""
+  end
+end
+"""
+
+SEAT_TESTS = """\
+from Seats import Seat
+
+test("a hold expires unless the seat is paid") do
+  assert_eq([Seat.hold(1, "ann"), Seat.hold(1, "bob"), Seat.hold(2, "eve")], [true, false, true])
+  Seat.paid(2)
+  Entity.advance(600000)
+  assert_eq([Seat.hold(1, "bob"), Seat.hold(2, "bob")], [true, false])
+end
+"""
+
+OLD_BUILD = """\
+@entity service Counter do
+  fn init(_name :: String) = 0
+  cast Add(n :: Int) do |count| count + n end
+end
+
+fn main() = Counter.add("a", 9223372036854775807)
+"""
+
+NEW_BUILD = """\
+@entity("Main.Counter") service Tally do
+  fn init(_name :: String) -> List<Int> = []
+  fn upgrade(old :: Int) = [old, old + 1]
+  call Items() :: List<Int> do |items| (items, items) end
+end
+
+fn main() = println("${Tally.items("a")} ${Tally.items("b")}")
+"""
+
+
+def run(directory: Path, command: str, files: dict[str, str]) -> str:
+    for name, text in files.items():
+        (directory / name).write_text(text)
+    environment = {**os.environ, "XDG_CACHE_HOME": str(directory / ".cache")}
+    done = forking.meshc([command, "."], directory, environment, late_preemption=True)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+def test_named_timer_fires_unless_it_is_cancelled(tmp_path: Path) -> None:
+    files = {"main.mpl": "fn main() = ()", "seats.mpl": SEATS, "seats.test.mpl": SEAT_TESTS}
+    assert "1 passed" in run(tmp_path, "test", files)
+
+
+def test_renamed_entity_upgrades_the_state_of_an_earlier_build(tmp_path: Path) -> None:
+    run(tmp_path, "run", {"main.mpl": OLD_BUILD})
+    printed = run(tmp_path, "run", {"main.mpl": NEW_BUILD})
+    assert printed == "[9223372036854775807, -9223372036854775808] []\n"
+
+
+def test_program_loads_entities_that_main_never_uses(tmp_path: Path) -> None:
+    loaded = "__import__('sys').modules['mesh.seats'].Seat.name"
+    main = f'@python("{loaded}") fn name() -> String\nfn main() = println(name())'
+    assert run(tmp_path, "run", {"main.mpl": main, "seats.mpl": SEATS}) == "Seats.Seat\n"
