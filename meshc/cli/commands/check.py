@@ -32,9 +32,8 @@ def check(
     """
     if needs_main is None:
         needs_main = not is_module(inputs.root)
-    if _is_library(inputs):
+    if add_library_entry(inputs):
         needs_main = False
-        inputs.files.append(InputFile(MAIN[0], MAIN[0], b""))
     try:
         missing = missing_packages(inputs)
     except ProjectError as error:
@@ -57,17 +56,21 @@ def check(
     return 0
 
 
-def _is_library(inputs: Inputs) -> bool:
-    """Return whether the project is a library: it has a manifest and modules, but no entry
-    point.
+def add_library_entry(inputs: Inputs) -> bool:
+    """Add an empty entry file to a library, and return whether the project is one.
+
+    A library has a manifest and modules, but no entry point.
     """
     manifest = inputs.manifest
-    return (
+    is_library = (
         manifest is not None
         and b"entrypoint" not in manifest
         and bool(inputs.files)
         and all(file.relative != MAIN[0] for file in inputs.files)
     )
+    if is_library:
+        inputs.files.append(InputFile(MAIN[0], MAIN[0], b""))
+    return is_library
 
 
 def watch(path: str, *, no_color: bool = False, hints: bool = False, python: bool = False) -> int:

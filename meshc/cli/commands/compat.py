@@ -6,6 +6,8 @@ from collections import Counter
 from typing import get_args
 
 from meshc.build.pipeline import CompilationFailed, analyse_program
+from meshc.cli.commands.check import add_library_entry
+from meshc.cli.node_client import written
 from meshc.cli.report import Reporter
 from meshc.discovery import ProjectError, discover
 from meshc.tools.compat.comparison import Severity, differences
@@ -23,15 +25,20 @@ def compat(old: str, new: str, *, strict: bool = False, no_color: bool = False) 
     contracts: list[Contract] = []
     for path in (old, new):
         try:
-            contracts.append(contract_of(analyse_program(discover(path), needs_main=False).modules))
+            inputs = discover(path)
+            add_library_entry(inputs)
+            contracts.append(contract_of(analyse_program(inputs, needs_main=False).modules))
         except CompilationFailed as failed:
             message = f"Cannot compare the programs, because '{path}' does not compile."
             return reporter.failure(message, failed.diagnostics)
         except ProjectError as error:
             return reporter.project_error(error)
     found = differences(*contracts)
-    for (path, line, column), severity, text in found:
-        print(safe_line(f"{path}:{line}:{column}: {severity}: {text}"))
+    lines = [
+        f"{path}:{line}:{column}: {severity}: {text}"
+        for (path, line, column), severity, text in found
+    ]
     counts = Counter(difference.severity for difference in found)
-    print(", ".join(f"{counts[severity]} {severity}" for severity in get_args(Severity)))
+    lines.append(", ".join(f"{counts[severity]} {severity}" for severity in get_args(Severity)))
+    written("".join(f"{safe_line(line)}\n" for line in lines))
     return 1 if counts["breaking"] or (strict and counts["staged"]) else 0

@@ -185,14 +185,18 @@ def _add_addresses(contract: Contract, modules: Sequence[TypedModule]) -> None:
 
 def _address_text(module: TypedModule, node: tree.Node, constructor: str) -> str | None:
     """Return the text that `node` passes to `constructor`, or None if it is no such call."""
-    if not isinstance(node, tree.Call):
-        return None
-    ref = module.refs.get(node.callee)
+    match node:
+        case tree.Call(callee=callee, args=(argument,)):
+            ref = module.refs.get(callee)
+        case tree.Pipe(left=argument, right=right):
+            ref = module.refs.get(right.callee if isinstance(right, tree.Call) else right)
+        case _:
+            return None
     if not isinstance(ref, LibraryRef) or ref.function.name != constructor:
         return None
-    match node.args:
-        case (tree.String(value=text),):
+    match argument:
+        case tree.String(value=text):
             return text
-        case (tree.Interpolation(parts=parts),):
+        case tree.Interpolation(parts=parts):
             return "".join(part if isinstance(part, str) else ANY_TEXT for part in parts)
     return ANY_TEXT

@@ -273,9 +273,16 @@ def test_type_passed_through_a_generic_function_is_compared() -> None:
     ]
 
 
+def test_renamed_name_is_breaking() -> None:
+    assert compare(ADDRESSES, edited(ADDRESSES, 'Name.of("desk")', '"till" |> Name.of()')) == [
+        'breaking: name "desk" of type Int was removed',
+        'safe: name "till" of type Int was added',
+    ]
+
+
 def test_command_prints_positions_and_fails_for_breaking_changes(tmp_path: Path) -> None:
     def project(name: str, cart: str, price: str) -> None:
-        files = {"main.mpl": "fn main() = ()\n", "carts.mpl": cart}
+        files = {"mesh.toml": '[package]\nname = "shop"\nversion = "0.1.0"\n', "carts.mpl": cart}
         write_files(tmp_path / name, files | {"prices.mpl": f"pub fn price() = {price}\n"})
 
     def run(*arguments: str) -> tuple[int, str, str]:
