@@ -222,7 +222,9 @@ class Host:
         """Return everything that the next commit must contain."""
         batch = self.owner.collect(now, wall)
         batch.release += self.to_release
-        batch.claim += (name for name in self.to_claim if name not in self.to_release)
+        # A shard can be in `to_claim` because of a view from before this member won it.
+        wanted = [name for name in self.to_claim if name not in self.held_since]
+        batch.claim += (name for name in wanted if name not in self.to_release)
         self.to_claim = {name: None for name in self.to_claim if name in self.to_release}
         self.to_release = {}
         return batch
