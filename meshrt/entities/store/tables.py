@@ -95,17 +95,18 @@ INSERT INTO _mesh_store_claims AS claim {rows}
 ON CONFLICT (name) DO UPDATE SET owner = excluded.owner, epoch = claim.epoch + 1, released = 0
 WHERE claim.owner IS NULL"""
 
-# The statistics of a queue are always outdated. `IS TRUE` and `due <= 0` make PostgreSQL read the
-# index in order, instead of joining and sorting a whole backlog.
+# The statistics of a queue are always outdated. The unusual forms of the conditions and the limit
+# make PostgreSQL read the index in order, instead of joining and sorting a whole backlog.
 _DUE: Final = f"""
 SELECT * FROM (
     SELECT {MESSAGE_COLUMNS}, id FROM _mesh_store_messages
     WHERE {{due}} AND {{guard}}
     AND (shard IN (SELECT name FROM _mesh_store_claims WHERE owner = $1)) IS TRUE
-    ORDER BY due, id LIMIT $3) AS found"""
+    ORDER BY due, id LIMIT (SELECT $3)) AS found"""
 
 DUE_MESSAGES: Final = " UNION ALL ".join(
-    _DUE.format(due=due, guard="{guard}") for due in ("due > 0 AND due <= $2", "due <= 0")
+    _DUE.format(due=due, guard="{guard}")
+    for due in ("(due, id) >= (1, 0) AND due <= $2", "due <= 0")
 )
 """The query for `due_messages`. Its parameters are the member, the time and the limit."""
 
