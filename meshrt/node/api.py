@@ -78,8 +78,19 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
 
 def stop(me: Process) -> IntLater:
     """Stop the node and wait for all connections to close. Return 0, or 1 if it is not started."""
-    stopped = yield from me.trio(program_node().stop, "stop")
+    stopped = yield from me.trio(_stop_in_own_task, program_node())
     return 0 if stopped else 1
+
+
+async def _stop_in_own_task(node: Node) -> bool:
+    # The stop kills the body of a lease, which may be the caller. It must finish all the same.
+    send, receive = trio.open_memory_channel[bool](1)
+
+    async def run() -> None:
+        send.send_nowait(await node.stop("stop"))
+
+    scheduler.nursery.start_soon(run, name="node stop")
+    return await receive.receive()
 
 
 def connect(me: Process, name: str) -> IntLater:

@@ -1,0 +1,95 @@
+"""The store, leases and `meshc entities upgrade` with real programs."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from tests.support import forking
+from tests.support.free_ports import free_ports
+
+pytestmark = pytest.mark.slow
+
+ENVIRONMENT = {name: text for name, text in os.environ.items() if name != "MESH_STORE"}
+# A stall of the machine must not end a lease.
+ENVIRONMENT["MESH_LEASE_MS"] = "600000"
+
+OLD = """
+@entity service Cart do
+  fn init(_id :: Int) = -1
+
+  cast Set(n :: Int) do |_total|
+    n
+  end
+end
+
+fn main() do
+  let _ = Job.map(for key in 0..600 do key end, fn key -> Cart.set(key, key) end)
+end
+"""
+
+NEW = """
+struct Totals do
+  share :: Int
+end
+
+@entity service Cart do
+  fn init(_id :: Int) = Totals { share: 0 }
+
+  fn upgrade(old :: Int) = Totals { share: 600 / old }
+
+  call Get() :: Int do |totals|
+    (totals, totals.share)
+  end
+end
+
+fn main() do
+  println("${Cart.get(2)}")
+  let _ = IO.read_line()
+end
+"""
+
+STOP = """
+fn main() do
+  let _ = Node.start("a@127.0.0.1:PORT", "a cookie for this test only")
+  println("${Lease.hold("export", fn _ -> Node.stop() end)}")
+end
+"""
+
+
+def test_upgrade_rewrites_the_states_of_a_built_program(tmp_path: Path) -> None:
+    def meshc(*arguments: str) -> subprocess.CompletedProcess[str]:
+        return forking.meshc(list(arguments), tmp_path, ENVIRONMENT)
+
+    (tmp_path / "old.mpl").write_text(OLD)
+    (tmp_path / "new.mpl").write_text(NEW)
+    assert meshc("build", "old.mpl").returncode == 0
+    subprocess.run(["./old"], cwd=tmp_path, env=ENVIRONMENT, check=True, timeout=120)
+    pipes = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
+    command = [*forking.MESHC, "run", "new.mpl"]
+    with forking.Popen(command, cwd=tmp_path, env=ENVIRONMENT, text=True, **pipes) as program:
+        assert program.stdout is not None and program.stdout.readline() == "300\n"
+        done = meshc("entities", "upgrade", "--json")
+        shown = meshc("entities", "show", "Main.Cart", "2").stdout
+        program.communicate("\n")
+    report = json.loads(done.stdout)
+    assert done.returncode == 1 and [each["upgraded"] for each in report["types"]] == [599]
+    assert report["failed"] == [{"type": "Main.Cart", "key": 0, "error": "division by zero"}]
+    assert "state: Main.Totals { share: 300 }\n" in shown
+    counts = json.loads(meshc("entities", "list", "--json").stdout)["types"]
+    assert {each["state_type"]: each["entities"] for each in counts} == {
+        "Int": 1,
+        "Main.Totals": 599,
+    }
+    assert meshc("entities", "failed").stdout == "messages: (none)\n"
+
+
+def test_node_stop_in_the_body_of_a_lease_completes(tmp_path: Path) -> None:
+    (tmp_path / "main.mpl").write_text(STOP.replace("PORT", str(free_ports(1)[0])))
+    # A node that is still running would keep the program alive.
+    done = forking.meshc(["run", "main.mpl"], tmp_path, ENVIRONMENT)
+    assert (done.returncode, done.stdout, done.stderr) == (0, "Err(lost)\n", "")
