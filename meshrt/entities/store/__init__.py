@@ -1,4 +1,4 @@
-"""The store of entities and leases.
+"""The store of entities and leases. docs/internals/entity-store.md describes the design.
 
 interface            the operations, records and errors
 tables               the schema, and the operations that are the same in both databases

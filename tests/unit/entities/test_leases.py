@@ -140,7 +140,7 @@ def test_claim_of_a_contender_that_has_given_up_is_released() -> None:
     assert not a.leases._leases and not b.leases._leases
 
 
-@pytest.mark.parametrize("seed", sampled(range(12), 4))
+@pytest.mark.parametrize("seed", sampled(range(6), 6))
 def test_holders_never_overlap_and_tokens_increase(seed: int) -> None:
     cluster, choices = Cluster(), random.Random(seed)
     for step in range(120):

@@ -119,6 +119,21 @@ def test_commits_are_synchronous_although_the_server_is_not(
     assert trio.run(store.select, "SHOW synchronous_commit") == [("off",)]
 
 
+def test_full_disk_is_reported_and_the_commit_can_be_repeated(admin: Any, connect: Any) -> None:
+    store = connect()
+    trio.run(store.join, MEMBER)
+    run(
+        admin,
+        """CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END';
+        CREATE TRIGGER fail AFTER INSERT ON _mesh_store_states EXECUTE FUNCTION fail()""",
+    )
+    with pytest.raises(StoreFailure, match="Free some disk space on the database server"):
+        trio.run(store.commit, COMMIT)
+    assert trio.run(store.is_current, 1, 0)
+    run(admin, "DROP FUNCTION fail CASCADE")
+    assert trio.run(store.commit, COMMIT) and trio.run(store.keys, "Cart", None, 9) == [b"k"]
+
+
 def test_store_reconnects_and_checks_its_identity(admin: Any, connect: Any) -> None:
     store = connect()
     trio.run(store.join, MEMBER)
