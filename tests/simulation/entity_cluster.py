@@ -1,0 +1,299 @@
+"""A simulated cluster of entity hosts on a real SQLite store in memory.
+
+It replaces `meshrt.entities.driver`. Time is virtual, and a seed determines the interleaving of
+store operations, messages and turns.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Coroutine, Generator
+from random import Random
+from types import coroutine
+from typing import Any
+
+from meshrt.entities import protocol
+from meshrt.entities.client import Call
+from meshrt.entities.host import Host
+from meshrt.entities.placement import shard_of
+from meshrt.entities.serialization import decode_state, decode_term, encode_term
+from meshrt.entities.settings import Settings
+from meshrt.entities.store.interface import Message, StoreError, StoreUnavailable, encode_key
+from meshrt.entities.store.opening import memory_store
+from meshrt.entities.turn import Behaviour, Handler, Turn
+from meshrt.entities.writer import Writer
+from meshrt.values.panic import Panic
+
+TICK = 0.01
+EPOCH = 1_700_000_000_000
+
+
+def complete(operation: Coroutine[Any, Any, Any]) -> Any:
+    """Return the result of an operation of the in-memory store."""
+    try:
+        operation.send(None)
+    except StopIteration as end:
+        return end.value
+    raise AssertionError("the in-memory store has suspended")
+
+
+def behaviour(name: str, initial: object, **handlers: Callable[..., Any]) -> Behaviour:
+    """Define an entity type with String keys. A handler takes its turn in place of a process."""
+    made = Behaviour(name, lambda _turn, _key: initial, "String", "State", {})
+    for handler, function in handlers.items():
+        made.handlers[handler] = Handler(function, "", True, False, False)
+    return made
+
+
+def cast(
+    turn: Turn,
+    target: tuple[str, str],
+    handler: str,
+    *arguments: Any,
+    after: int | None = None,
+    timer: bytes | None = None,
+) -> None:
+    """Store a message for `target`, which is a type and a key, with `turn`."""
+    address = target[0], encode_key(target[1])
+    data = encode_term(arguments)
+    turn.cast(Message(*address, shard_of(*address), 0, timer, handler, "", data), after)
+
+
+def result(call: Call) -> Any:
+    """Return the reply of a call, or the text of its failure."""
+    return call.value if call.data is None else decode_term(call.data)
+
+
+@coroutine
+def _pause() -> Generator[None, None, None]:
+    yield
+
+
+class StoreConnection:
+    """A node's connection to the store. Requests and answers take time, and may be lost.
+
+    Attributes:
+        error: The error that every operation raises, or None.
+        loss: The probability that an operation fails before, after or while it takes effect.
+    """
+
+    def __init__(self, cluster: Cluster) -> None:
+        self._cluster = cluster
+        self.error: StoreError | None = None
+        self.loss = 0.0
+
+    def __getattr__(self, name: str) -> Callable[..., Any]:
+        cluster = self._cluster
+
+        async def operation(*arguments: Any) -> Any:
+            def perform() -> Any:
+                return complete(getattr(cluster.store, name)(*arguments))
+
+            await _pause()
+            if self.error is not None:
+                raise self.error
+            if cluster.random.random() < self.loss:
+                fate = cluster.random.randrange(3)
+                if fate == 1:
+                    perform()
+                elif fate == 2:
+                    cluster.later(cluster.random.random() / 5, perform)
+                raise StoreUnavailable("the connection was lost")
+            answer = perform()
+            await _pause()
+            return answer
+
+        return operation
+
+
+class Node:
+    """One run of a program. `name` is "" if it is not a node.
+
+    Attributes:
+        skew: The error of its wall clock, in milliseconds.
+        holds: Returns whether a turn keeps running for now.
+    """
+
+    def __init__(self, cluster: Cluster, name: str, types: dict[str, Behaviour]) -> None:
+        self.cluster = cluster
+        self.name = name
+        self.log: list[str] = []
+        self.host = Host(types, cluster.settings, self.log.append)
+        membership = self.host.membership
+        membership.me = membership.me._replace(node=name, types=tuple(types))
+        self.store = StoreConnection(cluster)
+        self.writer = Writer(self.host, self.store, self, lambda: cluster.random.getrandbits(62))
+        self.links: dict[str, deque[object]] = {}
+        self.is_paused = False
+        self.skew = 0
+        self.holds: Callable[[Turn], bool] = lambda _turn: False
+        self._opened: dict[str, float] = {}
+        self._step: Coroutine[Any, Any, None] | None = None
+
+    def now(self) -> float:
+        return self.cluster.now
+
+    def wall(self) -> int:
+        return EPOCH + int(self.cluster.now * 1000) + self.skew
+
+    def call(
+        self,
+        target: tuple[str, str],
+        handler: str,
+        *arguments: Any,
+        id: bytes | None = None,
+        timeout: float = 15.0,
+    ) -> Call:
+        """Start a call of the entity `target`, which is a type and a key."""
+        fields = (target[0], encode_key(target[1]), handler, "", encode_term(arguments), id, None)
+        call = Call(fields, arguments, self.now() + timeout, None)
+        self.host.call(call, self.now())
+        return call
+
+    def set_link(self, peer: str, is_open: bool) -> None:
+        """Open a new connection to `peer`, or close it. Unread messages are lost."""
+        self.links.pop(peer, None)
+        self._opened.pop(peer, None)
+        if is_open:
+            self.links[peer], self._opened[peer] = deque(), self.cluster.unique_time()
+
+    def begin_leaving(self) -> None:
+        """Start to hand over the shards."""
+        self.host.membership.me = self.host.membership.me._replace(leaving=True)
+
+    def tick(self) -> None:
+        """Do a random part of the work that is due."""
+        host, now, random = self.host, self.now(), self.cluster.random
+        if self._opened != host.membership.connections:
+            host.set_connections(dict(self._opened), now)
+        for link in self.links.values():
+            while link and random.random() < 0.8:
+                host.receive(link.popleft(), now)
+        for _ in range(random.randrange(1, 6)):
+            self._run_turns()
+            if self._step is None and not self.writer.has_left and self.writer.next_due() <= now:
+                self._step = self.writer.step()
+            if self._step is not None:
+                try:
+                    self._step.send(None)
+                except StopIteration:
+                    self._step = None
+        host.client.expire(now, self.writer.error)
+        outbox, host.outbox = host.outbox, {}
+        for name, items in outbox.items():
+            if name in self.links and host.store_id:
+                link = self.cluster.nodes[name].links[self.name]
+                link += protocol.batches(host.store_id, self.name, items)
+
+    def _run_turns(self) -> None:
+        owner, held = self.host.owner, []
+        owner.abandoned.clear()
+        while owner.ready:
+            turn = owner.ready.popleft()
+            if turn not in owner.running:
+                continue
+            if self.holds(turn):
+                held.append(turn)
+                continue
+            try:
+                next(turn.run(turn), None)
+            except Panic as failure:
+                turn.fail(failure.message)
+            owner.finish(turn, self.now())
+        owner.ready += held
+
+    def kill(self) -> None:
+        """Stop the program without any cleanup."""
+        if self._step is not None:
+            self._step.close()
+        for peer in list(self.links):
+            self.cluster.disconnect(self.name, peer)
+        self.cluster.nodes = {n: node for n, node in self.cluster.nodes.items() if node is not self}
+
+
+class Cluster:
+    """The store, the network and the clock."""
+
+    def __init__(self, *types: Behaviour, seed: int = 0, max_entities: int = 1000) -> None:
+        self.types = {each.name: each for each in types}
+        self.random = Random(seed)
+        self.settings = Settings(1.0, max_entities)
+        self.store = memory_store()
+        self.nodes: dict[str, Node] = {}
+        self.now = 1.0
+        self._events: list[tuple[float, Callable[[], object]]] = []
+
+    def unique_time(self) -> float:
+        """Return the time, which differs from all earlier results."""
+        self.now += 1e-6
+        return self.now
+
+    def start(self, name: str, *types: Behaviour) -> Node:
+        """Start a program with these types or the cluster's. A node connects to all others."""
+        node = Node(self, name, {each.name: each for each in types} or self.types)
+        peers = [peer for peer, other in self.nodes.items() if other.name and name]
+        self.nodes[name or f"program {self.unique_time()}"] = node
+        for peer in peers:
+            self.connect(name, peer)
+        return node
+
+    def connect(self, one: str, other: str, is_open: bool = True) -> None:
+        """Open a new connection between two nodes, if both are running."""
+        if one in self.nodes and other in self.nodes:
+            self.nodes[one].set_link(other, is_open)
+            self.nodes[other].set_link(one, is_open)
+
+    def disconnect(self, one: str, other: str) -> None:
+        self.connect(one, other, is_open=False)
+
+    def later(self, seconds: float, event: Callable[[], object]) -> None:
+        """Call `event()` after `seconds`."""
+        self._events.append((self.now + seconds, event))
+
+    def tick(self, seconds: float = TICK) -> None:
+        """Advance the clock, and let each node work."""
+        self.now += seconds
+        due = [event for at, event in self._events if at <= self.now]
+        self._events = [(at, event) for at, event in self._events if at > self.now]
+        for event in due:
+            event()
+        for node in self.random.sample(list(self.nodes.values()), len(self.nodes)):
+            if not node.is_paused:
+                node.tick()
+
+    def run(self, seconds: float) -> None:
+        for _ in range(round(seconds / TICK)):
+            self.tick()
+
+    def until(self, condition: Callable[[], object], seconds: float = 30.0) -> None:
+        """Run until `condition()` holds."""
+        end = self.now + seconds
+        while not condition():
+            if self.now > end:
+                raise TimeoutError("the cluster makes no progress")
+            self.tick()
+
+    def outcome(self, call: Call) -> tuple[int | None, Any]:
+        """Run until the call is complete, and return its status and its result."""
+        self.until(lambda: call.status is not None)
+        return call.status, result(call)
+
+    def stored(self, target: tuple[str, str]) -> Any:
+        """Return the committed state of an entity, or None."""
+        rows, _ = complete(self.store.load([(target[0], encode_key(target[1]))], []))
+        return decode_state(rows[0].state)[0] if rows and rows[0].state is not None else None
+
+    def owner_of(self, target: tuple[str, str]) -> Node:
+        """Run until a node accepts requests for an entity, and return it."""
+        shard = shard_of(target[0], encode_key(target[1]))
+
+        def owners() -> list[Node]:
+            return [node for node in self.nodes.values() if shard in node.host.owner.epochs]
+
+        self.until(owners)
+        return owners()[0]
+
+    def close(self) -> None:
+        for node in list(self.nodes.values()):
+            node.kill()
+        complete(self.store.aclose())

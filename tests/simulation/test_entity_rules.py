@@ -1,0 +1,414 @@
+"""The rules of the entity runtime, one at a time, in a simulated cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from meshrt.entities import owner, protocol
+from meshrt.entities.protocol import OK, OVERLOADED, PANICKED, REFUSED, UNAVAILABLE, UNKNOWN
+from meshrt.entities.serialization import encode_term
+from meshrt.entities.settings import Settings
+from meshrt.entities.store.interface import (
+    REWRITE,
+    Commit,
+    Member,
+    StoreFailure,
+    StoreUnavailable,
+    encode_key,
+)
+from meshrt.entities.store.opening import memory_store
+from meshrt.entities.turn import Turn
+from meshrt.values.panic import Panic
+from tests.simulation.entity_cluster import Cluster, Node, behaviour, cast, complete
+
+pytestmark = pytest.mark.usefixtures("few_shards")
+
+BOX = ("Box", "a")
+
+
+def schedule(turn: Turn, state: Any, after: int, name: bytes | None, item: Any) -> Any:
+    cast(turn, BOX, "add", item, after=after, timer=name)
+    return state, None
+
+
+def send(turn: Turn, state: Any, handler: str, arguments: tuple[Any, ...]) -> Any:
+    cast(turn, BOX, handler, *arguments)
+    return state, None
+
+
+def crash(_turn: Turn, _state: Any) -> Any:
+    raise Panic("crash")
+
+
+HANDLERS: dict[str, Any] = {
+    "add": lambda _turn, state, item: ((*state, item), len(state) + 1),
+    "get": lambda _turn, state: (state, state),
+    "grow": lambda _turn, state: ((*state, bytes(protocol.MAX_STATE)), None),
+    "leak": lambda _turn, state: ((*state, 1), print),
+    "delete": lambda turn, state: (state, turn.delete()),
+    "cancel": lambda turn, state, name: (state, turn.cancel(name)),
+    "schedule": schedule,
+    "send": send,
+    "crash": crash,
+}
+
+
+@pytest.fixture
+def cluster() -> Iterator[Cluster]:
+    made = Cluster(behaviour("Box", (), **HANDLERS))
+    yield made
+    made.close()
+
+
+@pytest.fixture
+def node(cluster: Cluster) -> Node:
+    cluster.start("n1")
+    return cluster.owner_of(BOX)
+
+
+@pytest.fixture
+def pair(cluster: Cluster) -> tuple[Node, Node]:
+    """Return the owner of `BOX` and another node, after rebalancing."""
+    nodes = [cluster.start("n1"), cluster.start("n2")]
+    cluster.run(1.0)
+    host = cluster.owner_of(BOX)
+    return host, nodes[nodes[0] is host]
+
+
+def ask(node: Node, handler: str, *arguments: Any, **options: Any) -> tuple[int | None, Any]:
+    return node.cluster.outcome(node.call(BOX, handler, *arguments, **options))
+
+
+def rows(cluster: Cluster) -> list[Any]:
+    return list(complete(cluster.store.load([("Box", encode_key("a"))], []))[0])
+
+
+def members(cluster: Cluster) -> list[int]:
+    return [member.id for member in complete(cluster.store.view(None)).members]
+
+
+# Turns.
+
+
+def test_entity_that_was_only_read_has_no_row(cluster: Cluster, node: Node) -> None:
+    assert ask(node, "get") == (OK, ())
+    assert rows(cluster) == []
+
+
+def test_oversized_state_fails_only_its_own_turn(cluster: Cluster, node: Node) -> None:
+    ask(node, "get")
+    calls = [node.call(BOX, *each) for each in (("add", 1), ("grow",), ("add", 2), ("grow",))]
+    outcomes = [cluster.outcome(call) for call in calls]
+    assert [status for status, _ in outcomes] == [OK, PANICKED, OK, PANICKED]
+    assert "the limit is 1048576" in outcomes[1][1]
+    assert (outcomes[2][1], cluster.stored(BOX)) == (2, (1, 2))
+
+
+def test_reply_that_cannot_be_sent_fails_the_turn(node: Node) -> None:
+    assert ask(node, "leak") == (PANICKED, "the reply cannot be serialized: found a function")
+    assert ask(node, "get") == (OK, ())
+
+
+def test_id_returns_the_first_reply_and_rejects_other_arguments(pair: tuple[Node, Node]) -> None:
+    calls = [node.call(BOX, "add", 7, id=b"x") for node in pair]
+    assert [pair[0].cluster.outcome(call) for call in calls] == [(OK, 1), (OK, 1)]
+    assert ask(pair[1], "add", 7, id=b"x") == (OK, 1)
+    assert ask(pair[1], "add", 8, id=b"x")[0] == REFUSED
+    pair[0].skew = 24 * 3600 * 1000 + 1
+    assert ask(pair[1], "add", 8, id=b"x") == (OK, 2)
+
+
+def test_full_queue_is_overloaded_and_other_keys_are_answered(
+    cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(owner, "MAX_QUEUE", 3)
+    node.holds = lambda turn: turn.key == "a"
+    calls = [node.call(BOX, "add", number) for number in range(5)]
+    assert cluster.outcome(node.call(("Box", "b"), "get")) == (OK, ())
+    node.holds = lambda _turn: False
+    assert [cluster.outcome(call)[0] for call in calls] == [OK] * 3 + [OVERLOADED] * 2
+    assert cluster.stored(BOX) == (0, 1, 2)
+
+
+def test_too_much_uncommitted_data_is_overloaded(node: Node) -> None:
+    item = bytes(owner.MAX_UNCOMMITTED // 32)
+    calls = [node.call(("Box", str(key)), "add", item) for key in range(33)]
+    assert [call.status for call in calls] == [None] * 32 + [OVERLOADED]
+
+
+def test_request_whose_time_has_passed_does_not_run(cluster: Cluster, node: Node) -> None:
+    node.holds = lambda _turn: True
+    first = node.call(BOX, "add", 1)
+    assert ask(node, "add", 2, timeout=0.1)[0] == UNKNOWN
+    node.holds = lambda _turn: False
+    cluster.outcome(first)
+    assert ask(node, "get") == (OK, (1,))
+
+
+def test_idle_and_surplus_entities_are_passivated(cluster: Cluster, node: Node) -> None:
+    node.host.settings = Settings(1.0, 3)
+    for key in "abcde":
+        cluster.outcome(node.call(("Box", key), "add", key))
+    assert [key for _, key in node.host.owner.entities] == [b"sc", b"sd", b"se"]
+    cluster.tick(121)
+    cluster.until(lambda: not node.host.owner.entities)
+    assert ask(node, "get") == (OK, ("a",))
+
+
+def test_kept_replies_do_not_accumulate(cluster: Cluster, pair: tuple[Node, Node]) -> None:
+    sizes = []
+    for _ in range(4):
+        ask(pair[1], "add", 0)
+        sizes.append(len(rows(cluster)[0].replies))
+    assert len(set(sizes)) == 1
+    pair[1].kill()
+    cluster.until(lambda: len(pair[0].host.membership.members) == 1)
+    ask(pair[0], "add", 0)
+    assert len(rows(cluster)[0].replies) <= 1
+
+
+def test_tombstone_is_purged_after_ten_minutes(cluster: Cluster, node: Node) -> None:
+    ask(node, "add", 1)
+    ask(node, "delete")
+    minutes = 0
+    while rows(cluster) and minutes < 20:
+        cluster.tick(60)
+        cluster.run(0.1)
+        minutes += 1
+    assert 10 <= minutes <= 12
+    assert ask(node, "add", 2) == (OK, 1)
+
+
+# Other builds and damaged rows.
+
+
+@pytest.mark.parametrize(
+    ("change", "text"),
+    [
+        ({"state_type": "Newer"}, "has no `upgrade`"),
+        ({"state": b"\xc1"}, "malformed data"),
+        ({"replies": b"\x81\x01\x02"}, "kept replies are corrupt"),
+    ],
+)
+def test_unreadable_row_is_refused_and_left_alone(
+    cluster: Cluster, node: Node, change: dict[str, Any], text: str
+) -> None:
+    ask(node, "add", 1)
+    me = node.host.membership.me
+    node.kill()
+    row = rows(cluster)[0]._replace(**change)
+    complete(cluster.store.join(Member(1, "tool", ())))
+    complete(cluster.store.commit(Commit(Member(1, "tool", (), seq=1), states=[row])))
+    status, message = ask(cluster.start(me.node), "add", 2)
+    assert (status, text in message, rows(cluster)) == (REFUSED, True, [row])
+
+
+def test_upgrade_applies_on_load_and_rewrite_stores_it(cluster: Cluster, node: Node) -> None:
+    ask(node, "add", 1)
+    node.kill()
+    newer = behaviour("Box", (), **HANDLERS)
+    newer.state_type, newer.upgrades = "Newer", {"State": lambda _turn, old: ("new", *old)}
+    node = cluster.start("n1", newer)
+    assert ask(node, "get") == (OK, ("new", 1))
+    assert rows(cluster)[0].state_type == "State"
+    assert ask(node, REWRITE)[0] == OK
+    assert (rows(cluster)[0].state_type, cluster.stored(BOX)) == ("Newer", ("new", 1))
+
+
+def test_missing_handler_is_refused(pair: tuple[Node, Node]) -> None:
+    assert ask(pair[1], "other") == (REFUSED, "the owner's build has no handler other")
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        {"data": b"\xc1"},
+        {"data": encode_term((1, 2))},
+        {"data": encode_term(1)},
+        {"key": b"i"},
+        {"key": encode_key("k" * 513)},
+        {"id": bytes(513)},
+        {"type": "Other"},
+        {"member": 5},
+        {"epoch": -1},
+        {"timeout": -1.0},
+        {"number": "1"},
+    ],
+)
+def test_malformed_request_has_no_effect(cluster: Cluster, node: Node, fields: Any) -> None:
+    peer = cluster.start("peer", behaviour("Other", ()))
+    cluster.run(0.3)
+    valid = protocol.Request(
+        "Box", encode_key("a"), "add", "", encode_term((1,)), member=peer.host.membership.me.id
+    )._replace(epoch=1)
+
+    def keys_after(request: protocol.Request) -> list[bytes]:
+        junk = (None, (), (1, 2, 3, 4, b""), "unknown hint")
+        for batch in (None, (1, 2, 3), (node.host.store_id, "peer", (*junk, tuple(request)))):
+            node.host.receive(batch, cluster.now)
+        cluster.run(0.2)
+        return list(complete(cluster.store.keys("Box", None, 10)))
+
+    assert keys_after(valid._replace(**fields)) == []
+    assert keys_after(valid) == [valid.key]
+
+
+# Stored messages.
+
+
+def test_timer_fires_once_after_a_restart_and_not_early(cluster: Cluster, node: Node) -> None:
+    due = cluster.now + 1.0
+    ask(node, "schedule", 1000, None, 1)
+    node.kill()
+    cluster.start("n1")
+    cluster.until(lambda: cluster.stored(BOX))
+    assert due <= cluster.now < due + 0.3
+    cluster.run(0.3)
+    assert cluster.stored(BOX) == (1,)
+
+
+@pytest.mark.parametrize(
+    ("request_", "expected"),
+    [(("cancel", "t"), ()), (("delete",), ()), (("schedule", 0, b"t", 2), (2,))],
+)
+@pytest.mark.parametrize("is_queued", [False, True])
+def test_removed_timer_has_no_effect(
+    cluster: Cluster, node: Node, request_: Any, expected: Any, is_queued: bool
+) -> None:
+    ask(node, "schedule", 200, b"t", 1)
+    node.holds = lambda _turn: is_queued
+    node.call(BOX, *request_)
+    cluster.run(0.4)
+    assert bool(node.host.inbox.busy) == is_queued
+    node.holds = lambda _turn: False
+    cluster.run(0.3)
+    assert ask(node, "get") == (OK, expected)
+
+
+def test_failing_message_backs_off_and_blocks_nothing(cluster: Cluster, node: Node) -> None:
+    ask(node, "send", "crash", ())
+    ask(node, "send", "add", (1,))
+    cluster.run(3.5)
+    me = node.host.membership.me.id
+    (message,) = complete(cluster.store.due_messages(me, 2**62, 10, []))
+    assert (message.attempts, cluster.stored(BOX)) == (3, (1,))
+    assert not node.host.inbox.has_casts
+
+
+# Membership.
+
+
+def test_join_moves_only_the_shards_of_the_newcomer(
+    cluster: Cluster, pair: tuple[Node, Node]
+) -> None:
+    before = [dict(node.host.owner.epochs) for node in pair]
+    newcomer = cluster.start("n3")
+    cluster.run(0.35)
+    assert not newcomer.host.owner.epochs
+    cluster.run(0.65)
+    moved = newcomer.host.owner.epochs
+    assert moved
+    for node, epochs in zip(pair, before, strict=True):
+        assert node.host.owner.epochs == {s: e for s, e in epochs.items() if s not in moved}
+
+
+def test_outage_and_partition_evict_no_member(cluster: Cluster, pair: tuple[Node, Node]) -> None:
+    before = members(cluster)
+    for node in pair:
+        node.store.error = StoreUnavailable("no connection")
+    call = pair[1].call(BOX, "add", 1)
+    cluster.run(2.0)
+    assert call.status is None
+    for node in pair:
+        node.store.error = None
+    assert cluster.outcome(call) == (OK, 1)
+    cluster.disconnect("n1", "n2")
+    cluster.tick()
+    assert ask(pair[1], "get", timeout=1.5)[0] == UNAVAILABLE
+    assert members(cluster) == before
+
+
+def test_paused_owner_is_fenced_and_joins_again(cluster: Cluster, pair: tuple[Node, Node]) -> None:
+    host, other = pair
+    ask(host, "add", 1)
+    host.is_paused = True
+    assert ask(other, "add", 2) == (OK, 2)
+    host.is_paused = False
+    assert ask(host, "get") == (UNKNOWN, "this node was evicted from the store")
+    assert ask(host, "get") == (OK, (1, 2))
+    assert len(host.log) == 1
+
+
+def test_handover_abandons_a_slow_turn(cluster: Cluster, pair: tuple[Node, Node]) -> None:
+    host, other = pair
+    host.holds = lambda _turn: True
+    call = other.call(BOX, "add", 1)
+    cluster.until(lambda: host.host.owner.running)
+    began = cluster.now
+    host.begin_leaving()
+    assert cluster.outcome(call) == (OK, 1)
+    assert 5 <= cluster.now - began < 5.5
+
+
+def test_last_host_serves_while_it_leaves(cluster: Cluster, node: Node) -> None:
+    node.begin_leaving()
+    cluster.run(0.2)
+    assert ask(node, "add", 1) == (OK, 1)
+    node.host.is_closed = True
+    cluster.until(lambda: node.writer.has_left)
+    assert members(cluster) == []
+
+
+def test_life_lasts_while_any_member_lives(cluster: Cluster, pair: tuple[Node, Node]) -> None:
+    life = pair[0].writer.life
+    pair[0].kill()
+    restarted = cluster.start(pair[0].name)
+    cluster.until(lambda: restarted.writer.life)
+    assert restarted.writer.life == pair[1].writer.life == life
+    restarted.kill()
+    pair[1].kill()
+    restarted = cluster.start("n1")
+    cluster.until(lambda: restarted.writer.life)
+    assert restarted.writer.life != life
+
+
+def test_program_shares_its_store_only_with_dead_ones(cluster: Cluster) -> None:
+    first = cluster.start("")
+    assert ask(first, "add", 1) == (OK, 1)
+    for name in ("", "n1"):
+        second = cluster.start(name)
+        status, text = ask(second, "get")
+        assert (status, "give each its own MESH_STORE" in text) == (REFUSED, True)
+        second.kill()
+    first.kill()
+    assert ask(cluster.start(""), "get") == (OK, (1,))
+
+
+def test_node_with_another_store_is_refused(cluster: Cluster, pair: tuple[Node, Node]) -> None:
+    stranger = cluster.start("n3")
+    stranger.host.opened(complete((other := memory_store()).open()))
+    complete(other.aclose())
+    stranger.store.error = StoreUnavailable("keeps it out of the cluster's store")
+    status, text = ask(stranger, "get")
+    assert (status, "Set MESH_STORE to the same database" in text) == (REFUSED, True)
+    cluster.until(lambda: pair[1].log)
+    assert ask(pair[1], "get") == (OK, ())
+    assert "n3 uses another store" in pair[1].log[0]
+
+
+def test_full_disk_fails_calls_and_loses_nothing(cluster: Cluster, node: Node) -> None:
+    ask(node, "add", 1)
+    node.store.error = StoreFailure("the disk is full")
+    assert ask(node, "add", 2, id=b"x") == (UNKNOWN, "the disk is full")
+    node.store.error = None
+    assert ask(node, "add", 2, id=b"x") == (OK, 2)
+    assert cluster.stored(BOX) == (1, 2)
+
+
+@pytest.mark.parametrize("value", ["0", "99", "-5", "5s", "9" * 13])
+def test_invalid_lease_is_an_error(value: str) -> None:
+    with pytest.raises(ValueError, match="MESH_LEASE_MS must be an integer from 100"):
+        Settings.from_environment({"MESH_LEASE_MS": value})
