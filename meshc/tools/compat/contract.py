@@ -125,7 +125,7 @@ def _add_server(contract: Contract, module: TypedModule, service: Service) -> No
             server.handlers["receive"] = _value(module, definition.messages.span, pid)
         contract.servers[f"service {module.name}.{definition.name}"] = server
         return
-    server.key = entity.key and show_stored(entity.key)
+    server.key = None if entity.key is None else show_stored(entity.key)
     init = service.init[0] if service.init else definition
     server.state = _value(module, init.name_span, entity.state)
     for upgrade in entity.upgrades:
