@@ -118,7 +118,7 @@ async def _not_found(store: SqlStore, type: str, text: str) -> _Rejected:
 
 
 def _keys(text: str | None) -> list[bytes]:
-    """Return the encoded keys that a command-line argument can stand for."""
+    """Return the encoded keys that a command-line argument can represent."""
     keys: list[Key] = [text]
     if text and re.fullmatch(r"-?[0-9]{1,19}", text) and -(2**63) <= int(text) < 2**63:
         keys.append(int(text))

@@ -90,7 +90,7 @@ def test_statements_that_wait_for_each_other(admin: Any, connect: Any, isolation
     calls = partial(a.commit, COMMIT), partial(b.commit, COMMIT), partial(c.evict, 1, 0)
     assert race(admin, *calls) == [True, True, None]
     assert trio.run(a.view, None).claims == [Claim("s", 1, 1, False)]
-    # A claim behind an eviction is fenced, and a join behind it begins a new life.
+    # A claim that waits for an eviction is fenced, and such a join begins a new life.
     late = Commit(MEMBER._replace(seq=2), claim=["late"])
     calls = partial(c.evict, 1, 1), partial(a.commit, late), partial(b.join, Member(3, "b", ()))
     assert race(admin, *calls) == [None, False, 3]
