@@ -13,6 +13,15 @@ from tests.support import forking
 
 meshrt.std.load()
 
+# An example is an expression in `main`, but these work only in a handler or a test.
+WITHOUT_EXAMPLE = [
+    "Entity.advance",
+    "Entity.cancel",
+    "Entity.delete",
+    "Entity.key",
+    "Entity.restart",
+]
+
 # Definitions that the process, HTTP and database examples use.
 PRELUDE = """
 actor idle() do
@@ -101,11 +110,12 @@ def library() -> list[LibraryFunction]:
 
 
 def entries(*, process: bool) -> list[LibraryFunction]:
-    return [entry for entry in library() if entry.process is process]
+    return [entry for entry in library() if entry.process is process and entry.example]
 
 
 def test_every_function_has_documentation_and_an_example() -> None:
-    assert [entry.name for entry in library() if not (entry.doc and entry.example)] == []
+    assert [entry.name for entry in library() if not entry.doc] == []
+    assert sorted(entry.name for entry in library() if not entry.example) == WITHOUT_EXAMPLE
 
 
 def test_examples_evaluate_to_true(tmp_path: Path) -> None:
