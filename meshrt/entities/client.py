@@ -30,7 +30,7 @@ class Call:
 
     Attributes:
         fields: The fields of its `Request` up to `delay`.
-        route: The route of the attempt that is under way, or None.
+        route: The route of the attempt in flight, or None.
         doubt_since: The time of the first attempt that will never be answered, or None.
         status: The outcome as a `protocol` status, or None while the call is open.
         data: The serialized reply, or None if `value` is the reply or the text of the failure.

@@ -7,6 +7,7 @@ owner's turns and delivers the client's results. The `Writer` connects it to the
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from math import inf
 from typing import Final
 
 from meshrt.entities import protocol
@@ -60,6 +61,8 @@ class Host:
         self._peer_stores: dict[str, str] = {}
         self.store_conflict = ""
         self._handover_at = 0.0
+        # The inputs of the last rebalancing that left nothing to do.
+        self._balanced: object = None
         self._reset()
 
     def _reset(self) -> None:
@@ -208,7 +211,15 @@ class Host:
         if self.is_closed:
             owner.close(list(owner.epochs), now)
             return
-        self.to_claim.update(dict.fromkeys(shards_to_claim(membership)))
+        # An idle member would otherwise go through all shards of all types at each heartbeat.
+        rows = [member._replace(seq=0) for member in (membership.me, *membership.others())]
+        inputs = (membership.version, membership.connections, rows)
+        if inputs == self._balanced:
+            return
+        claims = shards_to_claim(membership)
+        if not (claims or shards_to_release(membership, inf)):
+            self._balanced = inputs
+        self.to_claim.update(dict.fromkeys(claims))
         shards = [shard for shard in shards_to_release(membership, now) if shard in owner.epochs]
         if membership.me.leaving:
             owner.close(shards, now)

@@ -38,7 +38,7 @@ class Inbox:
         self.fetch_at = 0.0
         self.busy: dict[Address, int] = {}
         self._casts = 0
-        # The entities for which the store may have casts. None stands for any entity.
+        # The entities for which the store may have casts. None represents any entity.
         self._expected: dict[Address | None, None] = {}
 
     @property

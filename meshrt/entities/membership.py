@@ -81,4 +81,5 @@ class Membership:
 
     def is_settled(self, node: str, now: float) -> bool:
         """Return whether `node` has been connected for long enough to receive shards."""
-        return now - self.connections.get(node, now) >= self._settings.settling_time
+        opened = self.connections.get(node)
+        return opened is not None and now - opened >= self._settings.settling_time

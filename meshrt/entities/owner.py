@@ -241,14 +241,18 @@ class Owner:
             self._advance(entity, now)
 
     def collect(self, now: float, wall: int) -> Batch:
-        """Return the finished turns, and the closed shards in which no turn is running."""
+        """Return a batch of finished turns, with the shards that can be released after them."""
         if self.closing:
             for entity in list(self.running.values()):
                 if now >= self.closing.get(entity.shard, now + 1):
                     self._requeue(entity, self._abandon(entity), now)
         batch = Batch(wall)
         members = self._membership.members
+        size = 0
         for entity in list(self.changed):
+            # Small requests can produce large states, and a database limits a statement's size.
+            if size >= MAX_UNCOMMITTED:
+                break
             try:
                 row = entity.row(members)
             except Panic:
@@ -257,7 +261,8 @@ class Owner:
                 entity.checks_each_state = True
                 self._requeue(entity, later, now)
             batch.add(entity, row)
-        self.changed.clear()
+            del self.changed[entity]
+            size += 0 if row is None else entity.size
         batch.release += self.releasable()
         return batch
 
@@ -297,8 +302,8 @@ class Owner:
                 self.closing[shard] = now + HANDOVER_TIMEOUT
 
     def releasable(self) -> list[str]:
-        """Return the closed shards in which no turn is running."""
+        """Return the closed shards in which no turn is running or waiting for a batch."""
         if not self.closing:
             return []
-        busy = {entity.shard for entity in self.running.values()}
+        busy = {entity.shard for entity in (*self.running.values(), *self.changed)}
         return [shard for shard in self.closing if shard not in busy]

@@ -9,7 +9,7 @@ from collections.abc import Callable, Generator, Mapping
 from typing import Any, Final, NamedTuple
 
 from meshrt.entities.protocol import MAX_NAME, MAX_REPLY, MAX_STATE, OK, PANICKED, Request
-from meshrt.entities.serialization import UnknownFields, encode_state, encode_term
+from meshrt.entities.serialization import UnknownFields, UnreadableState, encode_state, encode_term
 from meshrt.entities.store.interface import Key, Message, decode_key
 from meshrt.node.wire.terms import Unsendable
 from meshrt.process.core.run_state import per_run
@@ -83,6 +83,8 @@ class State:
             data = encode_state(self.value, self.unknown_fields)
         except Unsendable as error:
             raise Panic(f"the state cannot be stored: it contains {error.kind}") from None
+        except UnreadableState as error:
+            raise Panic(f"the state cannot be stored: {error}") from None
         if len(data) > MAX_STATE:
             raise Panic(f"the state has {len(data)} bytes, but the limit is {MAX_STATE}")
         return data

@@ -1,6 +1,6 @@
 """The writer: the sequence of a member's store operations.
 
-Only one operation is under way at a time, so each result reflects all of the member's commits. A
+Only one operation is in flight at a time, so each result reflects all of the member's commits. A
 commit whose outcome is unknown is repeated until the store answers, before anything else happens.
 
 The writer awaits nothing but the store, and its clock and its source of ids are arguments. A

@@ -18,7 +18,13 @@ from meshrt.entities.host import Host
 from meshrt.entities.placement import shard_of
 from meshrt.entities.serialization import decode_state, decode_term, encode_term
 from meshrt.entities.settings import Settings
-from meshrt.entities.store.interface import Message, StoreError, StoreUnavailable, encode_key
+from meshrt.entities.store.interface import (
+    Commit,
+    Message,
+    StoreError,
+    StoreUnavailable,
+    encode_key,
+)
 from meshrt.entities.store.opening import memory_store
 from meshrt.entities.turn import Behaviour, Handler, Turn
 from meshrt.entities.writer import Writer
@@ -69,6 +75,18 @@ def _pause() -> Generator[None, None, None]:
     yield
 
 
+def _check_commit(commit: Commit) -> None:
+    """Check the rules of `Commit` that PostgreSQL needs and SQLite does not."""
+    for rows in (
+        [*commit.claim, *commit.release],
+        [*commit.consumed, *(retry.id for retry in commit.retries)],
+        [row[:2] for row in commit.states],
+        [row[:3] for row in commit.requests],
+    ):
+        if len(set(rows)) != len(rows):
+            raise ValueError(f"a commit affects a row twice: {rows}")
+
+
 class StoreConnection:
     """A node's connection to the store. Requests and answers take time, and may be lost.
 
@@ -89,6 +107,8 @@ class StoreConnection:
             def perform() -> Any:
                 return complete(getattr(cluster.store, name)(*arguments))
 
+            if name == "commit":
+                _check_commit(*arguments)
             await _pause()
             if self.error is not None:
                 raise self.error
@@ -160,6 +180,8 @@ class Node:
     def begin_leaving(self) -> None:
         """Start to hand over the shards."""
         self.host.membership.me = self.host.membership.me._replace(leaving=True)
+        if self.host.membership.me.id:
+            self.host.rebalance(self.now())
 
     def tick(self) -> None:
         """Do a random part of the work that is due."""

@@ -139,6 +139,22 @@ def test_too_much_uncommitted_data_is_overloaded(node: Node) -> None:
     assert [call.status for call in calls] == [None] * 32 + [OVERLOADED]
 
 
+def test_large_states_are_spread_over_several_commits(
+    cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    node.holds = lambda _turn: True
+    calls = [node.call(("Box", key), "add", bytes(100)) for key in "abcde"]
+    cluster.until(lambda: len(node.host.owner.running) == 5)
+    monkeypatch.setattr(owner, "MAX_UNCOMMITTED", 200)
+    sizes, commit = [], cluster.store.commit
+    monkeypatch.setattr(cluster.store, "commit", lambda c: sizes.append(len(c.states)) or commit(c))
+    node.holds = lambda _turn: False
+    node.host.is_closed = True
+    node.host.rebalance(cluster.now)
+    assert [cluster.outcome(call) for call in calls] == [(OK, 1)] * 5
+    assert [size for size in sizes if size] == [2, 2, 1]
+
+
 def test_request_whose_time_has_passed_does_not_run(cluster: Cluster, node: Node) -> None:
     node.holds = lambda _turn: True
     first = node.call(BOX, "add", 1)
