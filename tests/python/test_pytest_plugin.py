@@ -104,6 +104,50 @@ def test_python_tests_and_mesh_tests_run_together(project: Path) -> None:
         assert line in output, output
 
 
+ENTITIES = {
+    "main.mpl": """\
+@entity service Counter do
+  fn init(_key :: Int) = 0
+
+  call Next() :: Int do |count|
+    (count + 1, count + 1)
+  end
+end
+
+fn main() = ()
+""",
+    "test_x.py": """\
+from pathlib import Path
+
+import meshc.importer
+import pytest
+
+app = meshc.importer.install(Path(__file__).parent, "app")
+
+
+@pytest.mark.parametrize("repetition", range(2))
+def test_alone(mesh, repetition):
+    assert app.Counter.next(1) == 1
+
+
+def test_cluster(mesh_cluster):
+    mesh_cluster.start(Path(__file__).parent)
+    assert [app.Counter.next(key) for key in range(20)] == [1] * 20
+""",
+}
+
+
+@pytest.mark.slow
+def test_each_test_has_its_own_entity_store(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # A stall of the machine must not get a node evicted.
+    monkeypatch.setenv("MESH_LEASE_MS", "600000")
+    output = run(write_files(tmp_path, ENTITIES))
+    assert "3 passed" in output, output
+    assert not list(tmp_path.rglob("store.db"))
+
+
 def test_only_selected_tests_run(project: Path) -> None:
     output = run(project, "-s", "-k", "goes")
     assert "\ndown\n" in output

@@ -1,0 +1,135 @@
+"""The driver, with entities that are defined in Python and an in-memory store."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from typing import Any
+
+import pytest
+
+from meshrt.entities import definition, runtime
+from meshrt.entities.definition import EntityType
+from meshrt.entities.errors import EntityCallFailed
+from meshrt.entities.serialization import UnreadableState
+from meshrt.entities.store.interface import StoreUnavailable
+from meshrt.entities.turn import defer_effect
+from meshrt.process import Process, run, spawn
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.reason import KILLED
+from meshrt.values import entity_error
+
+Steps = Generator[Any, Any, Any]
+
+
+@pytest.fixture
+def counter(monkeypatch: pytest.MonkeyPatch) -> EntityType:
+    monkeypatch.setattr(entity_hooks, "is_testing", True)
+    monkeypatch.setattr(runtime, "TYPES", {})
+    return EntityType("Main.Counter", lambda _me, _key: 0, key_type="Int", state_type="Int")
+
+
+def increment(_me: Process, count: int) -> tuple[int, int]:
+    return count + 1, count + 1
+
+
+def result_of(body: Callable[[Process], Steps]) -> Any:
+    results = []
+
+    def main(me: Process) -> Steps:
+        results.append((yield from body(me)))
+
+    assert run(main) == 0
+    return results[0]
+
+
+def failure_of(call: Steps) -> Steps:
+    with pytest.raises(EntityCallFailed) as caught:
+        yield from call
+    return caught.value
+
+
+def test_killed_caller_leaves_no_open_call(counter: EntityType) -> None:
+    def wait(me: Process, count: int) -> Steps:
+        main.send(me)
+        yield from me.receive()
+        return count + 1, None
+
+    def body(me: Process) -> Steps:
+        nonlocal main
+        main = me
+        caller = spawn(slow, 1)
+        handler = yield from me.receive()
+        caller.interrupt(KILLED)
+        handler.send(None)
+        return (yield from add(me, 1)), runtime.current_driver().host.client.calls
+
+    main: Any = None
+    slow, add = counter.call("wait", wait, suspends=True), counter.call("add", increment)
+    assert result_of(body) == (2, {})
+
+
+def test_killed_handler_fails_only_its_call(counter: EntityType) -> None:
+    def die(me: Process, count: int) -> Steps:
+        me.interrupt(KILLED)
+        yield from me.receive()
+
+    def body(me: Process) -> Steps:
+        failure = yield from failure_of(kill(me, 1))
+        return failure.message, (yield from add(me, 1))
+
+    kill, add = counter.call("die", die, suspends=True), counter.call("add", increment)
+    assert result_of(body) == ("entity call failed: Counter.die panicked: killed", 1)
+
+
+def test_handler_calls_out_only_after_its_earlier_turns_are_committed(counter: EntityType) -> None:
+    failures = 3
+    events = []
+
+    def ask(me: Process, count: int) -> Steps:
+        return count, (yield from note(me, 2))
+
+    def change(_me: Process, count: int) -> tuple[int, None]:
+        defer_effect(lambda: events.append("committed"))
+        return count + 1, None
+
+    def body(me: Process) -> Steps:
+        yield from note(me, 2)
+        yield from add(me, 1)
+        events.clear()
+        store = runtime.sandbox().store
+        commit = store.commit
+
+        async def unreliable(batch: Any) -> bool:
+            nonlocal failures
+            if batch.states and failures:
+                failures -= 1
+                raise StoreUnavailable("no connection")
+            return await commit(batch)
+
+        store.commit = unreliable  # type: ignore[method-assign]
+        # The new process starts only after this one has made its call.
+        second = spawn(call_out, 1)
+        second.at_exit(me.send)
+        yield from changing(me, 1)
+        yield from me.receive()
+
+    note = counter.call("note", lambda _me, n: (n, events.append("called")), brief=True)
+    add, changing = counter.call("add", increment), counter.call("change", change, brief=True)
+    call_out = counter.call("ask", ask, suspends=True)
+    result_of(body)
+    assert events == ["committed", "called"]
+
+
+def test_unreadable_reply_is_unknown(counter: EntityType, monkeypatch: pytest.MonkeyPatch) -> None:
+    def unreadable(_data: bytes) -> None:
+        raise UnreadableState("unknown type Main.New")
+
+    def body(me: Process) -> Steps:
+        yield from add(me, 1, id="x")
+        return (yield from failure_of(add(me, 1, id="x")))
+
+    add = counter.call("add", increment)
+    monkeypatch.setattr(definition, "decode_term", unreadable)
+    failure = result_of(body)
+    assert failure.error is entity_error.Unknown
+    assert failure.message.endswith("cannot read the reply: unknown type Main.New")
