@@ -67,14 +67,16 @@ def _check_default(cx: Context, info: StructInfo, name: str) -> None:
             ],
         )
         return
+    first: dict[TVar, str] = {}
     for parameter, type_ in zip(parameter_names(info.definition), mapping.values(), strict=True):
         known = prune(type_)
-        if known is not ERROR and not isinstance(known, TVar):
+        required = first.setdefault(known, parameter) if isinstance(known, TVar) else show(known)
+        if known is not ERROR and (required != parameter or not isinstance(known, TVar)):
             cx.error(
                 "E0055",
                 f"the default of field `{name}` does not fit every `{parameter}`",
                 value.span,
-                label=f"this requires `{parameter}` to be {show(known)}",
+                label=f"this requires `{parameter}` to be {required}",
                 helps=["use a value such as `None` or `[]`, or remove the default"],
             )
 

@@ -25,3 +25,7 @@ struct Note do
 end
 
 fn main() = println("${Note {}}")
+
+struct Converter<T, U> do
+  convert :: Fun(T) -> U? = Some
+end
