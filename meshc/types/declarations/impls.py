@@ -28,7 +28,7 @@ from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import ImplInfo, TraitInfo, TraitMethod
 from meshc.types.terms.print import show
-from meshc.types.terms.term import GENERIC, TCon, TFun, TVar, Type, substitute
+from meshc.types.terms.term import CONCRETE, GENERIC, TCon, TFun, TVar, Type, substitute
 from meshrt.library_types import LIBRARY_TYPES
 
 
@@ -133,7 +133,7 @@ def _undeclared(cx: Context, item: tree.ImplDef) -> TraitInfo:
     """Create an implicit trait for an impl that has no interface. Its impls define its methods."""
     name = item.trait[-1]
     trait = TraitInfo(
-        name,
+        f"{cx.scope.name}.{name}" if name == CONCRETE else name,
         name,
         cx.scope.name,
         TVar(GENERIC),

@@ -18,7 +18,7 @@ from meshc.types.environment.builtin_traits import KNOWN
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import TraitInfo, TraitMethod
-from meshc.types.terms.term import GENERIC, TFun, TVar, Type
+from meshc.types.terms.term import CONCRETE, GENERIC, TFun, TVar, Type
 from meshrt.library_types import LIBRARY_TYPES
 
 
@@ -67,7 +67,8 @@ def _key(cx: Context, item: tree.InterfaceDef) -> str:
         names = {method.name for method in item.methods}
         same = all(method.name in names for method in known.methods.values() if method.required)
         return item.name if same else f"{cx.scope.name}.{item.name}"
-    return f"{cx.scope.name}.{item.name}" if item.name in cx.world.traits.by_key else item.name
+    is_taken = item.name in cx.world.traits.by_key or item.name == CONCRETE
+    return f"{cx.scope.name}.{item.name}" if is_taken else item.name
 
 
 def _declare_methods(cx: Context, trait: TraitInfo, item: tree.InterfaceDef) -> None:
