@@ -46,7 +46,7 @@ from __future__ import annotations
 
 import itertools
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from operator import attrgetter
 from typing import Any, Final
 
@@ -67,7 +67,13 @@ from meshrt.values.collections.range import Range
 from meshrt.values.collections.set import Set
 from meshrt.values.decimal import Decimal, decimal_of, is_decimal
 from meshrt.values.sql_strings import EMPTY, NULL, Blob, SqlString
-from meshrt.values.structs import typed_names as typed_names  # Registers the types for decoding.
+from meshrt.values.structs import (  # noqa: F401 - registers the types for decoding
+    bootstrap_status,
+    continuity,
+    form_part,
+    http_response,
+    typed_names,
+)
 
 STRUCT, VARIANT, LIST, MAP, SET, QUEUE, RANGE, ATOM, PID, DECIMAL, SQL, INSTANT = range(-1, -13, -1)
 
@@ -363,21 +369,25 @@ class TermCodec:
         if len(parts) % 2:
             raise ProtocolError("map with a key and no value")
         halves = iter(parts)
-        return self._hashed(Map.from_pairs, zip(halves, halves, strict=True))
+        return self._hashed(Map.from_pairs, [*zip(halves, halves, strict=True)])
 
     def _set(self, pairs: list[tuple[Any, Any]]) -> Any:
         return self._hashed(Set.from_iterable, _joined(pairs, MAX_ITEMS))
 
-    def _hashed(self, make: Callable[[Any], Any], items: Iterable[Any]) -> Any:
+    def _hashed(self, make: Callable[[Any], Any], items: list[Any]) -> Any:
         """Build a hashed collection, and treat a failure as an unknown type.
 
         A user-defined `impl Hash` can fail on a value from a program that defines the type
-        differently.
+        differently. Keys that differ only in a skipped field would be merged, which loses entries.
         """
         try:
-            return make(items)
+            made = make(items)
         except Exception as error:
             return self.miss(f"collection whose keys cannot be hashed ({error})")
+        # Keys of unknown types are all None, and have a better explanation already.
+        if len(made) != len(items) and self.unknown is None:
+            return self.miss("collection whose keys are equal in this build")
+        return made
 
     def _atom(self, pairs: list[tuple[Any, Any]]) -> Any:
         name = pairs[0][1]

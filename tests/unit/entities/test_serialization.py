@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -195,3 +197,36 @@ def test_deepest_state_that_can_be_stored_can_be_loaded() -> None:
             data = encode_state(state, None)
             state = [state]
     decode_state(data)
+
+
+@pytest.mark.parametrize("value", ["Set.from_list([a, b])", "%{a => 1, b => 2}"])
+def test_keys_that_differ_only_in_a_skipped_field_are_not_merged(build: Build, value: str) -> None:
+    data = encode_term(
+        build(f"""
+struct Seat do row :: Int = 0 end
+fn value() do
+  let (a, b) = (Seat {{ row: 1 }}, Seat {{ row: 2 }})
+  {value}
+end""")
+    )
+    build("struct Seat do end\nfn value() = Seat {}")
+    with pytest.raises(UnknownType, match="keys are equal in this build"):
+        receive(data)
+    with pytest.raises(UnreadableState, match="keys are equal in this build"):
+        decode_term(data)
+
+
+def test_library_types_can_be_loaded_before_the_program_creates_one() -> None:
+    script = """
+import importlib
+import meshrt.entities.serialization
+from meshrt.library_types import LIBRARY_TYPES
+from meshrt.values import TYPES
+
+known = set(TYPES)
+for name in (name for type_ in LIBRARY_TYPES.values() for name in type_.classes):
+    if name.startswith("meshrt.values."):
+        importlib.import_module(name.rpartition(".")[0])
+print(sorted(set(TYPES) - known))
+"""
+    assert subprocess.check_output([sys.executable, "-c", script], text=True) == "[]\n"
