@@ -160,18 +160,19 @@ def broadcast(name: str, message: str | bytes, *, but: int = 0) -> int:
 
     Returns the number of this node's members that did not get it.
     """
+    # Waiting comes first. Otherwise concurrent senders could together overflow every client.
+    if _unpaced.get(name, 0) > HIGH_WATER_MARK and parkable() is not None:
+        _pace(name, but)
+        _unpaced.pop(name, None)
+    if len(_unpaced) > _MAX_COUNTED:
+        _unpaced.clear()
+    _unpaced[name] = _unpaced.get(name, 0) + len(message)
     peers = _peers()
     if peers is not None:
         peers.forward(name, message)
     failed = _room(name).copy(message, but, backpressure.let_others_run)
-    if len(_unpaced) > _MAX_COUNTED:
-        _unpaced.clear()
-    unpaced = _unpaced[name] = _unpaced.get(name, 0) + len(message)
     if peers is not None:
         peers.pace()
-    if unpaced > HIGH_WATER_MARK and parkable() is not None:
-        _pace(name, but)
-        _unpaced.pop(name, None)
     return failed
 
 

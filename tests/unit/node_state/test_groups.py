@@ -164,8 +164,9 @@ def test_slow_client_does_not_delay_a_room(monkeypatch: pytest.MonkeyPatch) -> N
         receive(node, peer, [Request(9, 5, 0, 1, "Group", "backlog", "", ("hall",))])
         assert peer.sent[-1] == CallReply(9, True, 0, "")
         monkeypatch.setattr(rooms, "parkable", lambda: me)
-        rooms.broadcast("hall", text)
-        assert clients[2].received == ["remote", text]
+        for _ in range(2):
+            rooms.broadcast("hall", text)
+        assert clients[2].received == ["remote", text, text]
         assert [client.dropped for client in clients] == [True, False, False]
 
     with_peers(test)
@@ -187,5 +188,34 @@ def test_burst_from_a_peer_waits_only_in_its_own_room(monkeypatch: pytest.Monkey
         slow.behind = 0
         while slow.received != ["a", "b"]:
             yield from me.sleep(1)
+
+    with_peers(test)
+
+
+def test_concurrent_broadcasts_wait_for_the_only_client(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(backpressure, "PEER_TIMEOUT", 3600)
+    monkeypatch.setattr(responsiveness, "PING_TIMEOUT", 0)
+    monkeypatch.setattr(responsiveness, "CHECK_INTERVAL", 0.001)
+    monkeypatch.setattr(rooms, "parkable", lambda: True)
+    text = "x" * (backpressure.UNSENT + 1)
+
+    class Reader(Client):
+        def send_message(self, message: str | bytes) -> bool:
+            self.behind = self.unsent = self.behind + len(message)
+            return super().send_message(message)
+
+    def sender(_me: Process) -> Steps:
+        rooms.broadcast("hall", text)
+        yield from ()
+
+    def test(me: Process, node: Node, hung: Line, peer: Line) -> Steps:
+        client: Any = Reader(0)
+        rooms.join(connection_ids.enter(client), "hall")
+        for _ in range(3):
+            spawn(sender)
+        while len(client.received) < 3:
+            yield from me.sleep(1)
+            client.behind = client.unsent = 0
+        assert not client.dropped
 
     with_peers(test)
