@@ -7,7 +7,7 @@ ordinary `Send`, which is batched and stays in order with the publisher's other 
 from __future__ import annotations
 
 from collections.abc import Generator
-from typing import TYPE_CHECKING, Any, Final, Protocol, runtime_checkable
+from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from meshrt.node import responsiveness
 from meshrt.node.sending import unsendable_message
@@ -28,14 +28,6 @@ SERVICE: Final = "Group"
 """The service name in a query."""
 
 _MAX_CREATION: Final = 2**32 - 1
-
-
-@runtime_checkable
-class Paced(Protocol):
-    """A member that buffers messages for slow consumers, and so can ask publishers to wait."""
-
-    def backlog(self) -> int | None:
-        """Return the bytes that are buffered for the fastest consumer, or None if there is none."""
 
 
 class Host(Protocol):
@@ -99,8 +91,9 @@ class Groups:
 
     def pace(self) -> None:
         """Park the running process while the send buffer of a responsive peer is full."""
-        for session in self._sessions() if scheduler.running.__class__ is Process else ():
-            self._host.responsiveness.pace(session.connection)
+        if scheduler.running.__class__ is Process:
+            for session in self._sessions():
+                self._host.responsiveness.pace(session.connection)
 
     def members(self, me: Process, key: Key) -> Generator[Any, Any, list[PidTriple]]:
         """Return the members of a group on the responsive peers."""
@@ -113,7 +106,7 @@ class Groups:
         ]
 
     def backlogs(self, me: Process, key: Key) -> Generator[Any, Any, list[int]]:
-        """Return the backlog in bytes of each responsive peer that has a `Paced` member."""
+        """Return the backlog in bytes of each responsive peer that has clients in a room."""
         replies = yield from self._ask(me, "backlog", key)
         return [size for _, size in replies if size.__class__ is int]
 
@@ -135,7 +128,7 @@ class Groups:
         value: object = None
         if request.handler == "members":
             value = List.adopt([each.number for each in members if isinstance(each, Process)])
-        elif members and isinstance(members[0], Paced):
+        elif members and not isinstance(members[0], Process):
             value = members[0].backlog()
         try:
             connection.send(CallReply(request.request, True, value, ""), 0)

@@ -64,30 +64,17 @@ class Host(Protocol):
         """
 
 
-class _Replies:
-    """The replies to several requests of one process."""
+class _Replies(dict[object, Any]):
+    """The replies to `wanted` requests, by key. The last one ends the sleep of `process`."""
 
-    def __init__(self, process: Process) -> None:
-        self.by_key: dict[object, Any] = {}
-        self._process = process
-        self._wanted = 0
+    def __init__(self, process: Process, wanted: int) -> None:
+        self._process, self._wanted = process, wanted
 
     def answer(self, key: object, reply: object) -> None:
-        """Record a reply, and resume the process if it was the last one."""
-        self.by_key[key] = reply
-        if len(self.by_key) == self._wanted:
-            self._process.answer(self, None)
-
-    def wait(self, wanted: int, timeout: float) -> Generator[Any, Any, None]:
-        """Wait until there are `wanted` replies, for at most `timeout` seconds."""
-        self._wanted, me = wanted, self._process
-        due = time.monotonic() + timeout
-        timer = scheduler.timers.start(due, lambda _timer: me.answer(self, None), awaited=True)
-        me.awaiting = self
-        try:
-            yield
-        finally:
-            scheduler.timers.cancel(timer)
+        """Record a reply."""
+        self[key] = reply
+        if len(self) == self._wanted and self._process.awaiting is not None:
+            self._process.answer(self._process.awaiting, None)
 
 
 class Requests:
@@ -225,7 +212,7 @@ class Requests:
         calls = self._host.cluster.calls
         end = self._now() + responsiveness.MAX_SILENCE
         asked = {next(self._keys): session for session in sessions if is_responsive(session)}
-        replies = _Replies(me)
+        replies = _Replies(me, len(asked))
         try:
             for key, session in asked.items():
                 try:
@@ -235,15 +222,14 @@ class Requests:
                 calls.expect(key, session, inf)
                 self._waiting[key] = (replies, key)
             while self._now() < end and any(
-                key not in replies.by_key and is_responsive(session)
-                for key, session in asked.items()
+                key not in replies and is_responsive(session) for key, session in asked.items()
             ):
-                yield from replies.wait(len(asked), responsiveness.CHECK_INTERVAL)
+                yield from me.sleep(round(responsiveness.CHECK_INTERVAL * 1000))
         finally:
             for key, session in asked.items():
                 calls.finish(session, key)
                 self._waiting.pop(key, None)
-        found = [(session, replies.by_key.get(key)) for key, session in asked.items()]
+        found = [(session, replies.get(key)) for key, session in asked.items()]
         return [(session, reply.value) for session, reply in found if reply and reply.ok]
 
     def _exchange(

@@ -16,14 +16,17 @@ Key = tuple[str, str] | str
 """The identity of a group: the text and the type of a `Group<T>`, or the name of a room."""
 
 
-class Member(Protocol):
-    """A receiver of a group's messages: a process, or a WebSocket room."""
+class Relay(Protocol):
+    """A member that buffers messages for slow consumers: a WebSocket room."""
 
     def send(self, message: object, /) -> None:
         """Accept a message without waiting."""
 
+    def backlog(self) -> int | None:
+        """Return the bytes that are buffered for the fastest consumer, or None if there is none."""
 
-MEMBERS: Final[dict[Key, dict[Member, None]]] = per_run({})
+
+MEMBERS: Final[dict[Key, dict[Process | Relay, None]]] = per_run({})
 """The members of each group, in the order in which they joined."""
 
 _joined: Final[dict[Process, dict[Key, None]]] = per_run({})
