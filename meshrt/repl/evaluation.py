@@ -148,7 +148,9 @@ class Evaluator:
         if not job.module:
             return None
         function = sys.modules[job.module].__dict__[job.function]
-        value = function(me) if function.__code__.co_argcount else function()
+        # Parameters with defaults describe the types of a generic input.
+        suspends = function.__code__.co_argcount > len(function.__defaults__ or ())
+        value = function(me) if suspends else function()
         if value.__class__ is types.GeneratorType:
             value = yield from value
         self._values[job.module] = value

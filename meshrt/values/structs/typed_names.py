@@ -14,7 +14,7 @@ _DERIVES = frozenset({"Eq", "Hash", "Display", "Debug"})
 def known_type(printed: str | None) -> str:
     """Return the printed type that the compiler supplies. Panics if the caller had none."""
     if printed is None:
-        raise Panic("the type of a name or group is unknown; create it in a non-generic function")
+        raise Panic("the type of a name or group is unknown; annotate it, as in `Group<Int>`")
     return printed
 
 

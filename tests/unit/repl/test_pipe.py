@@ -371,3 +371,10 @@ def test_entities_of_the_project_work_but_new_ones_are_rejected(tmp_path: Path) 
     done = repl(f"from Sums import Total\nTotal.next()\n{entity}Total.next()\n", tmp_path, ".")
     assert done.stdout.splitlines()[-2:] == ["1 :: Int", "2 :: Int"]
     assert "an entity cannot be defined in the REPL" in done.stderr
+
+
+def test_input_whose_type_is_undetermined_asks_for_an_annotation(tmp_path: Path) -> None:
+    done = repl('Group.of("a")\nJson.decode("1")\n', tmp_path)
+    assert done.stdout == ""
+    assert "the type of a name or group is unknown" in done.stderr
+    assert "cannot decode JSON: the target type is unknown" in done.stderr
