@@ -13,7 +13,7 @@ from hashlib import blake2b
 from typing import Any, Final
 
 from meshrt.entities.placement import shard_of
-from meshrt.entities.protocol import MAX_NAME, OK, REDIRECTED, REFUSED, Request
+from meshrt.entities.protocol import OK, REDIRECTED, REFUSED, Request
 from meshrt.entities.replies import Replies
 from meshrt.entities.serialization import UnreadableState, decode_state, decode_term
 from meshrt.entities.store.interface import (
@@ -155,7 +155,7 @@ class Activation:
     def _resolve(self, turn: Turn) -> tuple[Handler, tuple[Any, ...]]:
         """Return the handler and the arguments. Raises `UnreadableState` if they do not match."""
         request, behaviour = turn.request, self.behaviour
-        if request.handler == REWRITE:
+        if request.handler == REWRITE and not request.signature:
             return _IDENTITY, ()
         handler = behaviour.handlers.get(request.handler)
         if handler is None or handler.signature != request.signature:
@@ -248,6 +248,6 @@ def _digest(request: Request) -> bytes:
 
 def _is_key(key: bytes, key_type: str | None) -> bool:
     try:
-        return len(key) <= MAX_NAME + 1 and type(decode_key(key)) is _KEY_CLASSES[key_type]
+        return type(decode_key(key)) is _KEY_CLASSES[key_type]
     except ValueError:
         return False

@@ -151,8 +151,8 @@ class Host:
                 behaviour = self.types.get(item.type)
                 if behaviour is None or store_id != self.store_id:
                     self._reply(node, item, protocol.REDIRECTED, b"")
-                elif len(item.id or b"") > protocol.MAX_NAME:
-                    self._reply(node, item, protocol.REFUSED, b"the id is too long")
+                elif protocol.is_too_large(item):
+                    self._reply(node, item, protocol.REFUSED, b"the request is too large")
                 else:
                     self.owner.admit(Turn(behaviour, item, now + item.timeout, node), now)
             elif isinstance(item, Reply):

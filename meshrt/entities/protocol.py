@@ -82,6 +82,13 @@ _SHAPES: Final[dict[tuple[object, ...], Any]] = {
 }
 
 
+def is_too_large(request: Request) -> bool:
+    """Return whether a request exceeds a limit that its sender should have enforced."""
+    # An encoded key starts with a byte for its type.
+    names = max(len(request.key) - 1, len(request.id or b""))
+    return names > MAX_NAME or len(request.data) > MAX_ARGUMENTS
+
+
 def batches(store: str, node: str, items: Sequence[Item]) -> Iterator[tuple[Any, ...]]:
     """Split `items` into batches that fit into a message. There is always at least one batch."""
     batch: list[object] = []

@@ -247,6 +247,8 @@ def test_missing_handler_is_refused(pair: tuple[Node, Node]) -> None:
         {"key": b"i"},
         {"key": encode_key("k" * 513)},
         {"id": bytes(513)},
+        {"data": encode_term((bytes(protocol.MAX_ARGUMENTS),)), "delay": 0},
+        {"handler": REWRITE, "signature": "\0", "delay": 0},
         {"type": "Other"},
         {"member": 5},
         {"epoch": -1},
