@@ -1,92 +1,272 @@
-"""The implementation of the `Continuity` module."""
+"""The implementation of `Continuity`, of startup functions, and of `meshc cluster continuity`."""
 
 from __future__ import annotations
 
-from collections.abc import Generator
+import json
+import secrets
+from collections.abc import Callable, Generator
+from hashlib import sha256
+from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.continuity.driver import ContinuityDriver, current_driver
-from meshrt.continuity.state_machine import Deliver
-from meshrt.continuity.status import authority_of, record_of
+from meshrt.continuity.event_log import events_as_json
+from meshrt.continuity.record import LOST, REJECTED, RUNNING, Record, undefined
+from meshrt.continuity.workers import Workers, await_main
+from meshrt.entities.definition import CALL_TIMEOUT
+from meshrt.entities.errors import EntityCallFailed
+from meshrt.entities.protocol import MAX_NAME
+from meshrt.entities.runtime import current_driver
+from meshrt.node.admin_server import QUERY_HANDLERS
+from meshrt.node.api import self_name
 from meshrt.process.cluster_functions import DECLARED
-from meshrt.values import Err, Ok
-from meshrt.values.structs.continuity import ContinuitySubmitDecision
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.reason import KILLED
+from meshrt.process.core.run_state import RunLocal
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
+from meshrt.process.core.trio_call import exit_of
+from meshrt.values import NONE, Err, Ok, Panic, Some, entity_error
+from meshrt.values.structs.continuity import (
+    ContinuityAuthorityStatus,
+    ContinuityRecord,
+    ContinuitySubmitDecision,
+)
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
 
 Later = Generator[Any, Any, Any]
 
+MAX_PAYLOAD: Final = 1_000_000
+"""The size limit of a payload in bytes. It leaves room in the state for the other fields."""
+
 _NO_NODE: Final = Err("the node is not started")
-_COPIES: Final = 2
+_STALE: Final = Err("stale attempt")
+
+# The number of keys that one query of the store returns.
+_PAGE: Final = 10_000
+
+_workers: Final[RunLocal[Workers]] = RunLocal()
 
 
-def submit(me: Process, key: str, digest: str, work: str, payload: str) -> Later:
-    """Submit work under `key` and return `Ok(ContinuitySubmitDecision)`.
+def start(from_environment: bool) -> None:
+    """Take part in clustered work. Call this when the node has started.
 
-    Returns `Err` if no node can run the work or the request times out.
+    A node that was started from the environment also submits the startup functions. Panics if a
+    setting is invalid.
     """
-    driver = current_driver()
-    if driver is None:
+    try:
+        workers = _workers.value = Workers(current_driver())
+    except ValueError as error:
+        raise Panic(str(error)) from None
+    waiting = [workers.gate, *([spawn(_start_up, workers)] if from_environment else [])]
+
+    def server_listens() -> None:
+        for process in waiting:
+            process.send(None)
+
+    DECLARED.begin = server_listens
+    QUERY_HANDLERS.update(continuity=_records_as_json, diagnostics=events_as_json)
+
+
+def _current() -> Workers | None:
+    """Return the workers, or None if the node is not running."""
+    workers = _workers.value
+    if workers is not None and not workers.records.driver.is_stopped:
+        return workers
+    # A REPL may define the first clustered work late, and each test has its own store.
+    if (workers is None or entity_hooks.is_testing) and self_name():
+        start(from_environment=False)
+        return _workers.value
+    return None
+
+
+def _start_up(me: Process, workers: Workers) -> Later:
+    """Submit the functions without parameters when `main` exits or a server listens."""
+    yield from await_main(me, -1)
+    for name, (arity, limit) in DECLARED.works.items():
+        if not arity:
+            fields = tuple(_submission("", name, "", limit))
+            yield from workers.records.call(me, inf, "submit", f"startup::{name}", fields, True)
+
+
+def _submission(digest: str, work: str, payload: str, limit: int) -> Record:
+    return Record(digest, work, payload, limit, limit, secrets.token_hex(8), self_name())
+
+
+def submit(me: Process, key: str, digest: str) -> Later:
+    """Claim `key` for the process `me`. Returns `Ok(ContinuitySubmitDecision)` or `Err`."""
+    if (workers := _current()) is None:
         return _NO_NODE
-    _, copies = DECLARED.works.get(work, (0, _COPIES))
-    if work:
-        digest = _digest(work, payload)
-    answer = yield from driver.outcome(
-        me, driver.work_state.submit(key, digest, work, payload, copies)
-    )
-    if answer is None or answer.record is None:
-        return Err("timeout")
-    if answer.outcome == "rejected":
-        return Err(answer.record.error)
-    return Ok(ContinuitySubmitDecision(answer.outcome, record_of(driver.work_state, answer.record)))
+    if error := _size_error(key, "hash", digest):
+        return error
+    membership = workers.records.driver.host.membership
+    # Only a member can hold a key. A call waits until this node is one, or reports why it is not.
+    while not membership.me.id:
+        if isinstance(reply := (yield from _call(me, "status", key)), Err):
+            return reply
+    new = _submission(digest, "", "", 1)
+    new = new._replace(phase=RUNNING, left=0, member=membership.me.id, node=new.ingress)
+    workers.hold(me, key, new.attempt_id)
+    result = yield from _decide(me, key, new)
+    if isinstance(result, Err):
+        # The submission may have been accepted, but the caller will not do the work.
+        workers.forget(me, new.attempt_id, "timeout")
+    elif result._0.outcome != "accepted":
+        workers.forget(me, new.attempt_id)
+    return result
 
 
-def _digest(work: str, payload: str) -> str:
-    from hashlib import sha256
+def submit_work(me: Process, work: str, key: str, payload: str) -> Later:
+    """Ask the cluster to run `work`. Returns `Ok(ContinuitySubmitDecision)` or `Err`."""
+    if (workers := _current()) is None:
+        return _NO_NODE
+    if error := _size_error(key, "payload", payload):
+        return error
+    if not work or len(work) > MAX_NAME:
+        return Err(undefined(work))
+    workers.gate.send(None)
+    _, limit = DECLARED.works.get(work, (0, 2))
+    digest = sha256(f"{work}\0{payload}".encode("utf-8", "replace")).hexdigest()
+    return (yield from _decide(me, key, _submission(digest, work, payload, limit)))
 
-    return sha256(f"{work}\0{payload}".encode("utf-8", "replace")).hexdigest()
+
+def _size_error(key: str, what: str, text: str) -> Any:
+    for name, value, limit in (("key", key, MAX_NAME), (what, text, MAX_PAYLOAD)):
+        if (size := len(value.encode("utf-8", "surrogatepass"))) > limit:
+            return Err(f"the {name} has {size} bytes, but the limit is {limit}")
+    return None
+
+
+def _decide(me: Process, key: str, new: Record) -> Later:
+    reply = yield from _call(me, "submit", key, tuple(new), False)
+    if isinstance(reply, Err):
+        return reply
+    outcome, record, owner = reply
+    if outcome == "undefined":
+        return Err(undefined(new.work))
+    return Ok(ContinuitySubmitDecision(outcome, _public(key, record, owner)))
 
 
 def status(me: Process, key: str) -> Later:
     """Look up the record of `key`. Returns `Ok(ContinuityRecord)` or `Err`."""
-    driver = current_driver()
-    if driver is None:
-        return _NO_NODE
-    return _record_result(driver, (yield from driver.outcome(me, driver.work_state.status(key))))
+    return _record_result(key, (yield from _call(me, "status", key)), lambda _record: True)
 
 
 def mark_completed(me: Process, key: str, attempt: str) -> Later:
     """Mark an attempt as completed. Returns `Ok(ContinuityRecord)` or `Err`."""
-    driver = current_driver()
-    if driver is None:
-        return _NO_NODE
+    reply = yield from _call(me, "complete", key, attempt)
+    if not isinstance(reply, Err) and _workers.value is not None:
+        _workers.value.forget(me, attempt)
     return _record_result(
-        driver, (yield from driver.outcome(me, driver.work_state.complete(key, attempt)))
+        key, reply, lambda it: it.attempt_id == attempt and not it.work and it.phase != REJECTED
     )
 
 
 def acknowledge_replica(me: Process, key: str, attempt: str) -> Later:
-    """Return `Ok(ContinuityRecord)` if the attempt is current and has a replica, or `Err`."""
-    result = yield from status(me, key)
-    if result.__class__ is Err:
-        return result
-    if result._0.attempt_id != attempt:
-        return Err("stale attempt")
-    return result if result._0.replica_node else Err("the record has no replica")
+    """Return `Ok(ContinuityRecord)` if the attempt is current, or `Err`."""
+    reply = yield from _call(me, "status", key)
+    return _record_result(key, reply, lambda record: record.attempt_id == attempt)
 
 
 def authority_status() -> Any:
     """Return `Ok(ContinuityAuthorityStatus)`, or `Err` if the node is not started."""
-    driver = current_driver()
-    return _NO_NODE if driver is None else Ok(authority_of(driver.work_state))
+    if (workers := _current()) is None:
+        return _NO_NODE
+    return Ok(ContinuityAuthorityStatus("primary", workers.takeovers, _health()))
 
 
-def _record_result(driver: ContinuityDriver, answer: Deliver | None) -> Any:
-    if answer is None:
-        return Err("timeout")
-    if answer.record is None:
+def _call(me: Process, handler: str, key: str, *arguments: Any) -> Later:
+    """Call a handler of the record `key` for the program. Returns an `entity.Reply` or `Err`."""
+    if (workers := _current()) is None:
+        return _NO_NODE
+    try:
+        reply = yield from workers.records.call(me, CALL_TIMEOUT / 1000, handler, key, *arguments)
+    except EntityCallFailed as failure:
+        return Err(_text(failure))
+    return reply if reply[2] else _NO_NODE
+
+
+def _text(failure: EntityCallFailed) -> str:
+    error = failure.error
+    return (
+        error._0 if isinstance(error, entity_error.Panicked | entity_error.Refused) else "timeout"
+    )
+
+
+def _record_result(key: str, reply: Any, is_current: Callable[[Record], bool]) -> Any:
+    if isinstance(reply, Err):
+        return reply
+    _, record, owner = reply
+    if record is None:
         return Err("unknown key")
-    if answer.outcome == "stale":
-        return Err("stale attempt")
-    return Ok(record_of(driver.work_state, answer.record))
+    return Ok(_public(key, record, owner)) if is_current(record) else _STALE
+
+
+def _health() -> str:
+    assert _workers.value is not None
+    others = _workers.value.records.driver.host.membership.others()
+    records = _workers.value.records.types[0].name
+    return "healthy" if any(records in each.types for each in others) else "local_only"
+
+
+def _public(key: str, record: Record, owner: str) -> ContinuityRecord:
+    """Convert a record that the node `owner` manages to the form that programs see."""
+    phases = ("submitted", "pending")
+    if record.finished:
+        phases = ("rejected", "rejected") if record.error else ("completed", "succeeded")
+    stored = {LOST: "owner_lost", REJECTED: "rejected"}.get(record.phase, "mirrored")
+    return ContinuityRecord(
+        *(key, record.digest, record.attempt_id, *phases, record.ingress, owner, ""),
+        *(record.limit, stored, "primary" if owner == self_name() else "standby"),
+        *(record.attempt - 1, _health(), record.node, record.work),
+        record.node not in ("", record.ingress),
+        *(record.attempt > 1 and record.node == record.ingress, record.error),
+    )
+
+
+async def _records_as_json(key: str, limit: int) -> str:
+    """Return the first `limit` records as JSON, or only that of `key` if it is not empty."""
+    outcome: list[Any] = ["the node has stopped"]
+
+    def query(me: Process) -> Later:
+        try:
+            outcome[0] = yield from (_show(me, key) if key else _list(me, max(limit, 0)))
+        except EntityCallFailed as failure:
+            outcome[0] = _text(failure)
+
+    process = spawn(query)
+    scheduler.wake()
+    try:
+        await exit_of(process)
+    finally:
+        process.interrupt(KILLED)
+    if isinstance(outcome[0], str):
+        raise ValueError(outcome[0])
+    return json.dumps(outcome[0])
+
+
+def _show(me: Process, key: str) -> Later:
+    assert _workers.value is not None
+    records = _workers.value.records
+    _, record, owner = yield from records.call(me, CALL_TIMEOUT / 1000, "status", key)
+    if record is None:
+        return {"record": None}
+    public = _public(key, record, owner)
+    return {"record": {name: getattr(public, name) for name in public.__slots__}}
+
+
+def _list(me: Process, limit: int) -> Later:
+    assert _workers.value is not None
+    keys: list[str] = []
+    after: Any = NONE
+    total = 0
+    while page := list((yield from _workers.value.records.keys(me, after, _PAGE))):
+        keys += page[: limit - len(keys)]
+        total, after = total + len(page), Some(page[-1])
+    records = []
+    for key in keys:
+        # A record may have expired since it was listed.
+        if (record := (yield from _show(me, key))["record"]) is not None:
+            records.append(record)
+    return {"total_records": total, "truncated": total > len(keys), "records": records}

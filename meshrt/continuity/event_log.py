@@ -1,40 +1,41 @@
-"""A ring buffer of recent clustered-work events, for operators."""
+"""A ring buffer of this node's recent clustered-work events, for `meshc cluster diagnostics`."""
 
 from __future__ import annotations
 
+import json
 from collections import deque
-from typing import Final, NamedTuple
+from itertools import islice
+from typing import Any, Final
 
 from meshrt.process.core.run_state import per_run
 
 CAPACITY: Final = 256
 
-
-class Entry(NamedTuple):
-    """An event: its sequence number, its kind (`what`) and the key of the affected work."""
-
-    number: int
-    what: str
-    key: str
-    metadata: tuple[tuple[str, str], ...]
+_events: Final[deque[dict[str, Any]]] = per_run(deque(maxlen=CAPACITY))
 
 
-class EventLog:
-    """The most recent events. `total` also counts those that have been discarded."""
-
-    def __init__(self) -> None:
-        self.clear()
-
-    def clear(self) -> None:
-        """Discard all events."""
-        self.entries: deque[Entry] = deque(maxlen=CAPACITY)
-        self.total = 0
-
-    def note(self, what: str, key: str, **metadata: str) -> None:
-        """Append an event."""
-        self.total += 1
-        self.entries.append(Entry(self.total, what, key, tuple(metadata.items())))
+def _total() -> int:
+    """Return the number of events, including those that have been discarded."""
+    return int(_events[-1]["number"]) if _events else 0
 
 
-EVENTS: Final = per_run(EventLog())
-"""The events of this node."""
+def log_event(transition: str, key: str, **metadata: str) -> None:
+    """Append an event that concerns the work or request `key`."""
+    pairs = [{"key": name, "value": value} for name, value in metadata.items() if value]
+    _events.append(
+        {"number": _total() + 1, "transition": transition, "request_key": key, "metadata": pairs}
+    )
+
+
+async def events_as_json(_key: str, limit: int) -> str:
+    """Return up to `limit` recent events as JSON, newest first."""
+    entries = list(islice(reversed(_events), max(limit, 0)))
+    return json.dumps(
+        {
+            "total_entries": _total(),
+            "dropped_entries": _total() - len(_events),
+            "buffer_capacity": CAPACITY,
+            "truncated": len(_events) > len(entries),
+            "entries": entries,
+        }
+    )

@@ -1,58 +1,55 @@
-"""The replicated record of one unit of work.
+"""The record of one unit of work, and the rules that change it. This module has no I/O.
 
-Nodes exchange records. Of two records for the same work, the one with the higher version wins, so
-all nodes converge regardless of the order of delivery.
+    WAITING -> RUNNING -> COMPLETED or REJECTED
+       ^        |   |
+       +--------+  LOST -> WAITING or REJECTED
+
+An attempt belongs to a member of the store. That member stops the attempt when its membership is in
+doubt, as it stops the body of a lease. After an eviction, the record therefore stays `LOST` until
+one lease time has passed.
+
+A rule returns its argument if it changes nothing. Times are in milliseconds.
 """
 
 from __future__ import annotations
 
-from dataclasses import astuple, dataclass, fields
-from typing import Any, Final
+from collections.abc import Container
+from typing import Final, NamedTuple
 
-SUBMITTED, LOST, REJECTED, COMPLETED = range(4)
-"""The phases of an attempt: in progress, executor lost, failed, and succeeded."""
+WAITING, RUNNING, LOST, REJECTED, COMPLETED = range(5)
+
+NO_CONNECTION: Final = "noconnection"
 
 
-@dataclass(frozen=True, slots=True)
-class Record:
-    """The state of one unit of work.
+class Record(NamedTuple):
+    """The state of one unit of work. The store holds it as a tuple, so do not reorder the fields.
 
     Attributes:
-        home: For a request, the node where the caller waits, which is the only node that stores the
-            record. Empty for replicated work.
         digest: A hash of the submission, which detects conflicting uses of a key.
-        work: The function to call with `payload`. Empty if the program does the work itself.
-        copies: The number of nodes that store a replicated record. The key determines the nodes.
-        origin: The ticket of the submission.
+        work: The function to call with `payload`. Empty if the submitter does the work itself.
+        limit: The number of attempts that may be lost with their nodes.
+        left: The number of attempts that may still begin.
+        origin: The random identifier of the submission.
         ingress: The node that received the submission.
-        attempt: The number of the current attempt, starting at 1.
-        left: The number of retries that remain.
-        executor: The member that runs the work, as `node#creation`.
+        life: For a startup function, the life of the cluster that it runs for. Otherwise 0.
+        member, node: The executor of the current attempt.
+        since: The time at which the current attempt began to wait or the submitter took the key.
     """
 
-    home: str
-    key: str
     digest: str
     work: str
-    payload: Any
-    copies: int
+    payload: str
+    limit: int
+    left: int
     origin: str
     ingress: str
-    attempt: int
-    left: int
-    phase: int
-    executor: str
-    error: str
-
-    @property
-    def id(self) -> tuple[str, str]:
-        """The identity of the work."""
-        return self.home, self.key
-
-    @property
-    def version(self) -> tuple[int, int, str, str, str]:
-        """The version. Of two records for the same work, the greater version wins."""
-        return self.attempt, self.phase, self.origin, self.executor, self.error
+    life: int = 0
+    attempt: int = 1
+    phase: int = WAITING
+    member: int = 0
+    node: str = ""
+    error: str = ""
+    since: int = 0
 
     @property
     def attempt_id(self) -> str:
@@ -65,26 +62,78 @@ class Record:
         return self.phase >= REJECTED
 
 
-_TYPES: Final = tuple(int if field.type == "int" else str for field in fields(Record))
-_PAYLOAD: Final = [field.name for field in fields(Record)].index("payload")
+def submit(known: Record | None, new: Record) -> tuple[Record, str]:
+    """Return the record after the submission `new`, and `accepted`, `duplicate` or `conflict`."""
+    if known is None:
+        return new, "accepted"
+    if known.origin == new.origin:
+        # The submitter has not received the first reply.
+        return known, "accepted"
+    is_new_life = known.life != new.life and known.life and new.life
+    if known.phase == REJECTED or (known.finished and is_new_life):
+        return new, "accepted"
+    if known.digest != new.digest:
+        return known, "conflict"
+    if new.life and not known.finished:
+        # A node that starts runs a failed startup function again. It may start before the failure
+        # is detected, so it renews the attempts.
+        left = new.limit if is_new_life else max(known.left, new.limit - 1)
+        return known._replace(life=new.life, left=left), "duplicate"
+    return known, "duplicate"
 
 
-def to_wire(record: Record) -> tuple[Any, ...]:
-    """Serialize a record as a tuple."""
-    return astuple(record)
+def begin(record: Record, attempt: str, member: int, node: str, life: int) -> Record:
+    """Assign the attempt to `member`, if it is current and has no executor yet."""
+    if record.attempt_id != attempt or record.phase != WAITING:
+        return record
+    return record._replace(
+        phase=RUNNING, member=member, node=node, left=record.left - 1, life=record.life and life
+    )
 
 
-def from_wire(values: Any) -> Record | None:
-    """Deserialize a record. Return None if `values` is malformed."""
-    if values.__class__ is not tuple or len(values) != len(_TYPES):
-        return None
-    for at, (value, type_) in enumerate(zip(values, _TYPES, strict=True)):
-        if value.__class__ is not type_ and at != _PAYLOAD:
-            return None
-    record = Record(*values)
-    return record if SUBMITTED <= record.phase <= COMPLETED and record.copies > 0 else None
+def finish(record: Record, attempt: str, error: str) -> Record:
+    """Record the result of an attempt, if it is current. An empty `error` means success."""
+    if record.attempt_id != attempt or record.phase not in (RUNNING, LOST):
+        return record
+    return _finished(record, error)
 
 
-def node_of(member: str) -> str:
-    """Return the node name of a member identifier."""
-    return member.rpartition("#")[0]
+def release(record: Record, attempt: str, has_run: bool, now: int) -> Record:
+    """Retry an attempt that its node has stopped. It counts only if the work runs at most once."""
+    if record.attempt_id != attempt or record.phase not in (RUNNING, LOST):
+        return record
+    return _retry(record._replace(left=record.left + (record.limit > 1 or not has_run)), now)
+
+
+def check(
+    record: Record, members: Container[int], is_hosted: bool, now: int, retention: int
+) -> Record:
+    """Detect the loss of the executor, and reject work that has been abandoned for `retention`.
+
+    `is_hosted` tells whether a member has the function. The caller must not check a `LOST` record
+    until one lease time after the executor's eviction.
+    """
+    is_overdue = now - record.since > retention
+    if record.phase == WAITING:
+        return record if is_hosted or not is_overdue else _finished(record, undefined(record.work))
+    if record.member not in members:
+        return _retry(record, now) if record.phase == LOST else record._replace(phase=LOST)
+    if is_overdue and not record.work:
+        return _finished(record, "expired")
+    # A record is lost by mistake if its owner had not seen the executor join.
+    return record._replace(phase=RUNNING) if record.phase == LOST else record
+
+
+def undefined(work: str) -> str:
+    """Return the error for work that no node can run."""
+    return f"no node defines {work}"
+
+
+def _retry(record: Record, now: int) -> Record:
+    if record.left <= 0:
+        return _finished(record, NO_CONNECTION)
+    return record._replace(phase=WAITING, attempt=record.attempt + 1, member=0, node="", since=now)
+
+
+def _finished(record: Record, error: str) -> Record:
+    return record._replace(phase=REJECTED if error else COMPLETED, error=error, payload="")

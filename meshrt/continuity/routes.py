@@ -13,11 +13,10 @@ from itertools import count as numbers
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
-import trio
-
 from meshrt.continuity import http_codec
-from meshrt.continuity.event_log import EVENTS
+from meshrt.continuity.event_log import events_as_json, log_event
 from meshrt.node import api
+from meshrt.node.admin_server import QUERY_HANDLERS
 from meshrt.node.placement import ranked
 from meshrt.node.state.effects import NOCONNECTION
 from meshrt.process.cluster_functions import DECLARED
@@ -26,6 +25,7 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.process.core.suspending import Suspending, call
+from meshrt.process.core.trio_call import exit_of
 from meshrt.values import Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Response
@@ -93,14 +93,14 @@ def _forward(
         if reply.__class__ is Ok:
             if reply._0:
                 return http_codec.response_of(reply._0, key)
-            # The node has withdrawn its offer. The handler has not run, so this is no attempt.
+            # The node has withdrawn its offer. The handler has not run, so this does not count.
             continue
         error = NOCONNECTION.text if reply._0 in _LOST else reply._0
         count -= 1
         if error != NOCONNECTION.text or not count or node == own:
             break
-        EVENTS.note("lost", key, node=node)
-    EVENTS.note("rejected", key, node=node, error=error)
+        log_event("lost", key, node=node)
+    log_event("rejected", key, node=node, error=error)
     # The panic message is for operators and must not reach the client.
     return Response(503, f'{{"error":"{error.partition(":")[0]}"}}', (http_codec.named(key),))
 
@@ -125,6 +125,7 @@ def _handle(me: Process, handler: str, is_local: bool, values: Any) -> Generator
 def start() -> None:
     """Offer the handlers of this node's servers from now on. Call this when the node starts."""
     FUNCTIONS[_FUNCTION[:2]] = (_handle, *_FUNCTION[2:])
+    QUERY_HANDLERS["diagnostics"] = events_as_json
     if _finish_requests not in scheduler.last_hooks:
         scheduler.before_shutdown(_finish_requests)
     # The names from an earlier start contain the node's earlier name.
@@ -154,10 +155,4 @@ def _offer(me: Process, name: str) -> Generator[Any, Any, None]:
 async def _finish_requests() -> None:
     """Wait for in-flight requests during graceful shutdown, as the HTTP server does."""
     for process in list(_handling):
-        await _exit_of(process)
-
-
-async def _exit_of(process: Process) -> None:
-    exited = trio.Event()
-    process.at_exit(lambda _process: exited.set())
-    await exited.wait()
+        await exit_of(process)

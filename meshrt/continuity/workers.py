@@ -1,112 +1,153 @@
-"""Worker processes that run clustered work on this node."""
+"""The processes that do this node's part of clustered work, from `Node.start` until it stops."""
 
 from __future__ import annotations
 
 from collections.abc import Generator
+from functools import partial
+from math import inf
+from time import monotonic
 from types import GeneratorType
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import TYPE_CHECKING, Any, Final
 
-import trio
-
+from meshrt.continuity.entity import Records, retention
+from meshrt.continuity.record import RUNNING, Record
+from meshrt.crash_report import check_end
+from meshrt.entities.lease_driver import run_while_member
+from meshrt.entities.runtime import TYPES
+from meshrt.node.remote_pid import text_to_wire
 from meshrt.process.cluster_functions import DECLARED
-from meshrt.process.core.process import Process
-from meshrt.process.core.reason import PROGRAM_END
-from meshrt.process.core.run_state import per_run
+from meshrt.process.core.reason import SHUTDOWN, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import FUNCTIONS, spawn
-from meshrt.values import Err
+from meshrt.process.core.suspending import Suspending
+from meshrt.process.core.trio_call import exit_of
+from meshrt.values import Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
-    from meshrt.continuity.record import Record
-    from meshrt.continuity.state_machine import Effects, WorkState
+    from meshrt.entities.driver import Driver
+    from meshrt.process.core.process import Process
+
+START_DELAY: Final = 5000
+"""The milliseconds after which a node runs work even if its `main` shows no sign of being ready."""
 
 
-class Host(Protocol):
-    """The part of the driver that workers use."""
+class Workers:
+    """The attempts that this node runs, and the keys that its processes hold.
 
-    work_state: WorkState
+    Attributes:
+        gate: A process that exits when the node is ready for work. Any message makes it exit.
+        takeovers: The number of interrupted attempts that this node has restarted.
+    """
 
-    def apply_effects(self, effects: Effects, /) -> None:
-        """Execute the state machine's effects."""
+    def __init__(self, driver: Driver) -> None:
+        self._retention = retention() / 1000
+        self.records = Records(driver, self._offer)
+        self.gate = spawn(await_main, START_DELAY)
+        self.takeovers = 0
+        self._driver = driver
+        self._is_draining = False
+        # The process that supervises each attempt.
+        self._attempts: dict[str, Process] = {}
+        # For each process, the attempts that it holds, each with its key and its expiry.
+        self._held: dict[object, dict[str, tuple[str, float]]] = {}
+        DECLARED.handler_panicked = lambda: self._fail(scheduler.running, "panic: HTTP handler")
+        driver.before_drain.append(self._drain)
+        scheduler.nursery.start_soon(self._host)
+
+    async def _host(self) -> None:
+        """Host the entity types until the node stops, because only a node may run work."""
+        try:
+            await self._driver.until(lambda: False)
+        finally:
+            for each in self.records.types:
+                if TYPES.get(each.name) is each:
+                    del TYPES[each.name]
+
+    async def _drain(self) -> None:
+        """Wait until the attempts, which stop like the bodies of leases, have been handed back."""
+        self._is_draining = True
+        self.gate.interrupt(SHUTDOWN)
+        for process in list(self._attempts.values()):
+            await exit_of(process)
+
+    # Functions.
+
+    def _offer(self, key: str, attempt: str) -> None:
+        if attempt not in self._attempts and not self._is_draining:
+            process = self._attempts[attempt] = spawn(self._supervise, key, attempt)
+            process.at_exit(lambda _process: self._attempts.pop(attempt))
+
+    def _supervise(self, me: Process, key: str, attempt: str) -> Generator[Any, Any, None]:
+        """Claim an attempt, run it, and report how it ended."""
+        me.watch(self.gate)
+        yield from me.receive()
+        member = self._driver.host.membership.me
+        if self._is_draining or not member.id:
+            return
+        call = partial(self.records.call, me, inf)
+        _, record, _ = yield from call("begin", key, attempt, member.id, member.node)
+        claim = (attempt, RUNNING, member.id)
+        if record is None or (record.attempt_id, record.phase, record.member) != claim:
+            return
+        self.takeovers += record.attempt > 1
+        started: list[Process] = []
+        outcome = yield from run_while_member(me, member.id, Suspending(_work), record, started)
+        if outcome is None or not started:
+            yield from call("release", key, attempt, bool(started))
+        else:
+            error = "" if outcome.__class__ is Ok else _error(started[0].exit_reason)
+            yield from call("finish", key, attempt, error)
+
+    # Work that the submitter does itself.
+
+    def hold(self, process: Process, key: str, attempt: str) -> None:
+        """Fail the attempt if `process` crashes before it is passed to `forget`."""
+        if process not in self._held:
+            self._held[process] = {}
+            process.at_exit(self._exited)
+        held, now = self._held[process], monotonic()
+        held[attempt] = key, now + self._retention
+        # This process never learns that another has completed one of its attempts.
+        while held[oldest := next(iter(held))][1] < now:
+            del held[oldest]
+
+    def forget(self, process: Process, attempt: str, error: str = "") -> None:
+        """Undo `hold`. With an `error`, fail the attempt first."""
+        held = self._held.get(process, {}).pop(attempt, None)
+        if held is not None and error:
+            spawn(self.records.call, inf, "finish", held[0], attempt, error)
+
+    def _exited(self, process: Process) -> None:
+        assert process.exit_reason is not None
+        if process.exit_reason.kind != "normal":
+            self._fail(process, _error(process.exit_reason))
+        del self._held[process]
+
+    def _fail(self, process: Any, error: str) -> None:
+        for attempt in list(self._held.get(process, ())):
+            self.forget(process, attempt, error)
 
 
-def start_work(host: Host, record: Record) -> None:
-    """Spawn a process that runs the work of `record`."""
-    task = _Task(host, record)
-    process = spawn(_work, task)
-    process.at_exit(task.ended)
-    if record.home:
-        _answering.add(process)
-        process.at_exit(_answering.discard)
-        if _finish_requests not in scheduler.last_hooks:
-            scheduler.before_shutdown(_finish_requests)
-
-
-# The processes that are handling requests to clustered routes.
-_answering: Final[set[Process]] = per_run(set())
-
-
-async def _finish_requests() -> None:
-    """Wait for in-flight requests during graceful shutdown, as the HTTP server does."""
-    for process in list(_answering):
-        await _ended(process)
-
-
-async def _ended(process: Process) -> None:
-    ended = trio.Event()
-    process.at_exit(lambda _process: ended.set())
-    await ended.wait()
-
-
-class _Task:
-    """One attempt that runs on this node."""
-
-    def __init__(self, host: Host, record: Record) -> None:
-        self.host = host
-        self.record = record
-        self._over = False
-
-    def call(self, me: Process) -> Any:
-        """Call the function. Return its result, or a generator if it may suspend."""
-        record = self.record
-        if record.home:
-            from meshrt.continuity.http_codec import answer
-
-            return answer(me, FUNCTIONS[record.work, 1][0], record.payload)
-        arity, _ = DECLARED.works[record.work]
-        arguments = (record.payload,) if arity else ()
-        return FUNCTIONS[record.work, arity][0](me, *arguments)
-
-    def returned(self, value: Any) -> None:
-        """Report that the function returned `value`."""
-        result: Any = ()
-        if self.record.home:
-            from meshrt.continuity.http_codec import response_to_wire
-
-            result = response_to_wire(value)
-        self.host.apply_effects(self.host.work_state.finished(self.record, "", result))
-        self._over = True
-
-    def ended(self, process: Process) -> None:
-        """Report a failure if the process exited before the function returned.
-
-        An exit during program shutdown is not a failure. The other nodes will detect the loss of
-        this node and retry the work.
-        """
-        reason = process.exit_reason
-        if not self._over and reason is not None and reason is not PROGRAM_END:
-            error = f"{'panic' if reason.kind == 'error' else 'exit'}: {reason.text}"
-            self.host.apply_effects(self.host.work_state.finished(self.record, error))
+def await_main(me: Process, ms: int) -> Generator[Any, Any, None]:
+    """Wait until `main` exits or a message arrives, for at most `ms` if that is not negative."""
+    if scheduler.main is not None:
+        me.watch(scheduler.main)
+    me.start_timer(ms)
+    yield from me.receive()
 
 
 @preemptible_in_callback
-def _work(me: Process, task: _Task) -> Generator[Any, Any, Any]:
-    value = task.call(me)
+def _work(me: Process, record: Record, started: list[Process]) -> Generator[Any, Any, None]:
+    started.append(me)
+    arity, _ = DECLARED.works[record.work]
+    function = FUNCTIONS[record.work, arity][0]
+    value = function(me, *(record.payload,)[:arity])
     if value.__class__ is GeneratorType:
         value = yield from value
-    if value.__class__ is Err:
-        # Returning the `Err` crashes the process.
-        return value
-    task.returned(value)
-    return None
+    check_end(value, function.__code__, of_main=False)
+
+
+def _error(reason: Reason | None) -> str:
+    assert reason is not None
+    return text_to_wire(f"{'panic' if reason.kind == 'error' else 'exit'}: {reason.text}")

@@ -37,12 +37,13 @@ class Settings(NamedTuple):
         """Read `MESH_LEASE_MS` and `MESH_ENTITIES_MAX`. Raises ValueError if one is invalid."""
         default = Settings()
         return Settings(
-            _integer(environment, "MESH_LEASE_MS", int(default.lease * 1000), 100) / 1000,
-            _integer(environment, "MESH_ENTITIES_MAX", default.max_entities, 1),
+            integer_setting(environment, "MESH_LEASE_MS", int(default.lease * 1000), 100) / 1000,
+            integer_setting(environment, "MESH_ENTITIES_MAX", default.max_entities, 1),
         )
 
 
-def _integer(environment: Mapping[str, str], name: str, default: int, minimum: int) -> int:
+def integer_setting(environment: Mapping[str, str], name: str, default: int, minimum: int) -> int:
+    """Return the variable `name`, or `default` if it is not set. Raises ValueError."""
     text = environment.get(name, "").strip() or str(default)
     if not (text.isascii() and text.isdigit() and len(text) < 13 and int(text) >= minimum):
         raise ValueError(f"{name} must be an integer from {minimum} to {10**12 - 1}, not `{text}`")

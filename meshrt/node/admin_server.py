@@ -37,10 +37,11 @@ MAX_NAMES: Final = 1000
 _MAX_SESSIONS: Final = 1024
 
 
-QUERY_HANDLERS: Final[dict[str, Callable[[str, int], str]]] = per_run({})
-"""Synchronous query handlers, keyed by the names in `SUBJECTS`.
+QUERY_HANDLERS: Final[dict[str, Callable[[str, int], Awaitable[str]]]] = per_run({})
+"""The query handlers of clustered work, keyed by the names in `SUBJECTS`.
 
-A handler takes a key (empty for all) and a maximum number of entries, and returns JSON.
+A handler takes a key (empty for all) and a maximum number of entries, and returns JSON. A
+ValueError becomes an error reply.
 """
 
 
@@ -53,7 +54,7 @@ async def _overview(_tool: str, arguments: tuple[Any, ...]) -> str:
 SESSION_HANDLERS: Final[dict[str, Callable[[str, tuple[Any, ...]], Awaitable[Any]]]] = {
     "processes": _overview
 }
-"""Asynchronous query handlers, which may return any serializable value.
+"""The other query handlers, which may return any serializable value.
 
 A handler takes the tool's name and the query's arguments. A ValueError becomes an error reply.
 """
@@ -62,7 +63,7 @@ _NOT_ALLOWED = "permission denied: the node must be started with MESH_REPL=allow
 
 SUBJECTS: Final = frozenset({"continuity", "diagnostics"})
 
-_SESSION_SUBJECTS: Final = frozenset({"repl", "messages", *SESSION_HANDLERS})
+_ALL_SUBJECTS: Final = frozenset({"repl", "messages", *SESSION_HANDLERS, *SUBJECTS})
 
 
 class Host(Protocol):
@@ -151,13 +152,9 @@ class AdminServer:
             self._asked.add(connection)
             self._host.cluster.request_status(connection, message.request, trio.current_time())
             self._host.flush()
-        elif asks and isinstance(message, Call) and message.name in SUBJECTS:
+        elif asks and isinstance(message, Call) and message.name in _ALL_SUBJECTS:
             self._asked.add(connection)
-            connection.send(_handle_query(message))
-            connection.close("answered")
-        elif asks and isinstance(message, Call) and message.name in _SESSION_SUBJECTS:
-            self._asked.add(connection)
-            scheduler.nursery.start_soon(_handle_session_request, connection, message)
+            scheduler.nursery.start_soon(_handle_query, connection, message)
         else:
             connection.abort("invalid admin query")
 
@@ -170,25 +167,23 @@ class AdminServer:
         self._asked.discard(connection)
 
 
-async def _handle_session_request(connection: Connection, call: Call) -> None:
-    conversation = SESSION_HANDLERS.get(call.name)
+async def _handle_query(connection: Connection, call: Call) -> None:
     try:
-        if conversation is None:
-            raise ValueError(_NOT_ALLOWED)
-        answer = await conversation(connection.peer.name, call.args)
-        connection.send(CallReply(call.request, True, answer, ""))
+        connection.send(CallReply(call.request, True, await _answer(connection, call), ""))
     except ValueError as error:
         connection.send(CallReply(call.request, False, None, str(error)))
     connection.close("answered")
 
 
-def _handle_query(call: Call) -> CallReply:
-    """Handle a query from `SUBJECTS`. This never calls a function of the user's program."""
-    answer = QUERY_HANDLERS.get(call.name)
-    match call.args:
-        case (str(key), int(limit)) if answer is not None:
-            return CallReply(call.request, True, answer(key, limit), "")
-    return CallReply(call.request, False, None, "this program has no clustered work")
+async def _answer(connection: Connection, call: Call) -> Any:
+    if call.name in SUBJECTS:
+        match call.args:
+            case (str(key), int(limit)) if call.name in QUERY_HANDLERS:
+                return await QUERY_HANDLERS[call.name](key, limit)
+        raise ValueError("this program has no clustered work")
+    if call.name not in SESSION_HANDLERS:
+        raise ValueError(_NOT_ALLOWED)
+    return await SESSION_HANDLERS[call.name](connection.peer.name, call.args)
 
 
 def _milliseconds(seconds: float) -> int:

@@ -21,9 +21,19 @@ class DeclaredWork:
         wanted: Whether the program has `@cluster` functions or uses `Continuity`.
         begin: The callback that starts the work when a server begins to listen, because `main` does
             not return in that case.
+        handler_panicked: The callback that releases the keys of the running process when an HTTP
+            handler panics, because the process does not exit in that case.
     """
 
-    __slots__ = ("begin", "routes", "served", "served_changed", "wanted", "works")
+    __slots__ = (
+        "begin",
+        "handler_panicked",
+        "routes",
+        "served",
+        "served_changed",
+        "wanted",
+        "works",
+    )
 
     def __init__(self) -> None:
         self.works: dict[str, tuple[int, int]] = {}
@@ -32,6 +42,7 @@ class DeclaredWork:
         self.served_changed: Callable[[], object] = _nothing
         self.wanted = False
         self.begin: Callable[[], object] = _nothing
+        self.handler_panicked: Callable[[], object] = _nothing
 
 
 def _nothing() -> None:

@@ -40,6 +40,7 @@ from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.run_state import clear_run_state
 from meshrt.process.core.scheduler import Hooks, scheduler
 from meshrt.process.core.spawning import STOP_DEADLINES, restart_numbers, spawn
+from meshrt.process.core.trio_call import exit_of
 from meshrt.process.scheduling import async_stdio, preemption, thread_offload
 from meshrt.process.scheduling.dispatcher import dispatch, in_turn
 from meshrt.system.forking import TrioSockets
@@ -201,18 +202,12 @@ async def _stop_in_order() -> None:
         # Even a killed process may be unable to exit, for example in a Python call.
         with trio.move_on_after(ms / 1000 + 1):
             for process in group:
-                await _exit_of(process)
+                await exit_of(process)
 
 
 async def _interrupt(process: Process) -> None:
     # This is a task, because the dispatcher sleeps after `check` unless another task wakes it.
     process.interrupt(PROGRAM_END)
-
-
-async def _exit_of(process: Process) -> None:
-    exited = trio.Event()
-    process.at_exit(lambda _process: exited.set())
-    await exited.wait()
 
 
 def _report_exit_signal(reason: Reason) -> None:

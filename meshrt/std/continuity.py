@@ -23,14 +23,14 @@ def submit(me: Process, request_key: str, payload_hash: str) -> Generator[Any, A
     The `outcome` is `accepted` for the first submission in the cluster. The caller must then do the
     work and call `Continuity.mark_completed`. The outcome is `duplicate` if the key is already
     claimed or completed, and `conflict` if it was submitted with a different `payload_hash`. If the
-    owner is lost before it finishes, the key can be submitted again. Returns `Err` if this program
-    is not a node.
+    calling process crashes or its node is lost first, the key can be submitted again. Returns `Err`
+    if this program is not a node, or if the store does not respond within 15 seconds.
 
     Example: Continuity.submit("order 7", "") == Err("the node is not started")
     """
     from meshrt.continuity.api import submit
 
-    return (yield from submit(me, request_key, payload_hash, "", ""))
+    return (yield from submit(me, request_key, payload_hash))
 
 
 @mesh(
@@ -50,9 +50,9 @@ def submit_declared_work(
     Example: Continuity.submit_declared_work("resize", "photo 7", "{}")
         == Err("the node is not started")
     """
-    from meshrt.continuity.api import submit
+    from meshrt.continuity.api import submit_work
 
-    return (yield from submit(me, request_key, "", name, payload))
+    return (yield from submit_work(me, name, request_key, payload))
 
 
 @mesh("Continuity.status", "(String) -> Result<ContinuityRecord, String>", suspends=True)
@@ -74,10 +74,11 @@ def status(me: Process, request_key: str) -> Generator[Any, Any, Any]:
     process=True,
 )
 def authority_status() -> Any:
-    """Return this node's role and replication status.
+    """Return this node's part in clustered work.
 
-    `promotion_epoch` counts the tasks that it has adopted from lost nodes. `replication_health` is
-    `local_only` while the node has no peers.
+    `cluster_role` is always `primary`. `promotion_epoch` counts the interrupted tasks that this
+    node has restarted. `replication_health` is `healthy`, or `local_only` while no other node could
+    take over.
 
     Example: Continuity.authority_status() == Err("the node is not started")
     """
@@ -95,7 +96,7 @@ def mark_completed(me: Process, request_key: str, attempt_id: str) -> Generator[
     """Mark a task that was claimed with `Continuity.submit` as completed.
 
     Returns `Err("stale attempt")` if `attempt_id` is not the latest attempt, because the task has
-    been claimed again.
+    been released.
 
     Example: Continuity.mark_completed("order 7", "") == Err("the node is not started")
     """
@@ -110,10 +111,9 @@ def mark_completed(me: Process, request_key: str, attempt_id: str) -> Generator[
     suspends=True,
 )
 def acknowledge_replica(me: Process, request_key: str, attempt_id: str) -> Generator[Any, Any, Any]:
-    """Confirm that a task is replicated, so that it survives the loss of a node.
+    """Return the record of a task if `attempt_id` is its latest attempt, and `Err` otherwise.
 
-    Returns the record if `attempt_id` is the latest attempt and another node has a replica.
-    Replication itself is automatic.
+    A task is durable as soon as it is accepted, so this call changes nothing.
 
     Example: Continuity.acknowledge_replica("order 7", "") == Err("the node is not started")
     """

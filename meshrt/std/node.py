@@ -22,18 +22,20 @@ if TYPE_CHECKING:
 _cookie_files: dict[str, str] = {}
 
 
-def _node_started() -> None:
-    """Enable clustered routes, and remote REPL sessions if `MESH_REPL` is `allow`."""
+def _node_started(from_environment: bool) -> None:
+    """Enable clustered work, and remote REPL sessions if `MESH_REPL` is `allow`."""
+    from importlib import import_module
     from os import environ
 
     if environ.get("MESH_REPL") == "allow":
         from meshrt.repl.remote import allow
 
         allow()
+    # Every node would preload the modules of an import statement, even if it has no such work.
     if DECLARED.routes:
-        from meshrt.continuity import routes
-
-        routes.start()
+        import_module("meshrt.continuity.routes").start()
+    if DECLARED.wanted:
+        import_module("meshrt.continuity.api").start(from_environment)
 
 
 @mesh("Node.start", "(String, String) -> Int", suspends=True)
@@ -51,11 +53,7 @@ def start(me: Process, name: str, cookie: str) -> Generator[Any, Any, int]:
 
     code = yield from api.start(me, name, cookie, _cookie_files.get(cookie, ""))
     if code == 0:
-        _node_started()
-    if code == 0 and DECLARED.wanted:
-        from meshrt.continuity.driver import current_driver
-
-        current_driver()
+        _node_started(from_environment=False)
     return code
 
 
@@ -76,14 +74,7 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
 
     status = yield from api.start_from_env(me)
     if api.self_name() and status.__class__ is Ok:
-        _node_started()
-    if DECLARED.wanted and api.self_name() and status.__class__ is Ok:
-        from meshrt.continuity.driver import current_driver
-        from meshrt.continuity.startup import await_main
-
-        driver = current_driver()
-        if driver is not None:
-            await_main(driver)
+        _node_started(from_environment=True)
     return status
 
 

@@ -1,155 +1,230 @@
-"""`@cluster` functions, clustered routes and `Continuity` on three nodes."""
+"""`@cluster` functions and `Continuity` on real nodes that share a SQLite store."""
 
 from __future__ import annotations
 
 import json
+import signal
+import sqlite3
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
-from itertools import count
+from contextlib import closing
+from http.client import HTTPConnection
 from pathlib import Path
-from typing import Any
+from time import monotonic, sleep
 
 import pytest
 
-from tests.cluster.mesh_programs import COOKIE, Program, killing_programs, reserved_ports
+from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, describe_all, killing_programs
 from tests.support import forking
+from tests.web.http_client import port_of
 
-PROGRAM = Path(__file__).parent / "programs" / "clustered.mpl"
+SOURCE = (Path(__file__).parent / "programs" / "work.mpl").read_text()
+
+# With this lease time, a slow machine causes no eviction.
+PATIENT = "60000"
+
+# With this one it may, so the tests that use it allow for additional attempts.
+HASTY = "1000"
+PERSISTENT = SOURCE.replace("@cluster", "@cluster(1000)")
 
 
 class Worker(Program):
-    """A node that runs `programs/clustered.mpl`."""
+    """A node that runs `programs/work.mpl`."""
 
-    def __init__(self, name: str, peers: list[str], directory: Path) -> None:
-        # Use a long timeout, because the machine may be slow.
-        environment = {"MESH_CLUSTER_ANSWER_MS": "60000"}
-        super().__init__(PROGRAM, name, ",".join(peers), str(directory), **environment)
-        self.name = name
+    name: str
 
-    def tell(self, verb: str, key: str = "", text: str = "") -> list[str]:
-        """Run a command, and return the words of the line that it prints."""
+    def tell(self, verb: str, key: str, text: str = "") -> list[str]:
+        """Run a command, and return the fields of its result."""
         self.write(f"{verb}|{key}|{text}")
-        return self.match(r"(accepted|duplicate|conflict|error:|submitted|completed|rejected) .*")[
-            0
-        ].split(" ")
+        return self.match("= (.*)")[1].split("|")
 
-    def who(self, key: str, text: str = "") -> str:
-        """Send a request to the clustered route, and return the response body."""
-        self.write(f"who|{key}|{text}")
-        return self.match("who (.*)")[1]
+    def await_phase(self, key: str, phase: str) -> list[str]:
+        """Wait until the record of `key` has this phase, and return its other fields."""
+        until(lambda: self.tell("ask", key)[0] == phase)
+        return self.tell("ask", key)[1:]
+
+
+Start = Callable[..., Worker]
 
 
 @pytest.fixture
-def workers(tmp_path: Path) -> Iterator[list[Worker]]:
-    """Start three nodes, and wait until each one routes requests to all three."""
-    with reserved_ports(3) as ports, killing_programs():
-        names = [f"{part}@127.0.0.1:{port}" for part, port in zip("abc", ports, strict=True)]
-        found: list[Worker] = []
-        for name in names:
-            worker = Worker(name, names[: len(found)], tmp_path)
-            worker.expect(f"started {name}")
-            worker.write("serve||")
-            found.append(worker)
-        for worker in found:
-            met: set[str] = set()
-            while len(met) < 3:
-                met.add(worker.who(f"n{len(worker.output)}").split(" ")[2].rstrip(":"))
-        yield found
+def start(tmp_path: Path) -> Iterator[Start]:
+    """Provide a function that starts a node, and returns it when it has joined the store."""
+    builds: dict[str, Path] = {}
+
+    def start(source: str = SOURCE, lease: str = PATIENT, **environment: str) -> Worker:
+        if source not in builds:
+            builds[source] = tmp_path / f"work{len(builds)}.mpl"
+            builds[source].write_text(source)
+        environment |= {"MESH_STORE": f"sqlite:{tmp_path}/store.db", "MESH_LEASE_MS": lease}
+        worker = Worker(builds[source], str(tmp_path), **environment)
+        worker.name = worker.match("started (.*)")[1]
+        until(lambda: worker.tell("ask", "nothing") == ["error", "unknown key"])
+        return worker
+
+    with killing_programs():
+        yield start
 
 
-def submit_elsewhere(worker: Worker, payload: str) -> tuple[str, str]:
-    """Submit work until it is placed on another node. Return the key and that node's name."""
-    for number in range(1000):
-        outcome, _, executor = worker.tell("do", f"key {number}", payload)
+def until(condition: Callable[[], object]) -> None:
+    deadline = monotonic() + TIMEOUT
+    while not condition():
+        assert monotonic() < deadline, describe_all()
+        sleep(0.02)
+
+
+def runs(payload: str, *workers: Worker) -> int:
+    """Return the number of attempts with this payload that have begun."""
+    return sum(worker.output.count(f"begin {payload}") for worker in workers)
+
+
+def test_finished_work_is_not_repeated_by_new_or_restarted_nodes(start: Start) -> None:
+    a = start()
+    outcome, attempt, _ = a.tell("do", "photo", "cat")
+    assert outcome == "accepted"
+    assert a.await_phase("photo", "completed") == [attempt, a.name, ""]
+    b = start()
+    assert b.tell("do", "photo", "cat")[:2] == ["duplicate", attempt]
+    assert b.tell("do", "photo", "dog")[0] == "conflict"
+    assert b.tell("done", "photo", attempt) == ["error", "stale attempt"]
+    for worker in (a, b):
+        worker.end(signal.SIGTERM)
+    c = start()
+    assert c.tell("do", "photo", "cat")[:2] == ["duplicate", attempt]
+    assert (runs("cat", a, b, c), runs("dog", a, b, c)) == (1, 0)
+
+
+def test_failed_work_is_not_retried_but_can_be_submitted_again(start: Start) -> None:
+    a = start()
+    for payload, text in (("panic", "too small"), ("err", "too large")):
+        assert a.tell("do", "photo", payload)[0] == "accepted"
+        attempt, _, error = a.await_phase("photo", "rejected")
+        assert attempt.startswith("1/") and error.startswith("panic: ") and text in error
+        a.error(text)
+    assert a.tell("do", "k" * 513) == ["error", "the key has 513 bytes, but the limit is 512"]
+    assert a.tell("do", "photo", "x" * 1_000_001)[1].startswith("the payload has 1000001 bytes")
+    assert a.tell("do", "k" * 512, "x" * 1_000_000)[0] == "accepted"
+    a.await_phase("k" * 512, "completed")
+
+
+def test_work_runs_where_it_is_defined_and_outlives_the_owner_of_its_record(
+    start: Start, tmp_path: Path
+) -> None:
+    old = start(SOURCE.replace("@cluster ", ""))
+    assert old.tell("do", "photo", "wait") == ["error", "no node defines resize"]
+    new = start()
+    until(lambda: old.tell("do", "photo", "wait")[0] == "accepted")
+    new.expect("begin wait")
+    _, attempt, owner = new.tell("do", "photo", "wait")
+    old.end(signal.SIGTERM)
+    assert (owner, new.tell("do", "photo", "wait")[2]) == (old.name, new.name)
+    (tmp_path / "go").touch()
+    assert new.await_phase("photo", "completed") == [attempt, new.name, ""]
+
+
+def test_rolling_restart_drops_no_accepted_work(start: Start, tmp_path: Path) -> None:
+    running = start()
+    assert running.tell("do", "photo", "wait")[0] == "accepted"
+    running.expect("begin wait")
+    # Two lost attempts would reject the work. No node is left when the second one stops.
+    second = start()
+    running.end(signal.SIGTERM)
+    second.expect("begin wait")
+    second.end(signal.SIGTERM)
+    third = start()
+    third.expect("begin wait")
+    (tmp_path / "go").touch()
+    assert third.await_phase("photo", "completed")[0].startswith("3/")
+
+
+def test_key_is_released_if_its_submitter_fails(start: Start) -> None:
+    a = start()
+    outcome, kept, _ = a.tell("spawn", "handed over", "return")
+    assert outcome == "accepted"
+    failed = {"actor": a.tell("spawn", "actor", "panic")[1]}
+    a.write("serve||")
+    with closing(HTTPConnection("127.0.0.1", port_of(a), timeout=TIMEOUT)) as client:
+        client.request("POST", "/", "handler")
+        assert client.getresponse().status == 500
+        failed["handler"] = a.match(r"= accepted\|(.*)\|.*")[1]
+    for key, stale in failed.items():
+        assert a.await_phase(key, "rejected")[2].startswith("panic: ")
+        assert a.tell("done", key, stale) == ["error", "stale attempt"]
+        outcome, attempt, _ = a.tell("take", key, "hash")
         assert outcome == "accepted"
-        if executor != worker.name:
-            return f"key {number}", executor
-    raise AssertionError("all work was placed on one node")
+        assert a.tell("safe", key, stale) == ["error", "stale attempt"]
+        assert a.tell("safe", key, attempt)[0] == "submitted"
+        assert a.tell("done", key, attempt) == ["completed", attempt, a.name, ""]
+    assert a.tell("take", "handed over", "hash")[:2] == ["duplicate", kept]
+    assert a.tell("done", "handed over", kept)[0] == "completed"
 
 
-def until(find: Callable[[], Any], wanted: object) -> None:
-    """Poll `find` until it returns `wanted`."""
-    while (found := find()) != wanted:
-        assert found in ("submitted", "error:"), found
-
-
-def test_clustered_route_handles_text_binary_and_panics(workers: list[Worker]) -> None:
-    a, b, _ = workers
-    assert a.who("you", "böse {").endswith(": böse {")
-    assert b.who("fail") == '{"error":"panic"}'
-    b.write("get|fail|")
-    b.expect("503")
-    # Each request has its own key, so most of these run on another node.
-    for _ in range(10):
-        a.write("binary|bytes|")
-        assert a.match("binary (.*)")[1] == "200 ff"
-        a.write("binary|text|")
-        assert a.match(r"binary (\d+) .*")[1] == "400"
+def test_finished_record_is_deleted_after_the_retention_time(start: Start) -> None:
+    a = start(MESH_CLUSTER_RETENTION_MS="1")
+    for _ in range(2):
+        assert a.tell("do", "photo", "cat")[0] == "accepted"
+        a.expect("begin cat")
+        assert a.await_phase("photo", "error") == ["unknown key"]
 
 
 @pytest.mark.slow
-def test_node_receives_requests_only_while_its_server_listens(tmp_path: Path) -> None:
-    with reserved_ports(2) as ports, killing_programs():
-        a = Worker(f"a@127.0.0.1:{ports[0]}", [], tmp_path)
-        a.expect(f"started {a.name}")
-        b = Worker(f"b@127.0.0.1:{ports[1]}", [a.name], tmp_path)
-        b.expect(f"started {b.name}")
-        # Once work is placed on `b`, `a` knows which functions `b` offers.
-        keys = map(str, count())
-        while a.tell("do", next(keys), "7")[2] != b.name:
-            pass
-        assert {a.who("x") for _ in range(20)} == {f"x at {a.name}: "}
-        b.write("serve||")
-        while a.who("x") != f"x at {b.name}: ":
-            pass
-        b.write("close||")
-        b.expect("closed")
-        assert {a.who("x") for _ in range(20)} == {f"x at {a.name}: "}
+def test_joining_node_repeats_no_work_when_it_takes_over_records(start: Start) -> None:
+    a = start(lease="10000")
+    payloads = [f"{kind} {number}" for kind in ("wait", "quick") for number in range(20)]
+    attempts = [a.tell("do", payload, payload)[1] for payload in payloads]
+    for payload in payloads:
+        a.expect(f"begin {payload}")
+    b = start(lease="10000")
+
+    def has_moved() -> bool:
+        replies = [b.tell("do", payload, payload) for payload in payloads]
+        assert [reply[:2] for reply in replies] == [["duplicate", each] for each in attempts]
+        return all(b.name in [reply[2] for reply in half] for half in (replies[:20], replies[20:]))
+
+    until(has_moved)
+    assert [runs(payload, a, b) for payload in payloads] == [1] * 40
 
 
-def block_remote_worker(workers: list[Worker], name: str) -> Worker:
-    """Send requests to the first node until one blocks on another node, and return that node."""
-    first = workers[0]
-    while True:
-        first.write(f"who|{name}|{first.name}")
-        what, node = first.match("(waiting|who waited) at (.*)").groups()
-        if what == "waiting":
-            return next(worker for worker in workers if worker.name == node)
-
-
-def test_request_fails_over_when_its_node_is_killed(workers: list[Worker], tmp_path: Path) -> None:
-    lost = block_remote_worker(workers, "wait")
+@pytest.mark.slow
+def test_work_fails_over_and_keys_are_released_after_sigkill(start: Start, tmp_path: Path) -> None:
+    a = start(PERSISTENT, HASTY)
+    until(lambda: a.tell("do", "photo", "wait")[0] != "error")
+    until(lambda: a.tell("take", "order", "hash")[0] != "error")
+    a.expect("begin wait")
+    a.kill()
+    b = start(PERSISTENT, HASTY)
+    b.expect("begin wait")
     (tmp_path / "go").touch()
-    lost.kill()
-    assert workers[0].match("who waited at (.*)")[1] != lost.name
+    assert b.await_phase("photo", "completed")[1] == b.name
+    until(lambda: b.tell("take", "order", "hash")[0] == "accepted")
 
 
-def test_graceful_shutdown_completes_in_flight_requests(
-    workers: list[Worker], tmp_path: Path
-) -> None:
-    stopped = block_remote_worker(workers, "linger")
-    stopped.process.terminate()
+@pytest.mark.slow
+def test_superseded_attempt_is_stopped_when_its_node_resumes(start: Start) -> None:
+    a = start(PERSISTENT, HASTY)
+    until(lambda: a.tell("do", "photo", "wait")[0] != "error")
+    a.expect("begin wait")
+    a.process.send_signal(signal.SIGSTOP)
+    b = start(PERSISTENT, HASTY)
+    b.expect("begin wait")
+    a.process.send_signal(signal.SIGCONT)
+    a.expect("end wait")
+    a.await_phase("photo", "submitted")
+
+
+@pytest.mark.slow
+def test_work_stops_during_a_store_outage_and_restarts(start: Start, tmp_path: Path) -> None:
+    a = start(lease=HASTY)
+    until(lambda: a.tell("do", "photo", "wait")[0] != "error")
+    # Two lost attempts would reject the work.
+    for _ in range(2):
+        a.expect("begin wait")
+        with closing(sqlite3.connect(tmp_path / "store.db", timeout=TIMEOUT)) as store:
+            store.execute("BEGIN IMMEDIATE")
+            a.expect("end wait")
     (tmp_path / "go").touch()
-    assert workers[0].match("who waited at (.*)")[1] == stopped.name
-
-
-def test_work_with_the_same_key_runs_once(workers: list[Worker]) -> None:
-    a, b, c = workers
-    outcome, attempt, executor = a.tell("do", "photo", "7")
-    assert outcome == "accepted"
-    (done,) = [worker for worker in workers if worker.name == executor]
-    done.expect("resizing 7")
-    assert b.tell("do", "photo", "7") == ["duplicate", attempt, executor]
-    assert c.tell("do", "photo", "8")[0] == "conflict"
-    until(lambda: c.tell("ask", "photo")[0], "completed")
-    assert c.tell("ask", "photo")[:4] == ["completed", attempt, executor, "mirrored"]
-    # Failed work can be resubmitted.
-    assert a.tell("do", "small", "fail")[0] == "accepted"
-    until(lambda: b.tell("ask", "small")[0], "rejected")
-    assert " ".join(b.tell("ask", "small")[4:]) == "panic: too small"
-    assert b.tell("do", "small", "fail")[0] == "accepted"
-    assert not [line for worker in workers for line in worker.unseen() if line == "resizing 8"]
+    a.await_phase("photo", "completed")
 
 
 def cluster(*arguments: str) -> subprocess.CompletedProcess[str]:
@@ -163,79 +238,36 @@ def cluster(*arguments: str) -> subprocess.CompletedProcess[str]:
     )
 
 
-def test_continuity_and_diagnostics_commands_show_records(tmp_path: Path) -> None:
-    with reserved_ports(1) as (port,), killing_programs():
-        node = Worker(f"a@127.0.0.1:{port}", [], tmp_path)
-        node.expect(f"started {node.name}")
-        assert cluster("continuity", node.name).stdout.splitlines() == [
-            f"target: {node.name}",
-            "total_records: 0",
-            "truncated: false",
-            "records: (none)",
-        ]
-        _, attempt, _ = node.tell("do", "photo\x1b", "7")
-        node.tell("do", "second", "7")
-        until(lambda: node.tell("ask", "photo\x1b")[0], "completed")
-        until(lambda: node.tell("ask", "second")[0], "completed")
-        lines = cluster("continuity", node.name, "--limit", "1").stdout.splitlines()
-        assert lines[1:3] == ["total_records: 2", "truncated: true"]
-        assert len(lines) == 4 and lines[3].startswith("- request_key=")
-        one = json.loads(cluster("continuity", node.name, "photo\x1b", "--json").stdout)
-        assert one["target"] == node.name
-        assert one["record"]["attempt_id"] == attempt
-        assert one["record"]["replica_status"] == "degraded_continuing"
-        text = cluster("continuity", node.name, "photo\x1b").stdout
-        assert "\ndeclared_handler_runtime_name: resize\n" in text and "\x1b" not in text
-        found = json.loads(cluster("diagnostics", node.name, "--json").stdout)
-        assert found["total_entries"] == len(found["entries"]) == 4
-        assert {entry["transition"] for entry in found["entries"]} == {"submitted", "completed"}
-        assert f"    attempt_id: {attempt}\n" in cluster("diagnostics", node.name).stdout
-        missing = cluster("continuity", node.name, "nothing")
-        assert (missing.returncode, missing.stdout) == (1, "")
-        assert missing.stderr == f"meshc cluster: {node.name} has no record of nothing\n"
-        for wrong in (
-            ("diagnostics", node.name, "x"),
-            ("continuity", node.name, "x", "--limit", "1"),
-        ):
-            assert cluster(*wrong).returncode == 2
-
-
-def test_work_fails_over_when_its_node_is_killed(workers: list[Worker], tmp_path: Path) -> None:
-    first = workers[0]
-    key, executor = submit_elsewhere(first, "wait")
-    (lost,) = [worker for worker in workers if worker.name == executor]
-    (left,) = [worker for worker in workers if worker not in (first, lost)]
-    lost.expect("resizing wait")
-    (tmp_path / "go").touch()
-    lost.kill()
-    for worker in (first, left):
-        until(lambda worker=worker: worker.tell("ask", key)[0], "completed")  # type: ignore[misc]
-        assert worker.tell("ask", key)[2] in (first.name, left.name)
-
-
-def test_work_fails_over_when_its_node_shuts_down(workers: list[Worker]) -> None:
-    first = workers[0]
-    key, executor = submit_elsewhere(first, "wait")
-    (stopped,) = [worker for worker in workers if worker.name == executor]
-    stopped.expect("resizing wait")
-    stopped.process.terminate()
-    while (record := first.tell("ask", key))[0] == "error:" or record[2] == executor:
-        assert record[0] != "rejected"
-    assert record[0] == "submitted"
-
-
-def test_manually_completed_work_can_be_reclaimed_after_node_loss(workers: list[Worker]) -> None:
-    a, b, c = workers
-    outcome, attempt, executor = c.tell("take", "order", "x")
-    assert (outcome, executor) == ("accepted", c.name)
-    assert b.tell("take", "order", "x") == ["duplicate", attempt, c.name]
-    assert b.tell("safe", "order", attempt)[0] == "submitted"
-    assert a.tell("done", "order", "1/nobody") == ["error:", "stale", "attempt"]
-    c.kill()
-    # The owner is lost, so another node may claim the work. The first attempt is then stale.
-    while (taken := b.tell("take", "order", "x"))[0] == "duplicate":
-        pass
-    assert (taken[0], taken[2]) == ("accepted", b.name)
-    assert a.tell("done", "order", attempt) == ["error:", "stale", "attempt"]
-    assert a.tell("done", "order", taken[1])[:2] == ["completed", taken[1]]
-    assert a.tell("take", "order", "x")[0] == "duplicate"
+def test_continuity_and_diagnostics_commands_show_records(start: Start) -> None:
+    node = start()
+    assert cluster("continuity", node.name).stdout.splitlines() == [
+        f"target: {node.name}",
+        "total_records: 0",
+        "truncated: false",
+        "records: (none)",
+    ]
+    _, attempt, _ = node.tell("do", "photo\x1b", "7")
+    node.tell("do", "second", "7")
+    node.await_phase("photo\x1b", "completed")
+    node.await_phase("second", "completed")
+    lines = cluster("continuity", node.name, "--limit", "1").stdout.splitlines()
+    assert lines[1:3] == ["total_records: 2", "truncated: true"]
+    assert len(lines) == 4 and lines[3].startswith("- request_key=photo")
+    one = json.loads(cluster("continuity", node.name, "photo\x1b", "--json").stdout)
+    assert one["target"] == one["record"]["owner_node"] == node.name
+    assert one["record"]["attempt_id"] == attempt
+    assert one["record"]["replication_health"] == "local_only"
+    text = cluster("continuity", node.name, "photo\x1b").stdout
+    assert "\ndeclared_handler_runtime_name: resize\n" in text and "\x1b" not in text
+    found = json.loads(cluster("diagnostics", node.name, "--json").stdout)
+    assert found["total_entries"] == len(found["entries"]) == 6
+    transitions = [
+        each["transition"] for each in found["entries"] if each["request_key"] == "second"
+    ]
+    assert transitions == ["completed", "started", "submitted"]
+    assert f"    attempt_id: {attempt}\n" in cluster("diagnostics", node.name).stdout
+    missing = cluster("continuity", node.name, "nothing")
+    assert (missing.returncode, missing.stdout) == (1, "")
+    assert missing.stderr == f"meshc cluster: {node.name} has no record of nothing\n"
+    for wrong in (("diagnostics", node.name, "x"), ("continuity", node.name, "x", "--limit", "1")):
+        assert cluster(*wrong).returncode == 2

@@ -1,10 +1,11 @@
-"""Startup work: `@cluster` functions run once per cluster, after `main` returns."""
+"""Startup functions: `@cluster` functions that run once in each life of the cluster."""
 
 from __future__ import annotations
 
+import signal
 import sys
 from collections.abc import Callable
-from typing import Any
+from pathlib import Path
 
 import pytest
 
@@ -15,51 +16,53 @@ PROGRAM = """
   println("indexing")
 end
 
-OTHER
+# Each build has its own name for this function, so each new build runs it.
+@cluster pub fn report_BUILD() do
+  while Continuity.status("startup::index").map(fn it -> it.phase end) != Ok("completed") do
+    Timer.sleep(10)
+  end
+  println("reporting")
+end
 
 fn main() do
   println("${Node.start_from_env()?.mode}")
-  case Env.args() do
-    peer :: _ -> println("connected: ${Node.ping(peer)}")
-    [] -> ()
-  end
-  println("main returns")
   Ok(())
 end
 """
 
-# `report` starts only after `index` has started or is known to be complete.
-SECOND = """
-@cluster pub fn report() do
-  println("reporting")
-end
-"""
+
+def settings(port: int, host: int = 1, seed: str = "localhost") -> dict[str, str]:
+    return {
+        "MESH_CLUSTER_COOKIE": COOKIE,
+        "MESH_DISCOVERY_SEED": seed,
+        "MESH_CLUSTER_PORT": str(port),
+        "MESH_NODE_NAME": f"node{host}@127.0.0.{host}:{port}",
+        # A slow machine must not cause an eviction.
+        "MESH_LEASE_MS": "60000",
+    }
+
+
+@pytest.fixture(autouse=True)
+def default_store(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Run the nodes in one directory, without `MESH_STORE`."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.delenv("MESH_STORE", raising=False)
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="needs several loopback addresses")
-def test_second_node_does_not_repeat_completed_startup_work(
+def test_startup_function_runs_once_until_the_whole_cluster_restarts(
     program: Callable[..., Program], port: int
 ) -> None:
-    settings: dict[str, Any] = {
-        "MESH_CLUSTER_COOKIE": COOKIE,
-        "MESH_DISCOVERY_SEED": "localhost",
-        "MESH_DISCOVERY_INTERVAL_MS": "50",
-        "MESH_CLUSTER_PORT": str(port),
-    }
-    first = program(
-        "first", PROGRAM.replace("OTHER", ""), **settings, MESH_NODE_NAME=f"a@127.0.0.1:{port}"
-    )
-    assert [first.line() for _ in range(3)] == ["cluster", "main returns", "indexing"]
-    second = program(
-        "second",
-        PROGRAM.replace("OTHER", SECOND),
-        f"a@127.0.0.1:{port}",
-        **settings,
-        MESH_NODE_NAME=f"b@127.0.0.2:{port}",
-    )
-    wanted = ["cluster", "connected: true", "main returns", "reporting"]
-    assert [second.line() for _ in wanted] == wanted
-    assert first.unseen() == []
+    def start(host: int) -> Program:
+        node = program(f"node{host}", PROGRAM.replace("BUILD", str(host)), **settings(port, host))
+        node.expect("reporting")
+        return node
+
+    first, second = start(1), start(2)
+    for node in (first, second):
+        node.end(signal.SIGTERM)
+    assert (first.output.count("indexing"), second.output.count("indexing")) == (1, 0)
+    start(3).expect("indexing")
 
 
 SERVER = """
@@ -74,16 +77,13 @@ end
 """
 
 
-def test_startup_work_also_runs_when_main_blocks_in_http_serve(
+def test_startup_function_also_runs_when_main_blocks_in_http_serve(
     program: Callable[..., Program], port: int
 ) -> None:
-    node = program(
-        "server",
-        SERVER,
-        MESH_CLUSTER_COOKIE=COOKIE,
-        MESH_DISCOVERY_SEED="localhost",
-        MESH_DISCOVERY_INTERVAL_MS="50",
-        MESH_CLUSTER_PORT=str(port),
-        MESH_NODE_NAME=f"a@127.0.0.1:{port}",
-    )
-    node.expect("warming")
+    program("server", SERVER, **settings(port)).expect("warming")
+
+
+def test_nodes_on_several_machines_need_a_store(program: Callable[..., Program], port: int) -> None:
+    node = program("server", SERVER, **settings(port, seed="192.0.2.1"))
+    node.error("Set MESH_STORE to the same postgres:// URL on all machines")
+    assert "warming" not in node.end(signal.SIGTERM)[1]

@@ -120,7 +120,7 @@ def test_cluster_startup_creates_the_first_todo(tmp_path: Path, postgres: str) -
             DATABASE_URL=postgres,
             MESH_CLUSTER_COOKIE="a cookie for tests",
             MESH_DISCOVERY_SEED="localhost",
-            MESH_DISCOVERY_INTERVAL_MS="100",
+            MESH_STORE=postgres,
             MESH_CLUSTER_PORT=str(port),
             MESH_NODE_NAME=f"todos@localhost:{port}",
         )

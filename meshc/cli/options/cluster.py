@@ -28,7 +28,7 @@ def add_options(parser: Parser) -> None:
         "--limit",
         type=whole_number("a positive integer"),
         metavar="N",
-        help="show only the latest N entries (default: 100)",
+        help="show only the first N entries (default: 100)",
     )
     add_cookie(parser)
     add_timeout(parser)

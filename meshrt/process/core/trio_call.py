@@ -23,6 +23,13 @@ if TYPE_CHECKING:
     from meshrt.process.core.process import Process
 
 
+async def exit_of(process: Process) -> None:
+    """Wait in a Trio task until `process` has exited."""
+    exited = trio.Event()
+    process.at_exit(lambda _process: exited.set())
+    await exited.wait()
+
+
 def await_trio(
     process: Process, function: Callable[..., Any], arguments: tuple[Any, ...]
 ) -> Generator[Any, Any, Any]:

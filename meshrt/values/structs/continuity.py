@@ -9,7 +9,7 @@ _DERIVES = frozenset({"Eq", "Hash", "Display", "Debug"})
 
 
 class ContinuityRecord(Struct):
-    """One node's view of the state of a cluster task."""
+    """The state of a cluster task. docs/how-to/cluster.md describes the fields."""
 
     __slots__ = (
         *("request_key", "payload_hash", "attempt_id", "phase", "result", "ingress_node"),
@@ -28,7 +28,7 @@ class ContinuityRecord(Struct):
 
 
 class ContinuityAuthorityStatus(Struct):
-    """The role and replication status of a node."""
+    """A node's part in clustered work."""
 
     __slots__ = ("cluster_role", "promotion_epoch", "replication_health")
 

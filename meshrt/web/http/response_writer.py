@@ -10,6 +10,7 @@ from typing import Final
 from wsgiref.handlers import format_date_time
 
 from meshrt.crash_report import report
+from meshrt.process.cluster_functions import DECLARED
 from meshrt.web.http.request_parser import TOKEN, BadRequest, Head, Request
 from meshrt.web.http.response import BODILESS, Fields, Response, WrongResponse, encoded, typed
 
@@ -41,6 +42,7 @@ def rejection(error: BadRequest) -> Response:
 
 def failure_response(failure: Exception, request: Request) -> Response:
     """Return the response to a request whose handler raised `failure`, and report a panic."""
+    DECLARED.handler_panicked()
     if isinstance(failure, BadRequest):
         return rejection(failure)
     report(failure, title=f"[mesh-rt] HTTP handler panicked ({request.named})")

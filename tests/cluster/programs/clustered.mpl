@@ -1,17 +1,6 @@
-# A node with clustered work, controlled through stdin with one command per line.
+# A node with a clustered route, controlled through stdin with one command per line.
 #
-# Arguments: the node name, the nodes to connect to, and a directory. Work with the payload `wait`
-# blocks for an hour unless that directory already contains a file named `go`.
-
-@cluster(3) pub fn resize(payload :: String) do
-  println("resizing ${payload}")
-  if payload == "wait" && !File.exists("${directory()}/go") do
-    Timer.sleep(3_600_000)
-  end
-  if payload == "fail" do
-    panic("too small")
-  end
-end
+# Arguments: the node name, the nodes to connect to, and a directory.
 
 pub fn hello(request :: Request) -> Response do
   case Request.param(request, "name") do
@@ -62,11 +51,6 @@ fn directory() -> String = List.get(Env.args(), 2)
 
 fn obey(verb :: String, key :: String, text :: String) do
   case verb do
-    "do" -> decision(Continuity.submit_declared_work("resize", key, text))
-    "take" -> decision(Continuity.submit(key, text))
-    "done" -> record(Continuity.mark_completed(key, text))
-    "safe" -> record(Continuity.acknowledge_replica(key, text))
-    "ask" -> record(Continuity.status(key))
     "get" -> println("${HTTP.dispatch(router(), "GET", "/hello/${key}", text).status}")
     "who" -> println("who ${HTTP.dispatch(router(), "POST", "/hello/${key}", text).body}")
     "binary" -> do
@@ -85,24 +69,7 @@ fn obey(verb :: String, key :: String, text :: String) do
       end
       println("closed")
     end
-    "state" -> println("state ${Continuity.authority_status()}")
     _ -> println("cannot ${verb}")
-  end
-end
-
-fn decision(result :: ContinuitySubmitDecision ! String) do
-  case result do
-    Ok(it) -> println("${it.outcome} ${it.record.attempt_id} ${it.record.execution_node}")
-    Err(text) -> println("error: ${text}")
-  end
-end
-
-fn record(result :: ContinuityRecord ! String) do
-  case result do
-    Ok(it) -> println(
-      "${it.phase} ${it.attempt_id} ${it.execution_node} ${it.replica_status} ${it.error}"
-    )
-    Err(text) -> println("error: ${text}")
   end
 end
 

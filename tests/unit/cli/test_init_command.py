@@ -46,7 +46,7 @@ def test_clustered_project_runs_standalone_and_as_a_node(tmp_path: Path) -> None
             app,
             MESH_CLUSTER_COOKIE="a cookie for tests",
             MESH_DISCOVERY_SEED="localhost",
-            MESH_DISCOVERY_INTERVAL_MS="100",
+            MESH_STORE=f"sqlite:{tmp_path}/store.db",
             MESH_CLUSTER_PORT=str(port),
             MESH_NODE_NAME=f"app@localhost:{port}",
         )

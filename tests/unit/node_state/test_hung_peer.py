@@ -4,17 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Generator
 from dataclasses import replace
-from itertools import count
 from time import monotonic
 from typing import Any
 
 import pytest
 import trio
 
-from meshrt.continuity.driver import current_driver
 from meshrt.node import api, responsiveness
 from meshrt.node.driver import Node
-from meshrt.node.placement import ranked
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.messages import CallReply, Message, PidTriple, Request, Send
 from meshrt.node.wire.outbox import NO_OUTBOX
@@ -112,33 +109,6 @@ def test_spawn_times_out_while_the_send_buffer_is_full(capfd: pytest.CaptureFixt
 
     with_peers(test)
     assert "spawn on a@h:1 failed: timed out after 0.01 s" in capfd.readouterr().err
-
-
-def test_clustered_work_reaches_the_healthy_peer() -> None:
-    def test(me: Process, node: Node, hung: Line, healthy: Line) -> Steps:
-        driver = current_driver()
-        assert driver is not None
-        for line in (hung, healthy):
-            driver.meet(line.peer.name)
-            assert [message[0] for message in line.messages()] == ["hello", "told"]
-        yield from ()
-
-    with_peers(test)
-
-
-def test_query_is_not_resent_into_a_full_send_buffer(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("MESH_CLUSTER_ANSWER_MS", "5")
-
-    def test(me: Process, node: Node, hung: Line, healthy: Line) -> Steps:
-        driver = current_driver()
-        assert driver is not None
-        driver.meet(hung.peer.name)
-        state = driver.work_state
-        key = next(k for k in map(str, count()) if ranked(k, state.nodes)[0] == hung.peer.name)
-        assert (yield from driver.outcome(me, state.status(key))) is None
-        assert [message[0] for message in hung.messages()].count("ask") == 1
-
-    with_peers(test)
 
 
 def test_broadcasts_continue_and_the_backlog_is_bounded(monkeypatch: pytest.MonkeyPatch) -> None:

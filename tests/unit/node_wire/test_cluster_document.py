@@ -11,7 +11,7 @@ import pytest
 import yaml
 
 from meshc.cli.commands.cluster import as_text
-from meshrt.continuity import routes, state_machine
+from meshrt.continuity import api, entity, routes, workers
 from meshrt.node import bootstrap, discovery, discovery_task, remote_pid
 from meshrt.node.state import (
     calls,
@@ -143,7 +143,10 @@ def test_documented_defaults_match_the_code() -> None:
         f"has {duplicate_nodes.PING_TIMEOUT:g} seconds to reply",
         f"`Node.call` times out after {defaults.call_time:g} seconds",
         f'Err("{calls.TIMEOUT}")',
-        f"the last {state_machine.MAX_WORKS:,} finished records",
+        f"A record is deleted {entity.RETENTION // 3_600_000} hours",
+        f"a payload at most {api.MAX_PAYLOAD:,}",
+        f"checked every {entity.CHECK_INTERVAL / 1000:g} seconds",
+        f"starts work {workers.START_DELAY // 1000} seconds after",
         f"No response arrived within {routes.TIMEOUT} ms",
         f"{bootstrap.DEFAULT_PORT} unless you set `MESH_CLUSTER_PORT`",
     ):

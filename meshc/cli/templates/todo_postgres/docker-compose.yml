@@ -16,7 +16,7 @@ services:
       additional_contexts: {mesh: "${MESH:?}"}
     command: meshc migrate /srv/app up
     environment: &environment
-      DATABASE_URL: postgres://postgres:${POSTGRES_PASSWORD:?}@database/todos
+      DATABASE_URL: &database postgres://postgres:${POSTGRES_PASSWORD:?}@database/todos
     depends_on:
       database: {condition: service_healthy}
   app:
@@ -25,6 +25,7 @@ services:
       <<: *environment
       MESH_CLUSTER_COOKIE: ${MESH_CLUSTER_COOKIE:?}
       MESH_DISCOVERY_SEED: app
+      MESH_STORE: *database
     ports: ["8080"]
     depends_on:
       migrate: {condition: service_completed_successfully}

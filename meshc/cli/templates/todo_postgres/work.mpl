@@ -1,7 +1,7 @@
 from Runtime.Registry import database
 from Storage.Todos import add_todo
 
-# Runs once per cluster lifetime, on the first node that claims it.
+# Runs on one node, once each time the whole cluster starts.
 @cluster pub fn welcome() do
   case add_todo(database(), "look around", "") do
     Ok(todo) -> Log.info("created the first todo: ${todo.title}")
