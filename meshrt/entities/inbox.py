@@ -59,9 +59,14 @@ class Inbox:
     def deliver(self, messages: Sequence[Message], excluded: Sequence[Address], now: float) -> None:
         """Queue the result of a fetch that left out the entities `excluded`."""
         owner = self._owner
-        if sum(not message.due for message in messages) < FETCH_LIMIT:
+        casts = [message for message in messages if not message.due]
+        timers = [message for message in messages if message.due]
+        if len(casts) < FETCH_LIMIT:
             self._expected = {address: None for address in excluded if address in self._expected}
-        for message in messages:
+        else:
+            # A timer must not overtake the older casts that are still in the store.
+            timers = [timer for timer in timers if timer.id < casts[-1].id]
+        for message in casts + timers:
             address = (message.type, message.key)
             behaviour = self._types.get(message.type)
             if behaviour is None or shard_of(*address) not in owner.epochs:

@@ -44,6 +44,18 @@ fn nested_cast(key :: String) = Counter.add(key, 1)
     count + 1
   end
 
+  cast Burst(casts :: Int) do |count|
+    for _ in 0..casts do
+      Counter.add("other", 1)
+    end
+    Counter.double("other", after: 0)
+    count
+  end
+
+  cast Double() do |count|
+    count * 2
+  end
+
   cast Steal() do |count|
     Counter.add("other", 1, after: 1, timer: "t")
     count
@@ -98,6 +110,16 @@ test("a timer survives a restart") do
   assert_eq(Counter.get("a"), 5)
 end
 
+test("a timer does not overtake earlier casts") do
+  Counter.burst("a", 1)
+  Entity.advance(0)
+  assert_eq(Counter.get("other"), 2)
+  # These casts need more than one fetch.
+  Counter.burst("a", 300)
+  Entity.advance(0)
+  assert_eq(Counter.get("other"), 604)
+end
+
 test("keys are paged in order, without deleted ones") do
   for key in ["c", "", "a", "b"] do
     Counter.add(key, 1)
@@ -148,7 +170,7 @@ def run(directory: Path, source: str, **variables: str) -> tuple[int, str, str]:
 def test_tests_use_a_store_in_memory(tmp_path: Path) -> None:
     write_files(tmp_path, {"main.mpl": "fn main() = ()", "tests/a.test.mpl": COUNTER + TESTS})
     status, output, errors = meshc(tmp_path, "test")
-    assert (status, "9 passed" in output) == (0, True), output + errors
+    assert (status, "10 passed" in output) == (0, True), output + errors
     assert not list(tmp_path.rglob("store.db"))
 
 
