@@ -87,6 +87,10 @@ class Owner:
         """Queue a turn in an open shard, and activate its entity if necessary."""
         request = turn.request
         entity = self.entities.get((request.type, request.key))
+        if entity is not None and entity.behaviour is not turn.behaviour and not entity.unanswered:
+            # The code has been reloaded, and the new version must decode the stored state itself.
+            self._deactivate(entity)
+            entity = None
         if entity is None:
             entity = Activation(turn.behaviour, request.key)
             self.entities[entity.address] = entity

@@ -378,3 +378,24 @@ def test_input_whose_type_is_undetermined_asks_for_an_annotation(tmp_path: Path)
     assert done.stdout == ""
     assert "the type of a name or group is unknown" in done.stderr
     assert "cannot decode JSON: the target type is unknown" in done.stderr
+
+
+@pytest.mark.slow
+def test_reload_replaces_the_handlers_of_an_active_entity(tmp_path: Path) -> None:
+    (tmp_path / "main.mpl").write_text("fn main() = ()")
+    old = """\
+struct Total do n :: Int end
+@entity service Counter do
+  fn init() = Total { n: 0 }
+  call Add() :: Int do |t| (%{t | n: t.n + 1}, t.n + 1) end
+end
+"""
+    (tmp_path / "counters.mpl").write_text(old)
+    new = old.replace("+ 1", "+ t.step").replace("n :: Int", "\nn :: Int\nstep :: Int = 10\n")
+    (tmp_path / "new.txt").write_text(new)
+    text = (
+        "from Counters import Counter\nCounter.add()\n"
+        'File.write("counters.mpl", File.read("new.txt").unwrap())\n:reload\nCounter.add()\n'
+    )
+    done = repl(text, tmp_path)
+    assert (done.stdout.splitlines()[-1], done.stderr) == ("11 :: Int", "")
