@@ -15,7 +15,6 @@ from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import ClientRef
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.arguments import Argument
-from meshc.types.resolution.duplicate_keys import check_keys
 from meshc.types.terms.term import INT, STRING, TCon, TFun, Type, prune
 
 _OPTIONS: dict[str, tuple[Type, str]] = {
@@ -69,19 +68,21 @@ def _ends_with_map(client: Type) -> bool:
 def _check_names(
     cx: Context, handler: tree.Handler, keywords: Sequence[tree.FieldInit], *, is_stored: bool
 ) -> None:
-    check_keys(cx, ((keyword.name, keyword.name_span) for keyword in keywords))
     subject, allowed = f"a {handler.kind} to an entity", entity_options(handler)
     if is_stored:
         subject, allowed = "a cast from an entity's handler", ("after", "timer")
     parameters = [getattr(param.pattern, "name", "") for param in handler.params]
-    for keyword in keywords:
+    names = [keyword.name for keyword in keywords]
+    for index, keyword in enumerate(keywords):
         name = keyword.name
         if name not in allowed:
             message = f"{subject} has no option `{name}:`"
             help_ = "the options are " + ", ".join(f"`{option}:`" for option in allowed)
             if name in parameters:
                 help_ = f"pass the parameter `{name}` by position, without its name"
-        elif name == "timer" and not any(other.name == "after" for other in keywords):
+        elif name in names[:index]:
+            message, help_ = f"the option `{name}:` is given twice", "remove one of them"
+        elif name == "timer" and "after" not in names:
             message, help_ = "`timer:` needs `after:`", "add the delay, as in `after: 1000`"
         else:
             continue

@@ -91,6 +91,7 @@ REJECTED = [
     (main('A.put("k", id: "i")'), "E0003", "1 argument missing"),
     (main('A.get("k", id: 1)'), "E0001", "a request id must be a string"),
     (main('A.put("k", 1, after: :infinity)'), "E0001", "a delay must be"),
+    (main('A.get("k", id: "a", id: "b")'), "E0059", "`id:` is given twice"),
     (main("A.get(1)"), "E0001", "expected String, found Int"),
     (main('A.start("k")'), "E0004", "needs no start"),
     (entity(GET, running('A.get("other")')), "E0060", "`A` calls itself"),
