@@ -271,6 +271,8 @@ def _report_unknown(
         return
     if private is not None:
         helps = [private]
+    elif _names_entity(cx, expr.path[-1]):
+        helps = [f"`{name}` is an entity, which has no pid; refer to an instance by its key"]
     elif find_trait(cx, expr.path) is not None:
         helps = [
             f"`{name}` is an interface, not a type; use a type parameter, `fn f<T>(x :: T) where "
@@ -297,6 +299,13 @@ def _report_unknown(
     if alias is not None:
         message = f"alias `{alias}` references undefined type {name}"
     cx.error("E0045", message, expr.span, label="not a type", helps=helps)
+
+
+def _names_entity(cx: Context, name: str) -> bool:
+    """Return whether this module or an earlier one defines an entity called `name`."""
+    definitions = [item for item in cx.scope.tree.items if isinstance(item, tree.ServiceDef)]
+    definitions += [s.definition for m in cx.world.others.values() for s in m.services.values()]
+    return any(each.is_entity and each.name == name for each in definitions)
 
 
 def may_be_unresolved(cx: Context, name: str) -> bool:

@@ -452,6 +452,13 @@ def report_count(
             helps = [f"did you mean `{other.partition('.')[2] if is_method else other}`?"]
         dot = ", where the first argument is the receiver" if is_method else ""
         helps.append(f"the signature is `{target.function.heading}`{dot}")
+    elif isinstance(ref, ClientRef) and (service := cx.world.service(ref)).entity is not None:
+        if service.is_keyless:
+            helps.append(f"`{ref.service}` has no key, because its `init` has no parameter")
+        elif service.clients[ref.name].handler is not None:
+            helps.append(f"the first argument is the key of the `{ref.service}`")
+        else:
+            helps.append(f"write `{ref.service}.keys(None, 100)` for the first 100 keys")
     cx.error(
         "E0003",
         f"expected {count(needed, 'argument')}, found {found}",
