@@ -29,6 +29,8 @@ from meshc.types.environment.refs import (
 from meshc.types.typed import TypedModule
 
 _TURN_FUNCTIONS = ("Entity.delete", "Entity.cancel")
+# The library modules that run their callbacks in the calling process. "" is the prelude.
+_CALLING_MODULES = ("", "Iter", "List", "Map", "Set", "Range", "Option", "Result")
 
 
 class _Use(NamedTuple):
@@ -173,7 +175,7 @@ def _is_function(module: TypedModule, node: tree.Node) -> bool:
 
 def _runs_callbacks_here(ref: LibraryRef) -> bool:
     owner, _, name = ref.function.name.rpartition(".")
-    return name == "attempt" or owner in ("", "List", "Map", "Set", "Range", "Option", "Result")
+    return name == "attempt" or owner in _CALLING_MODULES
 
 
 # ---------------------------------------------------------------- `init` and `upgrade`

@@ -96,6 +96,7 @@ REJECTED = [
     (main("A.keys()"), "E0003", "write `A.keys(None, 100)`"),
     (entity(GET, init="") + 'fn f() = A.get("k")', "E0003", "`A` has no key"),
     (entity() + "fn f(a :: Pid<A>) = a", "E0045", "`A` is an entity, which has no pid"),
+    (entity(GET, running('Iter.from(["k"]) |> Iter.any(fn k -> A.get(k) > 0 end)')), "E0060", "A"),
     (main("A.get(1)"), "E0001", "expected String, found Int"),
     (main('A.start("k")'), "E0004", "needs no start"),
     (entity(GET, running('A.get("other")')), "E0060", "`A` calls itself"),
