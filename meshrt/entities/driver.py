@@ -299,7 +299,7 @@ class Driver:
         assert reason is not None
         if reason is PROGRAM_END and not turn.has_value:
             turn.fail("", protocol.REDIRECTED)
-        elif not turn.has_value:
+        elif not turn.has_value and turn.status == protocol.OK:
             turn.fail(reason.text)
         self.host.owner.finish(turn, time.monotonic())
         self._drive()

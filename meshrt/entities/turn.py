@@ -186,7 +186,12 @@ class Turn:
     def _complete(self, state: State, result: Any) -> None:
         if self.handler.replies:
             result, self.value = result
-        self.data = serialize(self.value, "the reply", MAX_REPLY)
+        try:
+            self.data = serialize(self.value, "the reply", MAX_REPLY)
+        except Panic as failure:
+            # The handler has returned, so only the caller can report a source position.
+            self.fail(failure.message)
+            return
         self.has_value = True
         if self.deletes:
             state, self.timers, self.changes_row = ABSENT, None, True

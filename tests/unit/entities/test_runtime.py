@@ -52,6 +52,10 @@ fn nested_cast(key :: String) = Counter.add(key, 1)
     count
   end
 
+  call Text(length :: Int) :: String do |count|
+    (count + 1, String.repeat("x", length))
+  end
+
   cast Double() do |count|
     count * 2
   end
@@ -140,6 +144,14 @@ test("handlers call other entities") do
   assert_eq(jobs.map(fn job -> Job.await(job) end), List.repeat(Ok(2), 5))
 end
 
+test("a reply that is too large stores nothing") do
+  assert_eq(
+    Entity.attempt(fn -> Counter.text("a", 5000000) end),
+    Err(Panicked("the reply would take 5000005 bytes, but the limit is 4194304"))
+  )
+  assert_eq(Counter.get("a"), 0)
+end
+
 test("a long key is refused") do
   assert_eq(
     Entity.attempt(fn -> Counter.get(String.repeat("k", 513)) end),
@@ -170,7 +182,8 @@ def run(directory: Path, source: str, **variables: str) -> tuple[int, str, str]:
 def test_tests_use_a_store_in_memory(tmp_path: Path) -> None:
     write_files(tmp_path, {"main.mpl": "fn main() = ()", "tests/a.test.mpl": COUNTER + TESTS})
     status, output, errors = meshc(tmp_path, "test")
-    assert (status, "10 passed" in output) == (0, True), output + errors
+    assert (status, "11 passed" in output) == (0, True), output + errors
+    assert "<unknown>" not in errors
     assert not list(tmp_path.rglob("store.db"))
 
 
