@@ -110,7 +110,10 @@ class Activation:
             if upgrade is not None and unknown_fields is not None:
                 raise UnreadableState("`upgrade` would lose fields that this build does not know")
         except UnreadableState as error:
-            self.problem = f"the stored state cannot be read: {error}"
+            self.problem = (
+                f"the stored state cannot be read: {error}. If its type has changed, give the new "
+                "fields default values, or keep the old type and add an `upgrade` function"
+            )
         else:
             self.state, self.size = State(value, True, unknown_fields, upgrade), len(row.state)
 

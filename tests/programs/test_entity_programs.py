@@ -5,6 +5,8 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
+import pytest
+
 from tests.support import forking
 
 SEATS = """\
@@ -80,6 +82,20 @@ def test_renamed_entity_upgrades_the_state_of_an_earlier_build(tmp_path: Path) -
     run(tmp_path, "run", {"main.mpl": OLD_BUILD})
     printed = run(tmp_path, "run", {"main.mpl": NEW_BUILD})
     assert printed == "[9223372036854775807, -9223372036854775808] []\n"
+
+
+@pytest.mark.slow
+def test_state_of_a_changed_struct_is_refused_with_the_remedy(tmp_path: Path) -> None:
+    def build(fields: str, values: str) -> dict[str, str]:
+        return {
+            "main.mpl": f"struct S do\n{fields}\nend\n@entity service A do\n"
+            f"fn init() = S {{ {values} }}\ncast Put() do |s| %{{s | a: s.a + 1}} end\nend\n"
+            'fn main() = println("${Entity.attempt(A.put)}")'
+        }
+
+    assert run(tmp_path, "run", build("a :: Int", "a: 1")) == "Ok(())\n"
+    printed = run(tmp_path, "run", build("a :: Int\nb :: Int", "a: 1, b: 2"))
+    assert printed.startswith("Err(Refused(") and "give the new fields default values" in printed
 
 
 def test_program_loads_entities_that_main_never_uses(tmp_path: Path) -> None:
