@@ -57,36 +57,68 @@ def _user() -> str | None:
     return "nobody" if os.getuid() == 0 else None
 
 
+class Server:
+    """A server with its files under `folder`. It runs while it is used as a context manager.
+
+    Args:
+        folder: An empty folder that other users can reach.
+        settings: Values of server parameters, which replace the defaults for tests.
+
+    Raises `Missing` if PostgreSQL cannot be installed or initialized.
+    """
+
+    def __init__(self, folder: Path, **settings: str) -> None:
+        user = _user()
+        programs = find(user, folder)
+        if user is not None:
+            shutil.chown(folder, user)
+        data = folder / "data"
+        command = [programs / "initdb", "-D", data, "-U", "mesh", "-A", "trust", "-E", "UTF8"]
+        command += ["--locale=C", "--no-sync"]
+        made = subprocess.run(command, user=user, cwd=folder, capture_output=True, text=True)
+        if made.returncode != 0:
+            raise Missing(f"initdb failed: {made.stderr}")
+        (data / "pg_hba.conf").write_text(_ACCESS)
+        (port,) = free_ports(1)
+        certificate, key = TestAuthority(folder / "certificates").files("localhost")
+        if user is not None:
+            shutil.chown(key, user)
+        options = [f"--{name}={value}" for name, value in (_SETTINGS | settings).items()]
+        options.append(f"--unix_socket_directories={folder}")
+        options += [f"--ssl_cert_file={certificate}", f"--ssl_key_file={key}"]
+        self._command = [programs / "postgres", "-D", data, "-p", str(port), *options]
+        self._folder = folder
+        self.url = f"postgres://mesh@127.0.0.1:{port}/postgres?sslmode=disable"
+
+    def start(self) -> None:
+        """Start the server, without waiting until it accepts connections."""
+        self.process = subprocess.Popen(
+            self._command, user=_user(), cwd=self._folder, stdout=_DEVNULL, stderr=_DEVNULL
+        )
+
+    def crash(self) -> None:
+        """Stop the server without a checkpoint, as `pg_ctl stop -m immediate` does."""
+        self.process.send_signal(signal.SIGQUIT)
+        self.process.wait()
+
+    def __enter__(self) -> Server:
+        self.start()
+        return self
+
+    def __exit__(self, *_exception: object) -> None:
+        self.crash()
+
+
 @contextmanager
-def running(folder: Path) -> Iterator[str]:
-    """Run a server with its files under `folder`, and yield its URL."""
-    user = _user()
-    programs = find(user, folder)
-    if user is not None:
-        shutil.chown(folder, user)
-    data = folder / "data"
-    command = [programs / "initdb", "-D", data, "-U", "mesh", "-A", "trust", "-E", "UTF8"]
-    command += ["--locale=C", "--no-sync"]
-    made = subprocess.run(command, user=user, cwd=folder, capture_output=True, text=True)
-    if made.returncode != 0:
-        raise Missing(f"initdb failed: {made.stderr}")
-    (data / "pg_hba.conf").write_text(_ACCESS)
-    (port,) = free_ports(1)
-    certificate, key = TestAuthority(folder / "certificates").files("localhost")
-    if user is not None:
-        shutil.chown(key, user)
-    settings = [f"--{name}={value}" for name, value in _SETTINGS.items()]
-    settings.append(f"--unix_socket_directories={folder}")
-    settings += [f"--ssl_cert_file={certificate}", f"--ssl_key_file={key}"]
-    command = [programs / "postgres", "-D", data, "-p", str(port), *settings]
-    with subprocess.Popen(
-        command, user=user, cwd=folder, stdout=_DEVNULL, stderr=_DEVNULL
-    ) as server:
-        try:
-            yield f"postgres://mesh@127.0.0.1:{port}/postgres?sslmode=disable"
-        finally:
-            # SIGINT requests a fast shutdown, which disconnects all clients.
-            server.send_signal(signal.SIGINT)
+def temporary_server(**settings: str) -> Iterator[Server]:
+    """Run a `Server` in a temporary folder, and remove the folder afterwards."""
+    folder = Path(tempfile.mkdtemp(prefix="mesh-postgres-"))
+    folder.chmod(0o755)
+    try:
+        with Server(folder, **settings) as server:
+            yield server
+    finally:
+        shutil.rmtree(folder, ignore_errors=True)
 
 
 def _alive(process: int) -> bool:
@@ -100,17 +132,13 @@ def _alive(process: int) -> bool:
 def main(process: int) -> None:
     # Ctrl-C is meant for the test run. This process stops when the test run exits.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    folder = Path(tempfile.mkdtemp(prefix="mesh-postgres-"))
-    folder.chmod(0o755)
     try:
-        with running(folder) as url:
-            print(url, flush=True)
+        with temporary_server() as server:
+            print(server.url, flush=True)
             while _alive(process):
                 time.sleep(_POLL_INTERVAL)
     except Missing as missing:
         print(f"missing: {missing}", flush=True)
-    finally:
-        shutil.rmtree(folder, ignore_errors=True)
 
 
 if __name__ == "__main__":
