@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import socket
+from contextlib import closing
 
 import pytest
 
@@ -10,6 +11,7 @@ from meshrt.node.bootstrap import bind_address
 from meshrt.node.wire.dialling import bind
 from meshrt.node.wire.names import InvalidName, parse
 from tests.cluster.mesh_programs import COOKIE, MEMBER, Member, Program, killing_programs
+from tests.support.proxy import Proxy
 
 NAME = parse("a@example.com:4370")
 
@@ -63,6 +65,14 @@ def test_node_keeps_its_name_and_listens_on_the_bind_address(port: int) -> None:
         a.expect("main: start 0 a@192.0.2.1:1")
         a.error("listening only on the loopback address 127.0.0.1")
         socket.create_connection(("127.0.0.1", port)).close()
+
+
+@pytest.mark.slow
+def test_node_behind_a_forwarded_port_joins_under_its_name(member: type[Member], port: int) -> None:
+    with closing(Proxy(port)) as proxy:
+        a, b = member("a", port=proxy.port, MESH_NODE_BIND=f"0.0.0.0:{port}"), member("b")
+        assert b.call("connect", a.name) == "0"
+        assert b.nodes() == [f"a@127.0.0.1:{proxy.port}"]
 
 
 @pytest.mark.slow
