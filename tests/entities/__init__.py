@@ -1,0 +1,40 @@
+"""Acceptance tests of durable entities, with real OS processes on SQLite and PostgreSQL.
+
+`cluster` runs nodes of the program in `bank`, `faults` disturbs them, and `history` checks what
+their clients saw. The tests shorten the lease and the sizes, and never check how long something
+takes. `./scripts/check-entities` runs the long versions with the default timings, and compares the
+delays with their limits.
+
+These are the acceptance scenarios and their tests. A path with a directory starts at `tests`.
+
+1. Calls are linearizable and take effect once under faults: each test in `test_faults.py`. The
+   check fails without the fence, the read gate or the deduplication: `test_safeguards.py`.
+2. An owner is killed: `test_faults.py`.
+3. A node is paused, replaced and fenced, and rejoins: `test_faults.py`. It answers nothing stale:
+   `test_safeguards.py`.
+4. One node loses the store: `test_faults.py`.
+5. The nodes lose each other, but not the store: `test_faults.py`.
+6. PostgreSQL crashes, or the SQLite processes are killed: `test_faults.py`.
+7. A node stops gracefully, and a fourth node joins: `test_faults.py`.
+8. An owner dies between a commit and its replies: `test_safeguards.py` and `test_faults.py`. The
+   answer to a commit is lost: `test_faults.py`.
+9. Answered writes and request ids survive the loss of all nodes: `test_workloads.py`.
+10. A handler casts and then panics: `programs/entities/panic_stores_nothing.mpl`. The compile
+    errors: `unit/types/test_entities.py`.
+11. Memory stays level with many keys, and a deleted key starts anew: `test_workloads.py`.
+12. Misconfigured stores are refused: `test_configuration.py`.
+13. Timers fall due while all nodes are down: `test_workloads.py`.
+14. Timers are cancelled or replaced, and a message always panics: `test_workloads.py`.
+15. A lease has increasing tokens and one holder: each test in `test_faults.py`, because every node
+    competes for a lease during the faults.
+16. A name, a group or a service pid rejects the wrong type: `programs/rejected/typed_names.mpl` and
+    `unit/types/test_service_pids.py`. Two builds differ in the type: `cluster/test_groups.py`.
+17. Groups deliver across nodes and after a partition: `cluster/test_groups.py` and
+    `unit/node_state/test_groups.py`. A fenced turn publishes nothing: `test_safeguards.py`.
+18. A new field survives an upgrade and a rollback under load: `test_faults.py`. An unreadable state
+    is refused: `test_workloads.py`. The classes of changes: `unit/cli/test_compat_command.py`.
+19. The cookie is rotated: `cluster/test_secret_rotation.py`.
+20. A node listens behind a forwarded port: `cluster/test_bind_address.py`.
+21. An entity is overloaded: `test_workloads.py`. A mailbox has a limit:
+    `unit/process/test_bounded_mailbox.py` and `cluster/test_bounded_mailboxes.py`.
+"""

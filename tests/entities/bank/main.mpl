@@ -1,0 +1,305 @@
+# A node with three entity types, controlled through stdin.
+#
+# A command has the form `TAG VERB ARGUMENT…`. Each command runs in its own process, which prints
+# `TAG RESULT` when it has finished.
+
+@python("probes.install", :here) fn install_probes()
+@python("probes.record", :here) fn record(event :: String)
+@python("probes.start_call", :here) fn start_call(kind :: String, key :: String) -> String
+@python("probes.set_flag", :here) fn set_flag(name :: String, value :: Bool)
+@python("probes.flag", :here) fn flag(name :: String) -> Bool
+@python("probes.count", :here) fn count(name :: String)
+@python("probes.report", :here) fn report(name :: String) -> String
+
+struct Book do
+  cents :: Int
+  count :: Int
+  writes :: Map<String, Int>
+end
+
+# The newer build adds the field `label` and rewrites these two functions.
+fn label_of(_book :: Book) = "unsupported"
+
+fn with_label(book :: Book, _label :: String) = book
+
+fn transfers() -> Group<(String, Int)> = Group.of("transfers")
+
+@entity service Account do
+  fn init(_key :: String) = Book {
+    cents: 1000,
+    count: 0,
+    writes: %{}
+  }
+
+  call Transfer(name :: String, to :: String, amount :: Int) :: Int do |book|
+    let moved = Math.min(amount, book.cents)
+    let client = name.split("/")[0]
+    let writes = book.writes.put(client, book.writes.get_or(client, 0) + 1)
+    Account.credit(to, moved)
+    Group.publish(transfers(), (name, book.count + 1))
+    (%{book | cents: book.cents - moved, count: book.count + 1, writes: writes}, book.count + 1)
+  end
+
+  cast Credit(amount :: Int) do |book|
+    %{book | cents: book.cents + amount}
+  end
+
+  call Count() :: Int do |book|
+    (book, book.count)
+  end
+
+  call Audit() :: String do |book|
+    (book, "[${book.cents}, ${book.count}, ${Json.encode(book.writes)}]")
+  end
+
+  call Owner() :: String do |book|
+    (book, Node.self())
+  end
+
+  call Label() :: String do |book|
+    (book, label_of(book))
+  end
+
+  cast SetLabel(label :: String) do |book|
+    with_label(book, label)
+  end
+end
+
+@entity service Counter do
+  fn init(_key :: String) = 0
+
+  call Add(amount :: Int) :: Int do |total|
+    (total + amount, total + amount)
+  end
+
+  call Work(ms :: Int) :: Int do |total|
+    Timer.sleep(ms)
+    (total + 1, total + 1)
+  end
+
+  call Total() :: Int do |total|
+    (total, total)
+  end
+
+  cast Put(value :: Int) do |_total|
+    value
+  end
+
+  cast Remove() do |total|
+    Entity.delete()
+    total
+  end
+end
+
+fn wall_clock() = DateTime.to_unix_ms(DateTime.utc_now())
+
+# The state has the lateness in milliseconds of each timer that has fired.
+@entity service Alarm do
+  fn init(_key :: String) -> List<Int> = []
+
+  # Returns the number of timers that have fired so far.
+  call Set(delay :: Int) :: Int do |rings|
+    Alarm.ring(Entity.key(), wall_clock() + delay, after: delay, timer: "ring")
+    (rings, rings.length())
+  end
+
+  # Waits first, so that the timer can become due while this turn runs.
+  call Cancel(wait :: Int) :: Int do |rings|
+    Timer.sleep(wait)
+    Entity.cancel("ring")
+    (rings, rings.length())
+  end
+
+  cast Ring(due :: Int) do |rings|
+    rings ++ [wall_clock() - due]
+  end
+
+  cast Sabotage() do |rings|
+    Alarm.explode(Entity.key())
+    Alarm.ring(Entity.key(), wall_clock())
+    rings
+  end
+
+  cast Explode() do |_rings|
+    panic("this handler always panics")
+  end
+
+  call Rings() :: List<Int> do |rings|
+    (rings, rings)
+  end
+end
+
+fn patience() = Env.get_int("CALL_TIMEOUT_MS", 15000)
+
+fn outcome(body :: Fun() -> Int) -> String do
+  case Entity.attempt(body) do
+    Ok(value) -> "${value}"
+    Err(Panicked(text)) -> "Panicked ${text}"
+    Err(Refused(text)) -> "Refused ${text}"
+    Err(error) -> "${error}"
+  end
+end
+
+# An eviction of this node fails its open calls. The body must be idempotent.
+fn retried<T>(body :: Fun() -> T) -> T do
+  case Entity.attempt(body) do
+    Ok(value) -> value
+    Err(Unknown) -> retried(body)
+    Err(error) -> panic("${error}")
+  end
+end
+
+fn recorded(kind :: String, key :: String, body :: Fun(String) -> Int) -> String do
+  let name = start_call(kind, key)
+  let result = outcome(fn -> body(name) end)
+  record("end ${name} ${result}")
+  result
+end
+
+fn accounts() = (0..24).to_list().map(fn n -> "k${n}" end)
+
+fn any_account() = Random.pick(accounts()).unwrap()
+
+fn read(key :: String) = recorded("read", key, fn _ -> Account.count(key, timeout: patience()) end)
+
+fn write(key :: String) do
+  let to = any_account()
+  let amount = Random.int(1..300)
+  recorded("write", key, fn name ->
+    Account.transfer(key, name, to, amount, timeout: patience())
+  end)
+end
+
+fn concurrently<A, B>(items :: List<A>, body :: Fun(A) -> B) -> List<B> do
+  items
+    .map(fn item -> Job.async(fn -> body(item) end) end)
+    .map(fn job -> Job.await(job).unwrap() end)
+end
+
+# Runs `body` for the numbers from `first` up to `limit`, 500 at a time.
+fn in_batches<T>(first :: Int, limit :: Int, body :: Fun(Int) -> T) do
+  if first < limit do
+    let _ = concurrently((first..Math.min(first + 500, limit)).to_list(), body)
+    in_batches(first + 500, limit, body)
+  end
+end
+
+fn on_accounts<T>(body :: Fun(String) -> T) -> List<T> do
+  concurrently(accounts(), fn key -> retried(fn -> body(key) end) end)
+end
+
+fn client(number :: Int) do
+  while flag("load") do
+    let _ = if number % 3 == 0 do
+      read(any_account())
+    else
+      write(any_account())
+    end
+    Timer.sleep(Random.int(1..Env.get_int("CLIENT_PAUSE_MS", 40)))
+  end
+end
+
+actor flood_caller(key :: String, ms :: Int) do
+  let result = outcome(fn -> Counter.work(key, ms, timeout: 600000) end)
+  count(if result.to_int() == None do
+    result
+  else
+    "answered"
+  end)
+end
+
+# Starts ten calls in the time that the handler needs for one, without waiting for the replies.
+fn flood(key :: String, ms :: Int) do
+  while flag("flood") do
+    for _ in 0..100 do
+      count("started")
+      spawn(flood_caller, key, ms)
+    end
+    Timer.sleep(10 * ms)
+  end
+end
+
+actor subscriber() do
+  receive do
+    (name, number) -> record("published ${name} ${number}")
+  end
+  subscriber()
+end
+
+fn hold(token :: Int) -> Int do
+  record("held ${token}")
+  Timer.sleep(40)
+  hold(token)
+end
+
+actor contender() do
+  let _ = Lease.hold("export", hold)
+  contender()
+end
+
+fn fill(n :: Int) = retried(fn -> Counter.put("n${n}", n + 1) end)
+
+fn set(key :: String, delay :: Int) = retried(fn -> Alarm.set(key, delay, id: "${delay}") end)
+
+fn rings(key :: String) = retried(fn -> Alarm.rings(key) end)
+
+fn int(text :: String) = text.to_int().unwrap()
+
+fn done(_) = "done"
+
+fn run(words :: List<String>) -> String do
+  case words do
+    ["flag", name, value] -> done(set_flag(name, value == "on"))
+    ["report", name] -> report(name)
+    ["connect", node] -> "${Node.connect(node)}"
+    ["ping", node] -> "${Node.ping(node)}"
+    ["load"] -> done(concurrently((0..Env.get_int("CLIENTS", 12)).to_list(), client))
+    ["read", key] -> read(key)
+    ["write", key] -> write(key)
+    ["write-all"] -> done(concurrently(accounts(), write))
+    ["owners"] -> on_accounts(Account.owner).join(" ")
+    ["audit"] -> on_accounts(Account.audit).join(";")
+    ["set-labels", text] -> done(
+      on_accounts(fn key -> Account.set_label(key, "${text}-${key}") end)
+    )
+    ["labels"] -> on_accounts(Account.label).join(" ")
+    ["add", key, amount, id] -> "${retried(fn -> Counter.add(key, int(amount), id: id) end)}"
+    ["try-total", key] -> outcome(fn -> Counter.total(key, timeout: patience()) end)
+    ["total", key] -> "${retried(fn -> Counter.total(key) end)}"
+    ["remove", key] -> done(retried(fn -> Counter.remove(key) end))
+    ["keys", previous, limit] -> retried(fn -> Counter.keys(Some(previous), int(limit)) end)
+      .join(" ")
+    ["fill", first, limit] -> done(in_batches(int(first), int(limit), fill))
+    ["flood", key, ms] -> done(flood(key, int(ms)))
+    ["set", key, delay] -> "${set(key, int(delay))}"
+    ["set-all", first, limit, delay] -> done(
+      in_batches(int(first), int(limit), fn n -> set("n${n}", int(delay)) end)
+    )
+    ["cancel", key, wait] -> "${retried(fn -> Alarm.cancel(key, int(wait)) end)}"
+    ["sabotage", key] -> done(retried(fn -> Alarm.sabotage(key, id: "sabotage") end))
+    ["rings", key] -> "${rings(key)}"
+    ["rings", first, limit] -> "${concurrently((int(first)..int(limit)).to_list(), fn n -> rings("n${n}") end)}"
+    _ -> panic("unknown command ${words}")
+  end
+end
+
+actor command(line :: String) do
+  let words = line.split(" ")
+  case Job.await(Job.async(fn -> run(words.drop(1)) end)) do
+    Ok(result) -> println("${words[0]} ok ${result}")
+    Err(text) -> println("${words[0]} failed ${text}")
+  end
+end
+
+fn main() do
+  install_probes()
+  let name = Env.get("NODE", "")
+  if name != "" && Node.start(name, "a cookie for tests") != 0 do
+    panic("cannot start ${name}")
+  end
+  Group.join(transfers(), spawn(subscriber))
+  spawn(contender)
+  for line in IO.lines() do
+    spawn(command, line)
+  end
+end

@@ -1,0 +1,156 @@
+"""Instrumentation that runs inside a node: the history, counters and injected faults.
+
+A test switches a fault on by setting the flag of its name:
+
+* `hold-store`: the store's operations wait, as if the network had dropped their packets.
+* `die-after-commit`: the node kills itself after it has committed a state, before it can reply.
+* `drop-answer`: the next commit of a state succeeds, but the node sees a failure.
+* `no-fence`, `no-deduplication` and `no-read-gate` each remove a safeguard from the runtime.
+"""
+
+from __future__ import annotations
+
+import gc
+import json
+import os
+import signal
+import sys
+import time
+from collections import Counter
+from itertools import count as numbers
+from typing import Any
+
+import trio
+
+from meshrt.entities import runtime
+from meshrt.entities.activation import Activation
+from meshrt.entities.client import Call
+from meshrt.entities.owner import Owner
+from meshrt.entities.replies import Replies
+from meshrt.entities.store.interface import Commit, Member, StoreUnavailable, View
+from meshrt.entities.store.opening import configured_store
+from meshrt.entities.turn import Turn
+
+_CLIENT = os.environ["CLIENT"]
+_HISTORY = os.open(os.environ["HISTORY"], os.O_WRONLY | os.O_APPEND | os.O_CREAT)
+
+_call_numbers = numbers()
+_flags: set[str] = set()
+_counts: Counter[str] = Counter()
+_stores: list[FaultyStore] = []
+
+
+def record(event: str) -> None:
+    """Append an event to the history. A single `write` keeps the lines of all nodes apart."""
+    os.write(_HISTORY, f"{time.monotonic():.6f} {_CLIENT} {event}\n".encode())
+
+
+def start_call(kind: str, key: str) -> str:
+    """Record the start of a call, and return its name."""
+    name = f"{_CLIENT}/{next(_call_numbers)}"
+    record(f"start {name} {kind} {key}")
+    return name
+
+
+def set_flag(name: str, value: bool) -> None:
+    (_flags.add if value else _flags.discard)(name)
+    if name in _REMOVALS:
+        _REMOVALS[name]()
+
+
+def flag(name: str) -> bool:
+    return name in _flags
+
+
+def count(name: str) -> None:
+    _counts[name] += 1
+
+
+def report(name: str) -> str:
+    """Return a measurement as JSON: blocks, records, flags, child, members or counts."""
+    if name == "blocks":
+        # Unlike the resident size, this does not depend on what the allocator keeps for reuse.
+        gc.collect()
+        return json.dumps(sys.getallocatedblocks())
+    if name == "records":
+        gc.collect()
+        kinds = (Activation, Call, Turn)
+        return json.dumps(sum(type(each) in kinds for each in gc.get_objects()))
+    if name == "flags":
+        return json.dumps(sorted(_flags))
+    if name == "child":
+        return json.dumps(_stores[-1].store.child.pid)
+    if name == "members":
+        return json.dumps([member.node for member in _stores[-1].last_view.members])
+    return json.dumps(_counts)
+
+
+class FaultyStore:
+    """A store that passes operations on to `store`, and injects the faults of the flags."""
+
+    def __init__(self, store: Any) -> None:
+        self.store = store
+        self.last_view = View([], 0, None)
+        _stores.append(self)
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self.store, name)
+
+    async def _reachable(self) -> None:
+        while flag("hold-store"):
+            await trio.sleep(0.01)
+
+    async def join(self, member: Member) -> int | None:
+        life: int | None = await self.store.join(member)
+        if life is not None:
+            record(f"joined {member.id}")
+        return life
+
+    async def view(self, version: object) -> View:
+        await self._reachable()
+        if flag("no-fence"):
+            # The members would show the node that it has been evicted.
+            return self.last_view._replace(claims=None)
+        self.last_view = await self.store.view(version)
+        return self.last_view
+
+    async def is_current(self, member: int, seq: int) -> bool:
+        await self._reachable()
+        return flag("no-fence") or await self.store.is_current(member, seq)
+
+    async def commit(self, commit: Commit) -> bool:
+        await self._reachable()
+        if flag("no-fence"):
+            # Restoring the member's row makes the compare-and-swap succeed.
+            await self.store.join(commit.member._replace(seq=commit.member.seq - 1))
+        committed: bool = await self.store.commit(commit)
+        if committed and commit.states and flag("die-after-commit"):
+            os.kill(os.getpid(), signal.SIGKILL)
+        if committed and commit.states and flag("drop-answer"):
+            set_flag("drop-answer", False)
+            raise StoreUnavailable("the answer to a commit was dropped")
+        return committed
+
+
+def _remove_deduplication() -> None:
+    Replies.find = lambda _self, _request: None
+
+
+def _remove_read_gate() -> None:
+    defer_reply = Owner.defer_reply
+
+    def reply_to_reads_at_once(self: Owner, entity: Activation, turn: Turn) -> None:
+        is_read = turn.after is turn.before and not turn.casts and entity.unanswered == 1
+        (Owner.reply if is_read else defer_reply)(self, entity, turn)
+
+    Owner.defer_reply = reply_to_reads_at_once
+
+
+_REMOVALS = {"no-deduplication": _remove_deduplication, "no-read-gate": _remove_read_gate}
+
+
+def install() -> None:
+    """Wrap the store. The entity runtime starts with the node, or by itself after a stall."""
+    runtime.configured_store = lambda: FaultyStore(configured_store())
+    if driver := runtime.running_driver():
+        driver.stop()

@@ -1,0 +1,334 @@
+"""A cluster of real nodes that run `bank/main.mpl` on one store."""
+
+from __future__ import annotations
+
+import atexit
+import json
+import shutil
+import sqlite3
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, closing, contextmanager
+from functools import cache
+from itertools import count
+from pathlib import Path
+from typing import TypeVar
+from urllib.parse import urlsplit
+
+from meshrt.node.placement import ranked
+from tests.cluster.mesh_programs import (
+    TIMEOUT,
+    Program,
+    describe_all,
+    killing_programs,
+    reserved_ports,
+)
+from tests.entities.history import Account, History
+from tests.postgres import databases
+from tests.postgres.server import Server
+from tests.support.proxy import Proxy
+
+T = TypeVar("T")
+
+ACCOUNTS = [f"k{number}" for number in range(24)]
+
+_BANK = Path(__file__).with_name("bank")
+_LAST_FIELD = "  writes :: Map<String, Int>\n"
+
+# The versions of the program, each as replacements in its source code.
+_BUILDS: dict[str, dict[str, str]] = {
+    "old": {},
+    "new": {
+        _LAST_FIELD: f'{_LAST_FIELD}  label :: String = "none"\n',
+        '(_book :: Book) = "unsupported"': "(book :: Book) = book.label",
+        "_label :: String) = book": "label :: String) = %{book | label: label}",
+    },
+    "incompatible": {
+        _LAST_FIELD: f"{_LAST_FIELD}  currency :: String\n",
+        "    cents: 1000,\n": '    cents: 1000,\n    currency: "EUR",\n',
+    },
+}
+
+_compiled: set[str] = set()
+
+
+def wait_until(condition: Callable[[], T], description: str, timeout: float = TIMEOUT) -> T:
+    """Poll `condition` until its result is true, and return the result."""
+    deadline = time.monotonic() + timeout
+    while not (result := condition()):
+        assert time.monotonic() < deadline, f"timed out until {description}\n{describe_all()}"
+        time.sleep(0.03)
+    return result
+
+
+@cache
+def _project(build: str) -> Path:
+    """Return the directory of a version of the program. All clusters share its compiled code."""
+    if not _BUILDS[build]:
+        return _BANK
+    project = Path(tempfile.mkdtemp(prefix="mesh-bank-"))
+    atexit.register(shutil.rmtree, project)
+    shutil.copy(_BANK / "probes.py", project)
+    source = (_BANK / "main.mpl").read_text()
+    for old, new in _BUILDS[build].items():
+        assert source.count(old) == 1, old
+        source = source.replace(old, new)
+    (project / "main.mpl").write_text(source)
+    return project
+
+
+class Node(Program):
+    """One run of the bank program.
+
+    Attributes:
+        client: The name of this run in the history.
+        name: The node name, or "" for a program that is not a node.
+    """
+
+    def __init__(self, build: str, client: str, environment: dict[str, str]) -> None:
+        super().__init__(_project(build), CLIENT=client, MESH_CORES="1", **environment)
+        self.client = client
+        self.name = environment["NODE"]
+        self._tags = count()
+
+    def send(self, *words: object) -> Callable[[], str]:
+        """Start a command. Return a function that waits for its result."""
+        tag = next(self._tags)
+        self.write(" ".join(map(str, (tag, *words))))
+
+        def result() -> str:
+            status, text = self.match(rf"{tag} (ok|failed) (.*)").groups()
+            assert status == "ok", f"{words} failed on {self.client}: {text}\n{describe_all()}"
+            return text
+
+        return result
+
+    def ask(self, *words: object) -> str:
+        """Run a command and return its result."""
+        return self.send(*words)()
+
+    def set_flag(self, name: str, value: bool = True) -> None:
+        """Switch a load or a fault on or off. `bank/probes.py` lists the faults."""
+        self.ask("flag", name, "on" if value else "off")
+
+    @property
+    def is_running(self) -> bool:
+        return self.process.poll() is None
+
+
+class Cluster:
+    """Nodes that reach each other, and a PostgreSQL store, only through proxies.
+
+    Attributes:
+        url: The value of `MESH_STORE`.
+        server: The PostgreSQL server, if the cluster may crash it.
+        lease: The value of `MESH_LEASE_MS`, in seconds.
+        max_entities: The value of `MESH_ENTITIES_MAX`.
+        build: The version of the program that new nodes run.
+        peer_proxies: The proxy in front of each node, by client name.
+        store_proxies: The proxy between each node and PostgreSQL, by client name.
+    """
+
+    def __init__(
+        self,
+        resources: ExitStack,
+        folder: Path,
+        store: Server | str | None,
+        lease: float,
+        environment: dict[str, str],
+    ) -> None:
+        self.server = store if isinstance(store, Server) else None
+        self.url = store.url if isinstance(store, Server) else store or f"sqlite:{folder}/store.db"
+        self.folder = folder
+        self.lease = lease
+        self.max_entities = int(environment.get("MESH_ENTITIES_MAX", 100_000))
+        self.build = "old"
+        self.peer_proxies: dict[str, Proxy] = {}
+        self.store_proxies: dict[str, Proxy] = {}
+        self._resources = resources
+        self._started: list[Node] = []
+        self._loads: dict[Node, Callable[[], str]] = {}
+        self._history = History()
+        self._history_file = resources.enter_context((folder / "history").open("w+"))
+        self._environment = environment | {
+            "HISTORY": str(folder / "history"),
+            "MESH_LEASE_MS": str(round(lease * 1000)),
+        }
+
+    @property
+    def is_postgres(self) -> bool:
+        return self.url.startswith("postgres")
+
+    @property
+    def nodes(self) -> list[Node]:
+        """The nodes that have not exited, oldest first."""
+        return [node for node in self._started if node.is_running]
+
+    @property
+    def history(self) -> History:
+        """The events that the nodes have recorded so far."""
+        self._history.extend(self._history_file.read())
+        return self._history
+
+    def others(self, node: Node) -> list[Node]:
+        """Return the running nodes except `node`."""
+        return [other for other in self.nodes if other is not node]
+
+    def start(self, **environment: str) -> Node:
+        """Start a node, without waiting for it. `environment` replaces its default settings."""
+        client = f"n{len(self._started) + 1}"
+        (port,) = self._resources.enter_context(reserved_ports(1))
+        front = self.peer_proxies[client] = self._proxy(port)
+        url = self.url
+        if self.is_postgres:
+            direct = urlsplit(url).port or 5432
+            self.store_proxies[client] = self._proxy(direct)
+            url = url.replace(f":{direct}/", f":{self.store_proxies[client].port}/")
+        defaults = {
+            "NODE": f"{client}@127.0.0.1:{front.port}",
+            "MESH_NODE_BIND": f"127.0.0.1:{port}",
+            "MESH_STORE": url,
+        }
+        node = Node(self.build, client, self._environment | defaults | environment)
+        self._started.append(node)
+        return node
+
+    def _proxy(self, target: int) -> Proxy:
+        return self._resources.enter_context(closing(Proxy(target)))
+
+    def grow(self, size: int) -> list[Node]:
+        """Start nodes until `size` are running, and wait until each is a member."""
+        started = []
+        for _ in range(size - len(self.nodes)):
+            started.append(self.start())
+            if self.build not in _compiled:
+                # The other nodes then find the compiled code in the cache.
+                started[0].ask("report", "flags")
+                _compiled.add(self.build)
+        wait_until(
+            lambda: all(node.client in self.history.members for node in self.nodes),
+            "all nodes have joined",
+        )
+        return started
+
+    def joins(self) -> int:
+        """Return the number of times that a node has joined. It grows after each eviction."""
+        return sum(map(len, self.history.members.values()))
+
+    def start_load(self, node: Node) -> None:
+        """Start clients on `node` that read and write random accounts."""
+        node.set_flag("load")
+        self._loads[node] = node.send("load")
+
+    def stop_load(self) -> None:
+        """Stop all clients, and wait until their calls have returned."""
+        loads = {node: finished for node, finished in self._loads.items() if node.is_running}
+        self._loads.clear()
+        for node in loads:
+            node.set_flag("load", False)
+        for finished in loads.values():
+            finished()
+
+    def kill_all(self) -> None:
+        """Kill all nodes with SIGKILL."""
+        nodes = self.nodes
+        for node in nodes:
+            node.process.kill()
+        for node in nodes:
+            node.process.wait()
+
+    def rows(self, query: str) -> list[tuple[str | None, ...]]:
+        """Run a query directly on the store. Return its rows, with each value as a string."""
+        if not self.is_postgres:
+            path = self.url.removeprefix("sqlite:")
+            with closing(sqlite3.connect(path, timeout=TIMEOUT)) as database:
+                rows = database.execute(query).fetchall()
+            return [tuple(None if value is None else str(value) for value in row) for row in rows]
+        connection = databases.connect(self.url)
+        try:
+            result = connection.exec_(query.encode())
+            assert not result.error_message, result.error_message.decode()
+            columns = range(result.nfields)
+            rows = [[result.get_value(n, at) for at in columns] for n in range(result.ntuples)]
+        finally:
+            connection.finish()
+        return [tuple(None if value is None else value.decode() for value in row) for row in rows]
+
+    def shards(self) -> dict[str, tuple[str | None, str]]:
+        """Return the node name of each shard's owner, and the shard's epoch."""
+        rows = self.rows(
+            "SELECT name, node, epoch FROM _mesh_store_claims "
+            "LEFT JOIN _mesh_store_members ON owner = id WHERE name LIKE 'shard:%'"
+        )
+        return {str(name): (node, str(epoch)) for name, node, epoch in rows}
+
+    def home(self, shard: str) -> str:
+        """Return the name of the running node on which `shard` belongs."""
+        return ranked(shard, [node.name for node in self.nodes])[0]
+
+    def settle(self) -> dict[str, tuple[str | None, str]]:
+        """Wait until every shard is on the node where it belongs. Return `shards()`."""
+
+        def settled() -> dict[str, tuple[str | None, str]]:
+            shards, names = self.shards(), [node.name for node in self.nodes]
+            placed = all(node == ranked(name, names)[0] for name, (node, _) in shards.items())
+            return shards if placed and len(shards) == 3 * 256 else {}
+
+        return wait_until(settled, "all shards are placed")
+
+    def owners(self) -> dict[str, Node]:
+        """Return the node that serves each account."""
+        names = self.nodes[0].ask("owners").split()
+        by_name = {node.name: node for node in self._started}
+        return {key: by_name[name] for key, name in zip(ACCOUNTS, names, strict=True)}
+
+    def wait_for_shards(self, node: Node) -> None:
+        """Wait until `node` owns an account."""
+        wait_until(lambda: node in self.owners().values(), f"{node.client} owns an account")
+
+    def wait_for_messages(self, timeout: float = TIMEOUT) -> None:
+        """Wait until all stored casts and timers have run, except those that have failed."""
+        query = "SELECT 1 FROM _mesh_store_messages WHERE attempts = 0 LIMIT 1"
+        wait_until(lambda: not self.rows(query), "all stored messages have run", timeout)
+
+    def accounts(self) -> dict[str, Account]:
+        """Return a consistent snapshot of the accounts. No client may be running."""
+        # A call that failed with `Unknown` can still run, so read until nothing changes.
+        previous = None
+        while True:
+            self.wait_for_messages()
+            text = self.nodes[0].ask("audit")
+            if text == previous:
+                states = [Account(*json.loads(state)) for state in text.split(";")]
+                return dict(zip(ACCOUNTS, states, strict=True))
+            previous = text
+
+    def violations(self) -> list[str]:
+        """Check the whole history so far, and the log of each node. No client may be running."""
+        accounts = self.accounts()
+        crashes = [
+            f"crash: {node.client} logged {line}"
+            for node in self._started
+            for line in node.errors
+            if "Traceback" in line or "internal error" in line
+        ]
+        history = self.history
+        return history.violations(accounts) + history.lease_violations(self.lease / 3) + crashes
+
+
+@contextmanager
+def running_cluster(
+    folder: Path, store: Server | str | None, lease: float, **environment: str
+) -> Iterator[Cluster]:
+    """Yield a cluster without nodes, and kill its nodes afterwards.
+
+    Args:
+        folder: An empty directory for the cluster's files.
+        store: A PostgreSQL server that the cluster may crash, the URL of an empty PostgreSQL
+            database, or None for SQLite.
+        lease: The seconds without a commit after which a node is evicted.
+        environment: Further environment variables of the nodes.
+    """
+    with ExitStack() as resources, killing_programs():
+        yield Cluster(resources, folder, store, lease, environment)

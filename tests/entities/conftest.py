@@ -1,0 +1,59 @@
+"""Fixtures that run clusters of the bank program."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import ExitStack
+
+import pytest
+
+from tests.entities.cluster import Cluster, running_cluster
+from tests.postgres.server import temporary_server
+from tests.support.conda_forge import Missing
+
+LEASE = 1.5
+"""The lease in seconds. It outlasts a stall of one second, so that evictions stay rare."""
+
+# A stall must not make a call time out, and the load must leave CPU time for other tests.
+_ENVIRONMENT = {"CALL_TIMEOUT_MS": "40000", "CLIENTS": "4", "CLIENT_PAUSE_MS": "100"}
+
+
+def _start(
+    resources: ExitStack, folders: pytest.TempPathFactory, store: str, **environment: str
+) -> Cluster:
+    server = None
+    if store == "postgres":
+        pytest.importorskip("psycopg")
+        try:
+            server = resources.enter_context(temporary_server())
+        except Missing as reason:
+            pytest.skip(f"no PostgreSQL: {reason}")
+    folder = folders.mktemp("cluster")
+    return resources.enter_context(
+        running_cluster(folder, server, LEASE, **_ENVIRONMENT, **environment)
+    )
+
+
+@pytest.fixture
+def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
+    """Provide a cluster on SQLite, without nodes."""
+    with ExitStack() as resources:
+        yield _start(resources, tmp_path_factory, "sqlite")
+
+
+@pytest.fixture(
+    scope="package",
+    params=[
+        pytest.param("sqlite", marks=pytest.mark.slow),
+        pytest.param("postgres", marks=pytest.mark.external),
+    ],
+)
+def shared_cluster(
+    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[Cluster]:
+    """Provide one cluster on each store for all tests of this package.
+
+    Each test starts the nodes that it needs. PostgreSQL runs in a server that tests may crash.
+    """
+    with ExitStack() as resources:
+        yield _start(resources, tmp_path_factory, request.param, MESH_ENTITIES_MAX="100")

@@ -1,0 +1,244 @@
+"""Faults, and the procedure that checks the bank's history across one of them.
+
+A fault is a function that disturbs a cluster. It returns the node that it has harmed, if any.
+The other nodes must not notice more than a delay.
+"""
+
+from __future__ import annotations
+
+import os
+import signal
+import time
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
+from itertools import pairwise
+from typing import NamedTuple
+
+from tests.entities.cluster import ACCOUNTS, Cluster, Node, wait_until
+
+Fault = Callable[[Cluster], Node | None]
+
+ATTEMPTS = 4
+"""The number of times that a fault is injected if premature evictions disturb it."""
+
+
+class Report(NamedTuple):
+    """The calls of the unharmed nodes during a fault. Times are in seconds.
+
+    Attributes:
+        lease_gap: The longest time in which no node held the lease.
+        repeats: The number of earlier runs that were repeated because of an eviction.
+    """
+
+    calls: int
+    longest: float
+    lease_gap: float
+    repeats: int
+
+
+def check(cluster: Cluster, fault: Fault, *, size: int = 3, warm_up: float = 0.0) -> Report:
+    """Inject `fault` under load, and assert that the history is correct and no other call failed.
+
+    On a busy machine, a node can stall for long enough to be evicted, which fails its own calls.
+    The history must be correct even then, but the fault is repeated. A fault that always causes
+    an eviction therefore fails.
+
+    The fault starts with `size` nodes. The load runs for at least `warm_up` seconds before and
+    after it.
+    """
+    for repeats in range(ATTEMPTS):
+        for node in cluster.nodes[size:]:
+            _drain(cluster, node)
+        cluster.grow(size)
+        history = cluster.history
+        calls, steps = len(history.calls), len(history.steps)
+        joins = {client: len(members) for client, members in history.members.items()}
+        with _load(cluster):
+            time.sleep(warm_up)
+            victim = fault(cluster)
+            _write_all(cluster.nodes)
+            _lease_holder(cluster)
+            time.sleep(warm_up)
+        assert cluster.violations() == []
+        harmed = victim.client if victim else ""
+        evicted = [
+            client
+            for client, members in history.members.items()
+            if len(members) > joins.get(client, 1) and client != harmed
+        ]
+        others = [call for call in list(history.calls.values())[calls:] if call.client != harmed]
+        assert [call for call in others if call.error and call.client not in evicted] == []
+        if not evicted:
+            longest = max(call.ended - call.started for call in others if call.ended)
+            times = [step.time for step in history.steps[steps:]]
+            gap = max((b - a for a, b in pairwise(times)), default=0.0)
+            return Report(len(others), longest, gap, repeats)
+    raise AssertionError(f"each of {ATTEMPTS} runs evicted an unharmed node, lastly {evicted}")
+
+
+@contextmanager
+def _load(cluster: Cluster) -> Iterator[None]:
+    """Run clients on all nodes. Afterwards, wait until their calls have returned."""
+    for node in cluster.nodes:
+        cluster.start_load(node)
+    try:
+        _write_all(cluster.nodes)
+        yield
+    finally:
+        cluster.stop_load()
+
+
+def _write_all(nodes: list[Node]) -> None:
+    """Write to each account from each node, which waits for any failover."""
+    for result in [node.send("write-all") for node in nodes]:
+        result()
+
+
+def _lease_holder(cluster: Cluster) -> Node:
+    """Wait for the next step of a running node that holds the lease, and return the node."""
+    seen = len(cluster.history.steps)
+
+    def holders() -> list[Node]:
+        clients = [step.client for step in cluster.history.steps[seen:][-1:]]
+        return [node for node in cluster.nodes if node.client in clients]
+
+    return wait_until(holders, "a node holds the lease")[0]
+
+
+def _busiest_node(cluster: Cluster) -> Node:
+    """Return the holder of the lease, once it also owns accounts."""
+    node = _lease_holder(cluster)
+    cluster.wait_for_shards(node)
+    return node
+
+
+def _wait_for_successors(cluster: Cluster, victim: Node, since: float) -> None:
+    """Wait until other nodes have taken over everything, and for 1.6 leases after `since`."""
+    _write_all(cluster.others(victim))
+    wait_until(lambda: _lease_holder(cluster) is not victim, "another node holds the lease")
+    time.sleep(max(0.0, since + 1.6 * cluster.lease - time.monotonic()))
+
+
+@contextmanager
+def _rejoining(cluster: Cluster, node: Node) -> Iterator[None]:
+    """Wait afterwards until `node` has reported that it was fenced, and has joined again."""
+    joins = len(cluster.history.members[node.client])
+    yield
+    wait_until(lambda: len(cluster.history.members[node.client]) > joins, "the node has rejoined")
+    wait_until(lambda: "evicted" in "".join(node.errors), "the node logs its eviction")
+
+
+def kill(cluster: Cluster) -> Node:
+    """Kill a node with SIGKILL."""
+    victim = _busiest_node(cluster)
+    victim.kill()
+    return victim
+
+
+def pause(cluster: Cluster) -> Node:
+    """Suspend a node with SIGSTOP until it has been replaced."""
+    victim = _busiest_node(cluster)
+    with _rejoining(cluster, victim):
+        victim.process.send_signal(signal.SIGSTOP)
+        try:
+            _wait_for_successors(cluster, victim, time.monotonic())
+        finally:
+            victim.process.send_signal(signal.SIGCONT)
+    return victim
+
+
+def cut_store(cluster: Cluster) -> Node:
+    """Cut one node off from the store until it has been replaced."""
+    victim = _busiest_node(cluster)
+    proxy = cluster.store_proxies.get(victim.client)
+    with _rejoining(cluster, victim), ExitStack() as repairs:
+        if proxy is None:
+            victim.set_flag("hold-store")
+            repairs.callback(victim.set_flag, "hold-store", False)
+        else:
+            proxy.cut()
+            repairs.callback(proxy.heal)
+        _wait_for_successors(cluster, victim, time.monotonic())
+    return victim
+
+
+def cut_peers(cluster: Cluster) -> None:
+    """Drop all packets between nodes for longer than a lease."""
+    for proxy in cluster.peer_proxies.values():
+        proxy.cut()
+    time.sleep(1.2 * cluster.lease)
+    for proxy in cluster.peer_proxies.values():
+        proxy.heal()
+
+
+def crash_store(cluster: Cluster) -> None:
+    """Crash PostgreSQL for longer than a lease, or kill the SQLite process of each node."""
+    if cluster.server is None:
+        for node in cluster.nodes:
+            os.kill(int(node.ask("report", "child")), signal.SIGKILL)
+    else:
+        cluster.server.crash()
+        time.sleep(1.2 * cluster.lease)
+        cluster.server.start()
+
+
+def terminate(cluster: Cluster) -> None:
+    """Stop a node with SIGTERM. Its own calls must not fail either."""
+    _drain(cluster, _busiest_node(cluster))
+
+
+def _drain(cluster: Cluster, node: Node) -> None:
+    assert node.end(signal.SIGTERM)[0] == 128 + signal.SIGTERM
+    assert (node.name,) not in cluster.rows("SELECT node FROM _mesh_store_members")
+
+
+def join(cluster: Cluster) -> None:
+    """Add a node, and assert that no shard moves between the other nodes."""
+    before, members = cluster.settle(), cluster.joins()
+    (newcomer,) = cluster.grow(len(cluster.nodes) + 1)
+    cluster.start_load(newcomer)
+    after = cluster.settle()
+    # An eviction moves other shards as well. `check` then repeats the fault.
+    if cluster.joins() == members + 1:
+        assert {after[name][0] for name in after if after[name] != before[name]} == {newcomer.name}
+
+
+def die_after_commit(cluster: Cluster) -> Node:
+    """Make a node die between a commit and its replies."""
+    victim = _busiest_node(cluster)
+    victim.send("flag", "die-after-commit", "on")
+    assert victim.end()[0] == -signal.SIGKILL
+    return victim
+
+
+def drop_commit_answer(cluster: Cluster) -> None:
+    """Drop the store's answer to a commit that writes an account."""
+    node = _busiest_node(cluster)
+    proxy = cluster.store_proxies.get(node.client)
+    if proxy is None:
+        node.set_flag("drop-answer")
+        wait_until(lambda: "drop-answer" not in node.ask("report", "flags"), "an answer is dropped")
+    else:
+        # Only a commit that writes a state has the name of the state's type.
+        proxy.drop_answer(b"Main.Book")
+        wait_until(proxy.dropped_answer.is_set, "an answer is dropped")
+
+
+def upgrade(cluster: Cluster) -> None:
+    """Roll to a build with a new field, back, and forward again. The field's values must remain."""
+    _roll(cluster, "new")
+    text = f"label{time.monotonic_ns()}"
+    cluster.nodes[0].ask("set-labels", text)
+    _roll(cluster, "old")
+    _write_all(cluster.nodes)
+    _roll(cluster, "new")
+    assert cluster.nodes[0].ask("labels").split() == [f"{text}-{key}" for key in ACCOUNTS]
+
+
+def _roll(cluster: Cluster, build: str) -> None:
+    cluster.build = build
+    nodes = cluster.nodes
+    for node in nodes:
+        _drain(cluster, node)
+        (successor,) = cluster.grow(len(nodes))
+        cluster.start_load(successor)

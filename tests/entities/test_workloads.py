@@ -1,0 +1,78 @@
+"""Restarts, many keys, timers, overload and unreadable states, on a cluster of real nodes."""
+
+from __future__ import annotations
+
+import json
+import os
+
+from tests.entities import scenarios
+from tests.entities.cluster import Cluster, wait_until
+from tests.support import forking
+
+
+def test_answered_writes_and_request_ids_survive_the_loss_of_all_nodes(
+    shared_cluster: Cluster,
+) -> None:
+    shared_cluster.grow(3)
+    scenarios.restart_all(shared_cluster)
+
+
+def test_timers_that_fall_due_during_an_outage_fire_once(shared_cluster: Cluster) -> None:
+    shared_cluster.grow(3)
+    scenarios.many_timers(shared_cluster, 200, early=0.5, late=2)
+
+
+def test_cancelled_or_replaced_timer_has_no_effect(shared_cluster: Cluster) -> None:
+    shared_cluster.grow(3)
+    node = shared_cluster.nodes[0]
+    # A stall can let the first timer fire, so each call returns how many have fired before it.
+    node.ask("set", "cancelled", 200)
+    cancelled = int(node.ask("cancel", "cancelled", 600))
+    node.ask("set", "replaced", 200)
+    replaced = int(node.ask("set", "replaced", 400))
+    shared_cluster.wait_for_messages()
+    assert len(json.loads(node.ask("rings", "cancelled"))) == cancelled
+    assert len(json.loads(node.ask("rings", "replaced"))) == replaced + 1
+
+
+def test_message_that_panics_is_listed_and_blocks_nothing(shared_cluster: Cluster) -> None:
+    shared_cluster.grow(3)
+    node = shared_cluster.nodes[0]
+    node.ask("sabotage", "saboteur")
+    wait_until(lambda: node.ask("rings", "saboteur") != "[]", "the later message has run")
+    shared_cluster.wait_for_messages()
+    environment = os.environ | {"MESH_STORE": shared_cluster.url}
+    listed = forking.meshc(["entities", "failed"], shared_cluster.folder, environment)
+    assert "saboteur" in listed.stdout, listed.stderr
+    assert "this handler always panics" in listed.stdout
+
+
+def test_memory_stays_level_with_more_keys_than_the_limit(shared_cluster: Cluster) -> None:
+    shared_cluster.grow(3)
+    scenarios.many_keys(shared_cluster, 2000)
+
+
+def test_excess_calls_of_one_entity_are_rejected(shared_cluster: Cluster) -> None:
+    shared_cluster.grow(3)
+    scenarios.overload(shared_cluster, handler_ms=1, seconds=0)
+
+
+def test_unreadable_state_is_refused_and_left_unchanged(shared_cluster: Cluster) -> None:
+    cluster = shared_cluster
+    cluster.grow(1)
+    cluster.nodes[0].ask("write-all")
+    accounts = cluster.accounts()
+    cluster.kill_all()
+    query = "SELECT * FROM _mesh_store_states WHERE type = 'Main.Account' ORDER BY key"
+    rows = cluster.rows(query)
+    build, cluster.build = cluster.build, "incompatible"
+    try:
+        (node,) = cluster.grow(1)
+        for verb in ("read", "write"):
+            assert node.ask(verb, "k0").startswith("Refused ")
+    finally:
+        cluster.kill_all()
+        cluster.build = build
+    assert cluster.rows(query) == rows
+    cluster.grow(1)
+    assert cluster.accounts() == accounts
