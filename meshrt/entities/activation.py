@@ -12,6 +12,7 @@ from collections.abc import Container
 from hashlib import blake2b
 from typing import Any, Final
 
+from meshrt.entities.checksums import MISMATCH, is_intact, with_checksum
 from meshrt.entities.placement import shard_of
 from meshrt.entities.protocol import OK, REDIRECTED, REFUSED, Request
 from meshrt.entities.replies import Replies
@@ -41,13 +42,14 @@ class IdRecord:
 
     Attributes:
         is_loaded: Whether the store has been asked for it.
+        is_corrupt: Whether its stored row is damaged.
         outcome: The digest of the first request and its reply, or None if there was none.
     """
 
-    __slots__ = ("is_loaded", "outcome", "users")
+    __slots__ = ("is_corrupt", "is_loaded", "outcome", "users")
 
     def __init__(self) -> None:
-        self.is_loaded = False
+        self.is_loaded = self.is_corrupt = False
         self.outcome: tuple[bytes, bytes] | None = None
         self.users = 0
 
@@ -96,6 +98,8 @@ class Activation:
         if row is None:
             return
         try:
+            if not is_intact(row):
+                raise UnreadableState(MISMATCH)
             self.replies = Replies(row.replies)
             if row.state is None:
                 return
@@ -146,6 +150,9 @@ class Activation:
         reply = self.replies.find(request)
         if reply is None and request.id is not None:
             assert self.ids is not None
+            if self.ids[request.id].is_corrupt:
+                turn.fail(f"the stored reply for the id cannot be read: {MISMATCH}", REFUSED)
+                return True
             if (outcome := self.ids[request.id].outcome) is not None:
                 digest, reply = outcome
                 if digest != _digest(request):
@@ -160,6 +167,8 @@ class Activation:
         request, behaviour = turn.request, self.behaviour
         if request.handler == REWRITE and not request.signature:
             return _IDENTITY, ()
+        if turn.message is not None and not is_intact(turn.message):
+            raise UnreadableState(f"the stored cast cannot be read: {MISMATCH}")
         handler = behaviour.handlers.get(request.handler)
         if handler is None or handler.signature != request.signature:
             raise UnreadableState(
@@ -208,7 +217,8 @@ class Activation:
         self.size = len(data or b"")
         self.checks_each_state &= self.queue is not None
         replies = self.replies.encode(members)
-        return StateRow(*self.address, self.shard, self.behaviour.state_type, data, replies)
+        row = StateRow(*self.address, self.shard, self.behaviour.state_type, data, replies)
+        return with_checksum(row)
 
     def roll_back(self) -> list[Turn]:
         """Fail the first turn whose state cannot be stored. Remove and return the later turns."""
@@ -231,7 +241,8 @@ def request_row(turn: Turn, wall: int) -> RequestRow:
     request = turn.request
     assert request.id is not None and turn.status == OK
     expiry = wall + ID_LIFETIME
-    return RequestRow(request.type, request.key, request.id, _digest(request), turn.data, expiry)
+    row = RequestRow(request.type, request.key, request.id, _digest(request), turn.data, expiry)
+    return with_checksum(row)
 
 
 def _can_store(turn: Turn) -> bool:

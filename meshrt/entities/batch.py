@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from meshrt.entities.activation import Activation, request_row
+from meshrt.entities.checksums import with_checksum
 from meshrt.entities.protocol import OK
 from meshrt.entities.store.interface import (
     Address,
@@ -82,9 +83,10 @@ class Batch:
                 self.retries.append(self._retry(message, turn.data.decode()))
 
     def _scheduled(self, cast: Cast) -> Message:
+        message = with_checksum(cast.message)
         if cast.delay is None:
-            return cast.message
-        return cast.message._replace(due=min(max(self._wall + cast.delay, 1), _END_OF_TIME))
+            return message
+        return message._replace(due=min(max(self._wall + cast.delay, 1), _END_OF_TIME))
 
     def _retry(self, message: Message, error: str) -> Retry:
         attempts = min(max(message.attempts, 0), 2**31 - 2)

@@ -14,6 +14,7 @@ from typing import Final
 
 from meshrt.entities.activation import Activation, IdRecord
 from meshrt.entities.batch import Batch
+from meshrt.entities.checksums import is_intact
 from meshrt.entities.membership import Membership
 from meshrt.entities.placement import shard_of
 from meshrt.entities.protocol import OK, OVERLOADED, REDIRECTED
@@ -238,6 +239,7 @@ class Owner:
             elif record is not None and record.users:
                 row = by_id.get((*entity.address, id_))
                 record.is_loaded, record.outcome = True, row and (row.digest, row.reply)
+                record.is_corrupt = row is not None and not is_intact(row)
             else:
                 continue
             del self.loads[entity, id_]

@@ -15,6 +15,7 @@ from meshc.cli.node_client import failure, table, written
 from meshc.cli.term_text import term_text, value_text
 from meshrt.calendar.civil import from_microseconds
 from meshrt.calendar.iso8601 import format_instant
+from meshrt.entities.checksums import MISMATCH, is_intact
 from meshrt.entities.store import admin
 from meshrt.entities.store.interface import Key, StoreError, decode_key, encode_key
 from meshrt.entities.store.opening import STORE, existing_store
@@ -71,6 +72,8 @@ async def _list(store: SqlStore, options: argparse.Namespace) -> Report:
 async def _show(store: SqlStore, options: argparse.Namespace) -> Report:
     for key in _keys(options.key):
         rows, _ = await store.load([(options.type, key)], [])
+        if rows and not is_intact(rows[0]):
+            raise _Rejected(f"the stored state cannot be read: {MISMATCH}")
         row = rows[0] if rows and rows[0].state is not None else None
         pending = await admin.messages_for(store, (options.type, key), options.limit + 1)
         if row or pending:

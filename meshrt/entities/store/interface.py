@@ -95,6 +95,7 @@ class StateRow(NamedTuple):
         state: The result of `serialization.encode_state`, or None in a tombstone. A tombstone is
             the row of an entity that has no state but still has replies.
         replies: The replies that deduplicate retries.
+        checksum: See `meshrt.entities.checksums`. The store does not verify it.
     """
 
     type: str
@@ -103,6 +104,7 @@ class StateRow(NamedTuple):
     state_type: str
     state: bytes | None
     replies: bytes
+    checksum: int = 0
 
 
 class Message(NamedTuple):
@@ -116,6 +118,7 @@ class Message(NamedTuple):
         signature: The handler's parameter types, as the compiler prints them.
         arguments: The result of `serialization.encode_term` for the tuple of arguments.
         attempts: The number of failed deliveries.
+        checksum: As in `StateRow`.
         id: The store assigns it on insertion and never reuses it. It is greater than the ids of
             earlier messages in the same commit, and in commits that returned before.
     """
@@ -129,6 +132,7 @@ class Message(NamedTuple):
     signature: str
     arguments: bytes
     attempts: int = 0
+    checksum: int = 0
     id: int = 0
 
 
@@ -147,6 +151,7 @@ class RequestRow(NamedTuple):
     Attributes:
         digest: A hash of the handler and the arguments.
         expiry: The time after which the row may be deleted.
+        checksum: As in `StateRow`.
     """
 
     type: str
@@ -155,6 +160,7 @@ class RequestRow(NamedTuple):
     digest: bytes
     reply: bytes
     expiry: int
+    checksum: int = 0
 
 
 class Purge(NamedTuple):

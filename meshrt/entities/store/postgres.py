@@ -62,9 +62,9 @@ _PASSED: Final = "EXISTS (SELECT FROM fence)"
 # The types of the columns in arrays of rows.
 _ADDRESS: Final = (str, bytes)
 _NAMED: Final = (str, bytes, bytes)
-_STATE: Final = (str, bytes, str, str, bytes, bytes)
-_REQUEST: Final = (str, bytes, bytes, bytes, bytes, int)
-_MESSAGE: Final = (str, bytes, str, int, bytes, str, str, bytes, int)
+_STATE: Final = (str, bytes, str, str, bytes, bytes, int)
+_REQUEST: Final = (str, bytes, bytes, bytes, bytes, int, int)
+_MESSAGE: Final = (str, bytes, str, int, bytes, str, str, bytes, int, int)
 _RETRY: Final = (int, int, int, str)
 
 

@@ -46,18 +46,20 @@ CREATE TABLE _mesh_store_claims (
     epoch bigint NOT NULL, released bigint NOT NULL);
 CREATE TABLE _mesh_store_states (
     type text NOT NULL, key {bytes} NOT NULL, shard text NOT NULL, state_type text NOT NULL,
-    state {bytes}, replies {bytes} NOT NULL, writer bigint NOT NULL, seq bigint NOT NULL,
-    PRIMARY KEY (type, key));
+    state {bytes}, replies {bytes} NOT NULL, checksum bigint NOT NULL, writer bigint NOT NULL,
+    seq bigint NOT NULL, PRIMARY KEY (type, key));
 CREATE INDEX _mesh_store_tombstones ON _mesh_store_states (shard) WHERE state IS NULL;
 CREATE TABLE _mesh_store_messages (
     id {serial}, type text NOT NULL, key {bytes} NOT NULL, shard text NOT NULL,
     due bigint NOT NULL, timer {bytes}, handler text NOT NULL, signature text NOT NULL,
-    arguments {bytes} NOT NULL, attempts bigint NOT NULL, error text NOT NULL DEFAULT '');
+    arguments {bytes} NOT NULL, attempts bigint NOT NULL, checksum bigint NOT NULL,
+    error text NOT NULL DEFAULT '');
 CREATE INDEX _mesh_store_due ON _mesh_store_messages (due, id);
 CREATE INDEX _mesh_store_timers ON _mesh_store_messages (type, key, timer) WHERE timer IS NOT NULL;
 CREATE TABLE _mesh_store_requests (
     type text NOT NULL, key {bytes} NOT NULL, id {bytes} NOT NULL, digest {bytes} NOT NULL,
-    reply {bytes} NOT NULL, expiry bigint NOT NULL, PRIMARY KEY (type, key, id));
+    reply {bytes} NOT NULL, expiry bigint NOT NULL, checksum bigint NOT NULL,
+    PRIMARY KEY (type, key, id));
 CREATE INDEX _mesh_store_expiry ON _mesh_store_requests (expiry)"""
 
 PURGE_LIMIT: Final = 10_000
@@ -84,11 +86,13 @@ WRITE_STATES: Final = f"""
 INSERT INTO _mesh_store_states ({STATE_COLUMNS}, writer, seq) {{rows}}
 ON CONFLICT (type, key) DO UPDATE SET
     shard = excluded.shard, state_type = excluded.state_type, state = excluded.state,
-    replies = excluded.replies, writer = excluded.writer, seq = excluded.seq"""
+    replies = excluded.replies, checksum = excluded.checksum, writer = excluded.writer,
+    seq = excluded.seq"""
 WRITE_REQUESTS: Final = f"""
 INSERT INTO _mesh_store_requests ({REQUEST_COLUMNS}) {{rows}}
 ON CONFLICT (type, key, id) DO UPDATE SET
-    digest = excluded.digest, reply = excluded.reply, expiry = excluded.expiry"""
+    digest = excluded.digest, reply = excluded.reply, expiry = excluded.expiry,
+    checksum = excluded.checksum"""
 WRITE_MESSAGES: Final = f"INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS}) {{rows}}"
 CLAIM: Final = """
 INSERT INTO _mesh_store_claims AS claim {rows}

@@ -16,6 +16,7 @@ from meshrt.entities.turn import defer_effect
 from meshrt.process import Process, run, spawn
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.reason import KILLED
+from meshrt.std import entity
 from meshrt.values import entity_error
 
 Steps = Generator[Any, Any, Any]
@@ -133,3 +134,47 @@ def test_unreadable_reply_is_unknown(counter: EntityType, monkeypatch: pytest.Mo
     failure = result_of(body)
     assert failure.error is entity_error.Unknown
     assert failure.message.endswith("cannot read the reply: unknown type Main.New")
+
+
+def damage(me: Process, sql: str) -> Steps:
+    """Stop the runtime, so that it forgets its entities, and change the store."""
+    runtime.current_driver().stop()
+    yield from me.trio(runtime.sandbox().store.select, sql)
+
+
+@pytest.mark.parametrize(
+    ("change", "subject"),
+    [
+        ("states SET state = x'03'", "state"),
+        ("states SET state = NULL", "state"),
+        ("requests SET reply = x'03'", "reply for the id"),
+    ],
+)
+def test_changed_row_is_refused_for_its_key_only(
+    counter: EntityType, change: str, subject: str
+) -> None:
+    def body(me: Process) -> Steps:
+        yield from add(me, 1, id="x")
+        yield from damage(me, f"UPDATE _mesh_store_{change}")
+        id_ = "x" if change.startswith("requests") else None
+        return (yield from failure_of(add(me, 1, id=id_))).message, (yield from add(me, 2))
+
+    add = counter.call("add", increment)
+    message, other = result_of(body)
+    assert f"refused: the stored {subject} cannot be read: its checksum does not match" in message
+    assert other == 1
+
+
+def test_changed_timer_does_not_run_and_stays_in_the_store(counter: EntityType) -> None:
+    def body(me: Process) -> Steps:
+        yield from add(me, 1, 5, after=10)
+        yield from damage(me, "UPDATE _mesh_store_messages SET arguments = x'9107'")
+        yield from entity.advance(me, 10)
+        sql = "SELECT error FROM _mesh_store_messages"
+        return (yield from get(me, 1)), (yield from me.trio(runtime.sandbox().store.select, sql))
+
+    add = counter.cast("add", lambda _me, count, amount: count + amount)
+    get = counter.call("get", lambda _me, count: (count, count))
+    count, [(error,)] = result_of(body)
+    assert count == 0
+    assert error.startswith("the stored cast cannot be read: its checksum does not match")

@@ -144,7 +144,7 @@ def state(key: bytes, data: bytes | None = b"state", shard: str = SHARD) -> Stat
 def message(
     arguments: bytes, due: int = 0, timer: bytes | None = None, key: bytes = b"k"
 ) -> Message:
-    return Message("Cart", key, SHARD, due, timer, "add", "(Int)", arguments)
+    return Message("Cart", key, SHARD, due, timer, "add", "(Int)", arguments, checksum=7)
 
 
 def request(id: bytes, expiry: int = 100) -> RequestRow:
@@ -203,8 +203,8 @@ async def test_commit_stores_every_field(nodes: Nodes) -> None:
     assert await other.load([], wanted) == ([], [request(b"\0")])
     assert await other.load([], []) == ([], [])
     assert [each._replace(id=0) for each in await node.due()] == [sent]
-    replaced = StateRow("Cart", b"", "shard:Cart:2", "String", b"new", b"replies")
-    newer = RequestRow("Cart", b"k", b"\0", b"other", b"new", 200)
+    replaced = StateRow("Cart", b"", "shard:Cart:2", "String", b"new", b"replies", 2**32 - 1)
+    newer = RequestRow("Cart", b"k", b"\0", b"other", b"new", 200, 2**32 - 1)
     assert await node.commit(states=[replaced], requests=[newer])
     assert await other.load([("Cart", b"")], wanted) == ([replaced], [newer])
 

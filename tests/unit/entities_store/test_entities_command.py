@@ -14,6 +14,7 @@ import trio
 
 from meshc.cli import main
 from meshc.cli.term_text import term_text
+from meshrt.entities.checksums import with_checksum
 from meshrt.entities.serialization import encode_term
 from meshrt.entities.store.interface import (
     Commit,
@@ -38,7 +39,7 @@ Entities = Callable[..., tuple[int, str]]
 
 def row(type: str, key: Key, value: object, state_type: str = "Int") -> StateRow:
     state = None if value is None else encode_term(value)
-    return StateRow(type, encode_key(key), "s", state_type, state, b"")
+    return with_checksum(StateRow(type, encode_key(key), "s", state_type, state, b""))
 
 
 async def fill(store: SqlStore) -> None:
@@ -102,6 +103,12 @@ def test_actions_show_the_contents_of_the_store(store: SqlStore, entities: Entit
     status, text = entities("upgrade", "Main.Cart", "--timeout-ms", "1")
     assert status == 1 and "no program handled a request for Main.Cart" in text
     assert trio.run(store.select, "SELECT count(*) FROM _mesh_store_messages") == [(2,)]
+
+
+def test_show_rejects_a_state_with_a_wrong_checksum(store: SqlStore, entities: Entities) -> None:
+    trio.run(store.select, "UPDATE _mesh_store_states SET state = x'06' WHERE type = 'One'")
+    status, text = entities("show", "One")
+    assert status == 1 and "its checksum does not match" in text
 
 
 CONTENTS = r"""types:
