@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from meshrt.entities import owner, protocol
+from meshrt.entities.checksums import with_checksum
 from meshrt.entities.protocol import OK, OVERLOADED, PANICKED, REFUSED, UNAVAILABLE, UNKNOWN
 from meshrt.entities.serialization import encode_term
 from meshrt.entities.settings import Settings
@@ -215,7 +216,7 @@ def test_unreadable_row_is_refused_and_left_alone(
     ask(node, "add", 1)
     me = node.host.membership.me
     node.kill()
-    row = rows(cluster)[0]._replace(**change)
+    row = with_checksum(rows(cluster)[0]._replace(**change))
     complete(cluster.store.join(Member(1, "tool", ())))
     complete(cluster.store.commit(Commit(Member(1, "tool", (), seq=1), states=[row])))
     status, message = ask(cluster.start(me.node), "add", 2)
