@@ -65,4 +65,5 @@ async def _open(url: str, seconds: float) -> Variant:
 
 def _load() -> None:
     """Import psycopg. Also raises ImportError if libpq is missing."""
-    import psycopg.adapt  # noqa: F401
+    # Naming a submodule would lock it before the package, which breaks another thread's import.
+    import psycopg  # noqa: F401
