@@ -1,0 +1,31 @@
+"""Smoke tests for `./scripts/bench entities`."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from scripts.benchmarks.entities import __main__ as entities
+from scripts.benchmarks.entities.__main__ import TASKS, Result, Store
+from tests.support.tiers import slow
+
+_BY_MODE = {task.mode: task for task in TASKS}
+
+
+@pytest.mark.parametrize("mode", ["store", *slow("transaction", "local")])
+def test_rate_is_positive(tmp_path: Path, mode: str) -> None:
+    task = replace(_BY_MODE[mode], keys=4, callers=2)
+    assert entities.measure(task, Store(f"sqlite:{tmp_path}/store.db"), 0.01).rate > 0
+
+
+def test_table_shows_medians_beside_the_goals_of_the_store() -> None:
+    baseline, task = TASKS[3], TASKS[5]
+    rounds = [
+        {baseline: Result(10, 1), task: Result(30, 40)},
+        {baseline: Result(1000, 1), task: Result(2000, 60)},
+    ]
+    *_, row = entities.table("postgres", rounds)
+    assert row[:4] == ["1,000 entities", "1,015", "2.50", "3.5"]
+    assert row[5] == "45"
