@@ -161,9 +161,13 @@ class Driver:
         """Make a call, and suspend `me` until it has a status."""
         host = self.host
         turn = RUNNING.get(me)
-        if turn is not None and (entity := host.owner.running.get(turn)) is not None:
+        if turn is not None:
+            entity = host.owner.running.get(turn)
+
             # The callee must not act on a state that may never be committed.
             def is_committed() -> bool:
+                if entity is None or entity.running is not turn:
+                    return False
                 return entity.unanswered <= 1 + len(entity.queue or ())
 
             timeout = max(call.deadline - time.monotonic(), 0)

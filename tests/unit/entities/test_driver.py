@@ -6,6 +6,7 @@ from collections.abc import Callable, Generator
 from typing import Any
 
 import pytest
+import trio
 
 from meshrt.entities import definition, runtime
 from meshrt.entities.definition import EntityType
@@ -119,6 +120,43 @@ def test_handler_calls_out_only_after_its_earlier_turns_are_committed(counter: E
     call_out = counter.call("ask", ask, suspends=True)
     result_of(body)
     assert events == ["committed", "called"]
+
+
+def test_rolled_back_handler_calls_no_other_entity(counter: EntityType) -> None:
+    rolled_back, calling = trio.Event(), trio.Event()
+
+    def ask(me: Process, count: object) -> Steps:
+        if count is print:
+            yield from me.trio(rolled_back.wait)
+            calling.set()
+            yield from add(me, 2)
+        return count, None
+
+    def held(operation: Any) -> Any:
+        async def wait_for_handler(*arguments: Any) -> Any:
+            driver = runtime.current_driver()
+            if driver.host.owner.abandoned:
+                # Any other event kills the handler before it can call.
+                (handler,) = driver._processes.values()
+                handler.at_exit(lambda _handler: calling.set())
+                rolled_back.set()
+                await calling.wait()
+            return await operation(*arguments)
+
+        return wait_for_handler
+
+    def body(me: Process) -> Steps:
+        yield from add(me, 1)
+        store: Any = runtime.sandbox().store
+        store.commit, store.is_current = held(store.commit), held(store.is_current)
+        spawn(call_out, 1).at_exit(me.send)
+        yield from failure_of(spoil(me, 1))
+        yield from me.receive()
+        return (yield from add(me, 2))
+
+    spoil = counter.call("spoil", lambda _me, _count: (print, None), brief=True)
+    add, call_out = counter.call("add", increment), counter.call("ask", ask, suspends=True)
+    assert result_of(body) == 1
 
 
 def test_unreadable_reply_is_unknown(counter: EntityType, monkeypatch: pytest.MonkeyPatch) -> None:
