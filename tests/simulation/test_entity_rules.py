@@ -223,6 +223,37 @@ def test_unreadable_row_is_refused_and_left_alone(
     assert (status, text in message, rows(cluster)) == (REFUSED, True, [row])
 
 
+@pytest.mark.parametrize(
+    "change",
+    [
+        "states SET state = 'text'",
+        "states SET state_type = CAST(x'ff' AS text)",
+        "requests SET reply = 1",
+    ],
+)
+def test_value_of_the_wrong_type_affects_only_its_key(
+    cluster: Cluster, node: Node, change: str
+) -> None:
+    ask(node, "add", 1, id=b"x")
+    node.host.owner.passivate(cluster.now, 0)
+    complete(cluster.store.select(f"UPDATE _mesh_store_{change}"))
+    id_ = b"x" if change.startswith("requests") else None
+    calls = [node.call(target, "add", 1, id=id_) for target in (BOX, OTHER)]
+    status, text = cluster.outcome(calls[0])
+    assert (status, "checksum does not match" in text) == (REFUSED, True)
+    assert cluster.outcome(calls[1]) == (OK, 1)
+
+
+def test_message_with_a_value_of_the_wrong_type_blocks_nothing(
+    cluster: Cluster, node: Node
+) -> None:
+    ask(node, "schedule", 200, None, 1)
+    complete(cluster.store.select("UPDATE _mesh_store_messages SET arguments = 'text'"))
+    ask(node, "schedule", 200, None, 2)
+    cluster.until(lambda: cluster.stored(BOX))
+    assert cluster.stored(BOX) == (2,)
+
+
 def test_upgrade_applies_on_load_and_rewrite_stores_it(cluster: Cluster, node: Node) -> None:
     ask(node, "add", 1)
     node.kill()

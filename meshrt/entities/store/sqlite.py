@@ -11,6 +11,7 @@ import subprocess
 import sys
 from collections.abc import Sequence
 from contextlib import suppress
+from functools import cache
 from typing import TYPE_CHECKING, Any, Final
 
 import trio
@@ -179,15 +180,15 @@ class SqliteStore(SqlStore):
         match = "WHERE type = ? AND key = ?"
         found = await self._run(
             False,
-            (f"SELECT {tables.STATE_COLUMNS} FROM _mesh_store_states {match}", _plain(entities)),
+            (f"SELECT {_typed(StateRow)} FROM _mesh_store_states {match}", _plain(entities)),
             (
-                f"SELECT {tables.REQUEST_COLUMNS} FROM _mesh_store_requests {match} AND id = ?",
+                f"SELECT {_typed(RequestRow)} FROM _mesh_store_requests {match} AND id = ?",
                 _plain(requests),
             ),
         )
         return (
-            self.records(StateRow, found[0] if entities else ()),
-            self.records(RequestRow, found[-1] if requests else ()),
+            self.records(StateRow, _decoded(StateRow, found[0] if entities else ())),
+            self.records(RequestRow, _decoded(RequestRow, found[-1] if requests else ())),
         )
 
     async def due_messages(
@@ -195,8 +196,10 @@ class SqliteStore(SqlStore):
     ) -> Sequence[Message]:
         guard = "hex(key) || ':' || type NOT IN (SELECT value FROM json_each($4))"
         skipped = json.dumps([f"{key.hex().upper()}:{type}" for type, key in excluded])
-        sql = tables.DUE_MESSAGES.format(guard=guard)
-        return self._messages(await self.select(sql, member, now, limit, skipped))
+        sql = f"SELECT {_typed(Message)} FROM ({tables.DUE_MESSAGES.format(guard=guard)})"
+        return self._messages(
+            _decoded(Message, await self.select(sql, member, now, limit, skipped))
+        )
 
     async def aclose(self) -> None:
         self._verified = False
@@ -272,6 +275,27 @@ class SqliteProcessStore(SqliteStore):
         self._verified = False
         self._disconnect()
         await self._reap()
+
+
+@cache
+def _typed(kind: Any) -> str:
+    """Return the columns of a record with a checksum, each cast to an integer or to bytes.
+
+    SQLite accepts any value in any column. A wrong one must fail the checksum of its own row, not
+    a read that other entities wait for.
+    """
+    fields = zip(kind._fields, tables.field_types(kind), strict=True)
+    return ", ".join(f"CAST({name} AS {'integer' if t is int else 'blob'})" for name, t in fields)
+
+
+def _decoded(kind: type, rows: Sequence[Row]) -> list[Row]:
+    """Decode the texts in rows with the columns of `_typed`, even if they are not valid UTF-8."""
+    texts = [index for index, hint in enumerate(tables.field_types(kind)) if hint is str]
+    decoded = list(map(list, rows))
+    for row in decoded:
+        for index in texts:
+            row[index] = (row[index] or b"").decode(errors="replace")
+    return list(map(tuple, decoded))
 
 
 def _plain(rows: Sequence[Row]) -> list[Row]:

@@ -263,7 +263,7 @@ class SqlStore(Store, ABC):
 
     def records(self, kind: type[Record], rows: Sequence[Row]) -> list[Record]:
         """Convert rows to named tuples. Raises `StoreFailure` if a value has the wrong type."""
-        types = _field_types(kind)
+        types = field_types(kind)
         for row in rows:
             if len(row) != len(types) or not all(map(isinstance, row, types)):
                 raise self.corrupt("a column has a value of the wrong type")
@@ -292,7 +292,8 @@ def member_parameters(member: Member) -> Row:
 
 
 @cache
-def _field_types(kind: type) -> tuple[Any, ...]:
+def field_types(kind: type) -> tuple[Any, ...]:
+    """Return the types of a record's fields."""
     return tuple(get_type_hints(kind).values())
 
 

@@ -167,7 +167,6 @@ def test_corrupt_file_is_rejected_and_unchanged(stored: Path, kept: int) -> None
         "UPDATE _mesh_store_members SET types = '[1]'",
         "UPDATE _mesh_store_members SET life = 'x'",
         "UPDATE _mesh_store_members SET node = CAST(x'ff' AS text)",
-        "UPDATE _mesh_store_states SET state = 7",
     ],
 )
 def test_damaged_tables_are_reported(stored: Path, sql: str) -> None:
