@@ -139,6 +139,7 @@ class Writer:
         if not (membership.has_seen_life or membership.members.keys() <= {self._id}):
             return
         row = membership.me._replace(id=self._id)
+        began = self._clock.now()
         life = await self._store.join(row)
         now = self._clock.now()
         if life is None:
@@ -151,7 +152,7 @@ class Writer:
             return
         self.life, self._row, self._refused_since = life, row, inf
         membership.me = membership.me._replace(id=row.id)
-        self.confirmed_at, self._viewed_at = now, -inf
+        self.confirmed_at, self._viewed_at = began, -inf
         host.announce_claims()
 
     def _view_due(self) -> float:

@@ -365,6 +365,22 @@ def test_join_moves_only_the_shards_of_the_newcomer(
         assert node.host.owner.epochs == {s: e for s, e in epochs.items() if s not in moved}
 
 
+def test_membership_counts_from_the_start_of_a_slow_join(cluster: Cluster) -> None:
+    node, join = cluster.start("n1"), cluster.store.join
+    joined = []
+
+    def slow_join(member: Member) -> Any:
+        joined.append(cluster.now)
+        cluster.now += 3
+        return join(member)
+
+    cluster.store.join = slow_join
+    while not node.writer.life:
+        for _ in node.writer.step().__await__():
+            pass
+    assert node.writer.confirmed_at <= joined[0]
+
+
 def test_outage_and_partition_evict_no_member(cluster: Cluster, pair: tuple[Node, Node]) -> None:
     before = members(cluster)
     for node in pair:
