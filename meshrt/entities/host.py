@@ -201,6 +201,7 @@ class Host:
                 self.held_since[claim.name] = now
                 self.inbox.expect()
         self.rebalance(now)
+        owner.drop_expired(now)
         self.client.reroute(now)
         for listener in self.on_view:
             listener()

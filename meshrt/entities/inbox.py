@@ -20,6 +20,9 @@ from meshrt.entities.turn import Behaviour, Turn
 FETCH_LIMIT: Final = 256
 """The number of casts, and of timers, that one fetch returns at most."""
 
+# The bytes of casts, and of timers, after which the rest of a fetch stays in the store.
+_FETCH_BYTES: Final = 1 << 20
+
 # The number of entities with unfinished messages at which fetching pauses.
 _MAX_BUSY: Final = 2000
 
@@ -30,12 +33,14 @@ class Inbox:
     Attributes:
         fetch_at: The monotonic time of the next fetch.
         busy: The number of such messages for each entity.
+        limit: The limit of the next fetch. It shrinks while the messages are large.
     """
 
     def __init__(self, owner: Owner, types: Mapping[str, Behaviour]) -> None:
         self._owner = owner
         self._types = types
         self.fetch_at = 0.0
+        self.limit = FETCH_LIMIT
         self.busy: dict[Address, int] = {}
         self._casts = 0
         # The entities for which the store may have casts. None represents any entity.
@@ -43,8 +48,11 @@ class Inbox:
 
     @property
     def has_room(self) -> bool:
-        """Whether more messages may be fetched. Half of the owner's memory is left for calls."""
-        return len(self.busy) < _MAX_BUSY and self._owner.uncommitted < MAX_UNCOMMITTED // 2
+        """Whether more messages may be fetched.
+
+        One entity's queue cannot take all of this room, and a further fetch leaves room for calls.
+        """
+        return len(self.busy) < _MAX_BUSY and self._owner.uncommitted < MAX_UNCOMMITTED * 5 // 8
 
     @property
     def has_casts(self) -> bool:
@@ -59,11 +67,17 @@ class Inbox:
     def deliver(self, messages: Sequence[Message], excluded: Sequence[Address], now: float) -> None:
         """Queue the result of a fetch that left out the entities `excluded`."""
         owner = self._owner
-        casts = [message for message in messages if not message.due]
-        timers = [message for message in messages if message.due]
-        if len(casts) < FETCH_LIMIT:
-            self._expected = {address: None for address in excluded if address in self._expected}
+        casts, more_casts = self._first([message for message in messages if not message.due])
+        timers, more_timers = self._first([message for message in messages if message.due])
+        has_more = more_casts or more_timers
+        self.limit = min(2 * len(casts + timers), FETCH_LIMIT) if has_more else FETCH_LIMIT
+        if not more_casts:
+            expected = self._expected
+            self._expected = {
+                each: None for each in excluded if each in expected or None in expected
+            }
         else:
+            self._expected = {None: None}
             # A timer must not overtake the older casts that are still in the store.
             timers = [timer for timer in timers if timer.id < casts[-1].id]
         for message in casts + timers:
@@ -78,8 +92,17 @@ class Inbox:
             self._casts += not message.due
             request = Request(*address, message.handler, message.signature, message.arguments)
             owner.enqueue(Turn(behaviour, request, inf, message=message), now)
-            if len(messages) >= FETCH_LIMIT:
+            if has_more:
                 self.fetch_at = 0.0
+
+    def _first(self, fetched: list[Message]) -> tuple[list[Message], bool]:
+        """Return the messages of one kind that fit, and whether the store may have more."""
+        size = 0
+        for count, message in enumerate(fetched):
+            if size >= _FETCH_BYTES:
+                return fetched[:count], True
+            size += len(message.arguments)
+        return fetched, len(fetched) >= self.limit
 
     def done(self, message: Message) -> None:
         """Record that a message has been consumed, postponed or dropped."""

@@ -26,12 +26,16 @@ MAX_QUEUE: Final = 1000
 """The number of waiting requests at which an entity is overloaded."""
 
 MAX_UNCOMMITTED: Final = 16 << 20
-"""The bytes of uncommitted data at which a member is overloaded."""
+"""The bytes of uncommitted data at which a member is overloaded.
+
+One entity's waiting requests may take half of them, so that it cannot overload the other entities.
+"""
 
 HANDOVER_TIMEOUT: Final = 5.0
 """The seconds after which a running turn in a closed shard is abandoned."""
 
 _IDLE_TIME: Final = 120.0
+_EXPIRY_INTERVAL: Final = 0.25
 _LOADS: Final = 512
 
 Load = tuple[Activation, bytes | None]
@@ -65,6 +69,7 @@ class Owner:
         self.uncommitted = 0
         self.loads: dict[Load, None] = {}
         self.changed: dict[Activation, None] = {}
+        self._expire_at = 0.0
 
     # Requests.
 
@@ -79,6 +84,8 @@ class Owner:
             turn.fail(f"its node has {MAX_UNCOMMITTED >> 20} MiB of uncommitted data", OVERLOADED)
         elif entity is not None and entity.queue and len(entity.queue) >= MAX_QUEUE:
             turn.fail(f"{MAX_QUEUE} requests are waiting for the entity", OVERLOADED)
+        elif self.uncommitted >= (half := MAX_UNCOMMITTED // 2) and _queued_bytes(entity) >= half:
+            turn.fail(f"{half >> 20} MiB of requests are waiting for the entity", OVERLOADED)
         else:
             self.enqueue(turn, now)
             return
@@ -127,6 +134,9 @@ class Owner:
                 request.id is not None and entity.ids and not entity.ids[request.id].is_loaded
             ):
                 break
+            elif entity.finished and self.uncommitted >= 2 * MAX_UNCOMMITTED:
+                # Small requests can produce large replies and casts. `committed` continues.
+                break
             elif entity.prepare(queue.popleft()):
                 entity.running = turn
                 self.running[turn] = entity
@@ -145,20 +155,19 @@ class Owner:
         if turn.status == OK:
             entity.apply(turn)
         size = len(turn.data) + (entity.size if turn.changes_row and not entity.finished else 0)
-        for cast in turn.casts:
-            size += len(cast.message.arguments)
+        size += turn.cast_bytes
         turn.size += size
         self.uncommitted += size
         is_interrupted = turn.status == REDIRECTED
         if entity.queue and (turn.timers or turn.deletes or is_interrupted):
-            queued, entity.queue = entity.queue, deque()
-            for later in queued:
-                # No stored message may overtake one that must run again.
-                message = later.message
-                if message is not None and (is_interrupted or turn.cancels(message.timer)):
-                    self._redirect(entity, later)
-                else:
-                    entity.queue.append(later)
+            # No stored message may overtake one that must run again.
+            self._drop(
+                entity,
+                lambda later: (
+                    later.message is not None
+                    and (is_interrupted or turn.cancels(later.message.timer))
+                ),
+            )
         if is_interrupted:
             self._redirect(entity, turn)
         else:
@@ -186,6 +195,22 @@ class Owner:
         """Drop a turn that has had no effect. A stored message stays in the store."""
         turn.fail("", REDIRECTED)
         self.reply(entity, turn)
+
+    def _drop(self, entity: Activation, condition: Callable[[Turn], bool]) -> None:
+        """Redirect the entity's queued turns that meet `condition`."""
+        queued, entity.queue = entity.queue, deque()
+        for turn in queued or ():
+            if condition(turn):
+                self._redirect(entity, turn)
+            else:
+                entity.queue.append(turn)
+
+    def drop_expired(self, now: float) -> None:
+        """If room is short, drop the expired requests behind running turns, which may never end."""
+        if self.uncommitted >= MAX_UNCOMMITTED // 2 and now >= self._expire_at:
+            self._expire_at = now + _EXPIRY_INTERVAL
+            for entity in self.running.values():
+                self._drop(entity, lambda turn: now >= turn.deadline)
 
     def _forget(self, entity: Activation, turn: Turn) -> None:
         entity.unanswered -= 1
@@ -242,7 +267,7 @@ class Owner:
                 record.is_corrupt = row is not None and not is_intact(row)
             else:
                 continue
-            del self.loads[entity, id_]
+            self.loads.pop((entity, id_), None)
         for (entity, _), _ in loads:
             self._advance(entity, now)
 
@@ -266,9 +291,11 @@ class Owner:
                 row = entity.row(members)
                 entity.checks_each_state = True
                 self._requeue(entity, later, now)
+            is_full = self.uncommitted >= MAX_UNCOMMITTED
+            turns = sum(turn.size for turn in entity.finished) if is_full else 0
+            size += max(turns, 0 if row is None else entity.size)
             batch.add(entity, row)
             del self.changed[entity]
-            size += 0 if row is None else entity.size
         batch.release += self.releasable()
         return batch
 
@@ -277,6 +304,9 @@ class Owner:
         for entity, turns in batch.turns:
             for turn in turns:
                 self.reply(entity, turn)
+        for entity, _ in batch.turns:
+            if entity.queue:
+                self._advance(entity, now)
         released = {shard for shard in batch.release if self.closing.pop(shard, None) is not None}
         if released:
             for entity in [each for each in self.entities.values() if each.shard in released]:
@@ -313,3 +343,7 @@ class Owner:
             return []
         busy = {entity.shard for entity in (*self.running.values(), *self.changed)}
         return [shard for shard in self.closing if shard not in busy]
+
+
+def _queued_bytes(entity: Activation | None) -> int:
+    return 0 if entity is None else sum(turn.size for turn in entity.queue or ())

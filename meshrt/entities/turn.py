@@ -22,6 +22,9 @@ _MAX_TEXT: Final = 4096
 # The memory that a request is assumed to take besides its arguments, in bytes.
 _OVERHEAD: Final = 64
 
+# A turn is committed in one statement, and one that the database rejects would block the member.
+_MAX_CAST_BYTES: Final = 64 << 20
+
 
 class Handler(NamedTuple):
     """A call or cast handler. `signature` identifies its types across builds."""
@@ -114,6 +117,7 @@ class Turn:
         status, data: The outcome, as in a `Reply`.
         value: The reply as a value, if `has_value` is set.
         casts: The messages to store, except for named timers.
+        cast_bytes: The size of the casts and timers.
         timers: The named timers to set, or to cancel if the value is None.
         effects: The functions to call after the commit.
         changes_row: Whether the entity's row must be written.
@@ -123,7 +127,7 @@ class Turn:
     __slots__ = (
         *("after", "arguments", "before", "behaviour", "casts", "changes_row", "data", "deadline"),
         *("deletes", "effects", "handler", "has_value", "keeps_reply", "message", "origin"),
-        *("request", "size", "status", "timers", "value"),
+        *("cast_bytes", "request", "size", "status", "timers", "value"),
     )
 
     handler: Handler
@@ -145,7 +149,7 @@ class Turn:
         self.message = message
         self.size = len(request.data) + _OVERHEAD
         self.before = self.after = ABSENT
-        self.status = OK
+        self.status, self.cast_bytes = OK, 0
         self.data = b""
         self.value: Any = None
         self.casts: tuple[Cast, ...] | list[Cast] = ()
@@ -206,7 +210,7 @@ class Turn:
         """Discard the turn's effects, and make its outcome a failure."""
         if len(text) > _MAX_TEXT:
             text = text[: _MAX_TEXT - 1] + "…"
-        self.status, self.data = status, text.encode(errors="replace")
+        self.status, self.data, self.cast_bytes = status, text.encode(errors="replace"), 0
         self.after, self.casts, self.timers, self.effects = self.before, (), None, None
         self.has_value = self.deletes = self.changes_row = self.keeps_reply = False
 
@@ -230,7 +234,13 @@ class Turn:
         self._set_timer(encode_name(timer, "timer name"), None)
 
     def cast(self, message: Message, delay: int | None) -> None:
-        """Store `message` with the turn. Panics if it is a named timer of another entity."""
+        """Store `message` with the turn.
+
+        Panics if it is a named timer of another entity, or if the turn has cast too much.
+        """
+        self.cast_bytes += len(message.key) + len(message.arguments) + _OVERHEAD
+        if self.cast_bytes > _MAX_CAST_BYTES:
+            raise Panic(f"the casts and timers of one turn exceed {_MAX_CAST_BYTES >> 20} MiB")
         if message.timer is None:
             if not isinstance(self.casts, list):
                 self.casts = []

@@ -17,9 +17,9 @@ from typing import Final, Protocol
 from meshrt.entities.batch import Batch
 from meshrt.entities.client import RETRY_WINDOW
 from meshrt.entities.host import Host
-from meshrt.entities.inbox import FETCH_LIMIT
 from meshrt.entities.protocol import REFUSED
 from meshrt.entities.store.interface import Commit, Purge, Store, StoreError, StoreFailure
+from meshrt.entities.store.tables import PURGE_LIMIT
 
 # The shortest interval between two views, in seconds.
 _VIEW_INTERVAL: Final = 0.02
@@ -72,6 +72,8 @@ class Writer:
         self._failing_since = self._refused_since = inf
         # The times and commit numbers of the purges that are too recent to cover tombstones.
         self._purges: deque[tuple[float, int]] = deque()
+        # The number of requests and tombstones that were written since the last purge.
+        self._unpurged = 0
         self._operations = deque[tuple[Callable[[], float], Callable[[], Awaitable[None]]]](
             [
                 (self._view_due, self._view),
@@ -193,6 +195,7 @@ class Writer:
         if self._pending is None:
             now, wall, me = clock.now(), clock.wall(), membership.me
             batch = host.collect(now, wall)
+            self._unpurged += len(batch.requests) + sum(row.state is None for row in batch.states)
             batch.purge = self._purge(now, wall)
             commit = batch.commit(me._replace(seq=me.seq + 1))
             is_renewal_due = now >= self.confirmed_at + host.settings.heartbeat
@@ -223,8 +226,10 @@ class Writer:
 
     def _purge(self, now: float, wall: int) -> Purge | None:
         purges = self._purges
-        if purges and now - purges[-1][0] < _PURGE_INTERVAL:
+        # A purge deletes a limited number of rows, so a busy member must purge more often.
+        if purges and now - purges[-1][0] < _PURGE_INTERVAL and self._unpurged < PURGE_LIMIT // 2:
             return None
+        self._unpurged = 0
         purges.append((now, self._row.seq))
         cutoff, seq = -inf, 0
         while now - purges[0][0] >= _TOMBSTONE_LIFETIME:
@@ -252,7 +257,7 @@ class Writer:
         inbox, clock = self._host.inbox, self._clock
         inbox.fetch_at = clock.now() + self._host.settings.heartbeat
         excluded, wall = list(inbox.busy), clock.wall()
-        messages = await self._store.due_messages(self._row.id, wall, FETCH_LIMIT, excluded)
+        messages = await self._store.due_messages(self._row.id, wall, inbox.limit, excluded)
         inbox.deliver(messages, excluded, clock.now())
         self.idle_fetches += not (messages or excluded)
 

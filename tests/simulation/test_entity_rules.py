@@ -7,20 +7,24 @@ from typing import Any
 
 import pytest
 
-from meshrt.entities import owner, protocol
+from meshrt.entities import owner, protocol, writer
 from meshrt.entities.checksums import with_checksum
+from meshrt.entities.inbox import FETCH_LIMIT
 from meshrt.entities.protocol import OK, OVERLOADED, PANICKED, REFUSED, UNAVAILABLE, UNKNOWN
 from meshrt.entities.serialization import encode_term
 from meshrt.entities.settings import Settings
+from meshrt.entities.store import sqlite
 from meshrt.entities.store.interface import (
     REWRITE,
     Commit,
     Member,
+    Message,
     StoreFailure,
     StoreUnavailable,
     encode_key,
 )
 from meshrt.entities.store.opening import memory_store
+from meshrt.entities.store.tables import PURGE_LIMIT
 from meshrt.entities.turn import Turn
 from meshrt.values.panic import Panic
 from tests.simulation.entity_cluster import Cluster, Node, behaviour, cast, complete
@@ -28,6 +32,8 @@ from tests.simulation.entity_cluster import Cluster, Node, behaviour, cast, comp
 pytestmark = pytest.mark.usefixtures("few_shards")
 
 BOX = ("Box", "a")
+OTHER = ("Box", "b")
+LARGE = bytes(1 << 19)
 
 
 def schedule(turn: Turn, state: Any, after: int, name: bytes | None, item: Any) -> Any:
@@ -37,6 +43,12 @@ def schedule(turn: Turn, state: Any, after: int, name: bytes | None, item: Any) 
 
 def send(turn: Turn, state: Any, handler: str, arguments: tuple[Any, ...]) -> Any:
     cast(turn, BOX, handler, *arguments)
+    return state, None
+
+
+def post(turn: Turn, state: Any, key: str, count: int, padding: bytes) -> Any:
+    for number in range(count):
+        cast(turn, ("Box", key), "note", number, padding)
     return state, None
 
 
@@ -53,6 +65,9 @@ HANDLERS: dict[str, Any] = {
     "cancel": lambda turn, state, name: (state, turn.cancel(name)),
     "schedule": schedule,
     "send": send,
+    "post": post,
+    "note": lambda _turn, state, number, _padding: ((*state, number), None),
+    "drop": lambda _turn, state, _item: (state, None),
     "crash": crash,
 }
 
@@ -154,6 +169,80 @@ def test_large_states_are_spread_over_several_commits(
     node.host.rebalance(cluster.now)
     assert [cluster.outcome(call) for call in calls] == [(OK, 1)] * 5
     assert [size for size in sizes if size] == [2, 2, 1]
+
+
+def test_large_requests_for_one_entity_leave_room_for_others(cluster: Cluster, node: Node) -> None:
+    node.holds = lambda turn: turn.key == "a"
+    calls = [node.call(BOX, "drop", LARGE) for _ in range(40)]
+    assert calls[-1].status == OVERLOADED
+    assert cluster.outcome(node.call(OTHER, "post", "b", 1, b"")) == (OK, None)
+    cluster.until(lambda: cluster.stored(OTHER))
+
+
+def test_expired_requests_behind_stuck_turns_free_their_room(cluster: Cluster, node: Node) -> None:
+    node.holds = lambda turn: turn.key != "a"
+    for key in "bcd" * 12:
+        node.call(("Box", key), "drop", LARGE, timeout=0.2)
+    assert ask(node, "get")[0] == OVERLOADED
+    cluster.run(0.6)
+    assert ask(node, "get") == (OK, ())
+
+
+def test_large_casts_for_one_entity_leave_room_for_others(cluster: Cluster, node: Node) -> None:
+    node.holds = lambda turn: turn.key == "b"
+    ask(node, "post", "b", 40, LARGE)
+    cluster.until(lambda: node.host.inbox.busy)
+    assert ask(node, "post", "a", 1, b"") == (OK, None)
+    cluster.until(lambda: cluster.stored(BOX))
+    node.holds = lambda _turn: False
+    cluster.until(lambda: not node.host.inbox.has_casts)
+    assert cluster.stored(OTHER) == tuple(range(40))
+
+
+@pytest.mark.parametrize("keys", ["a" * 8, "abcdefgh"])
+def test_large_casts_are_spread_over_several_commits(
+    cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch, keys: str
+) -> None:
+    node.holds = lambda _turn: True
+    calls = [node.call(("Box", key), "post", "z", 10, bytes(100)) for key in keys]
+    cluster.until(lambda: len(node.host.owner.running) == len(set(keys)))
+    monkeypatch.setattr(owner, "MAX_UNCOMMITTED", 2000)
+    sizes, commit = [], cluster.store.commit
+    monkeypatch.setattr(
+        cluster.store, "commit", lambda c: sizes.append(len(c.messages)) or commit(c)
+    )
+    node.holds = lambda _turn: False
+    assert [cluster.outcome(call) for call in calls] == [(OK, None)] * 8
+    assert max(sizes) <= 30
+
+
+def test_turn_that_casts_too_much_panics(cluster: Cluster, node: Node) -> None:
+    status, text = ask(node, "post", "b", 129, LARGE)
+    assert (status, text) == (PANICKED, "the casts and timers of one turn exceed 64 MiB")
+    assert not node.host.inbox.has_casts
+
+
+def test_steady_stream_of_casts_leaves_no_record_of_its_receivers(node: Node) -> None:
+    inbox = node.host.inbox
+    message = Message("Other", b"", "", 0, None, "", "", b"")
+    for number in range(10):
+        inbox.expect(("Box", encode_key(str(number))))
+        inbox.deliver([message] * FETCH_LIMIT, [], 0.0)
+    assert inbox.has_casts and len(inbox._expected) == 1
+
+
+@pytest.mark.parametrize("table", ["requests", "states"])
+def test_purges_keep_up_with_the_new_rows(
+    cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch, table: str
+) -> None:
+    monkeypatch.setattr(sqlite, "_PURGE", sqlite._PURGE.replace(str(PURGE_LIMIT), "8"))
+    monkeypatch.setattr(writer, "PURGE_LIMIT", 8)
+    monkeypatch.setattr(writer, "_TOMBSTONE_LIFETIME", 0.01)
+    for number in range(30):
+        node.skew += 25 * 3600 * 1000
+        id_ = b"x" if table == "requests" else None
+        cluster.outcome(node.call(("Box", str(number)), "delete", id=id_))
+    assert len(complete(cluster.store.select(f"SELECT 1 FROM _mesh_store_{table}"))) <= 12
 
 
 def test_request_whose_time_has_passed_does_not_run(cluster: Cluster, node: Node) -> None:
