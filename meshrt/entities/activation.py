@@ -9,13 +9,13 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Container
-from hashlib import blake2b
 from typing import Any, Final
 
 from meshrt.entities.checksums import MISMATCH, is_intact, with_checksum
 from meshrt.entities.placement import shard_of
-from meshrt.entities.protocol import OK, REDIRECTED, REFUSED, Request
+from meshrt.entities.protocol import REDIRECTED, REFUSED
 from meshrt.entities.replies import Replies
+from meshrt.entities.request_digest import is_same_request, request_digest
 from meshrt.entities.serialization import UnreadableState, decode_state, decode_term
 from meshrt.entities.store.interface import (
     REWRITE,
@@ -155,7 +155,7 @@ class Activation:
                 return True
             if (outcome := self.ids[request.id].outcome) is not None:
                 digest, reply = outcome
-                if digest != _digest(request):
+                if not is_same_request(digest, request_digest(request)):
                     turn.fail("the id was used with another handler or other arguments", REFUSED)
                     return True
         if reply is not None:
@@ -201,7 +201,7 @@ class Activation:
             return
         if request.id is not None:
             assert self.ids is not None
-            self.ids[request.id].outcome = (_digest(request), turn.data)
+            self.ids[request.id].outcome = (request_digest(request), turn.data)
             turn.keeps_reply = True
         elif is_remote_write:
             self.replies.add(request, turn.data)
@@ -235,14 +235,12 @@ class Activation:
         self.finished = turns[: first + 1]
         return turns[first + 1 :]
 
-
-def request_row(turn: Turn, wall: int) -> RequestRow:
-    """Return the row for a turn with an `id:`, at the wall-clock time `wall`."""
-    request = turn.request
-    assert request.id is not None and turn.status == OK
-    expiry = wall + ID_LIFETIME
-    row = RequestRow(request.type, request.key, request.id, _digest(request), turn.data, expiry)
-    return with_checksum(row)
+    def request_row(self, id_: bytes, wall: int) -> RequestRow:
+        """Return the row for the `id:` of a finished turn, at the wall-clock time `wall`."""
+        assert self.ids is not None
+        outcome = self.ids[id_].outcome
+        assert outcome is not None
+        return with_checksum(RequestRow(*self.address, id_, *outcome, wall + ID_LIFETIME))
 
 
 def _can_store(turn: Turn) -> bool:
@@ -253,11 +251,6 @@ def _can_store(turn: Turn) -> bool:
         turn.fail(failure.message)
         return False
     return True
-
-
-def _digest(request: Request) -> bytes:
-    head = f"{request.handler}\0{request.delay}\0".encode()
-    return blake2b(head + request.data, digest_size=16).digest()
 
 
 def _is_key(key: bytes, key_type: str | None) -> bool:

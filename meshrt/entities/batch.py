@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from meshrt.entities.activation import Activation, request_row
+from meshrt.entities.activation import Activation
 from meshrt.entities.checksums import with_checksum
 from meshrt.entities.protocol import OK
 from meshrt.entities.store.interface import (
@@ -66,7 +66,7 @@ class Batch:
             elif turn.timers:
                 timers.update(turn.timers)
             if turn.keeps_reply and turn.request.id is not None:
-                self.requests.append(request_row(turn, self._wall))
+                self.requests.append(entity.request_row(turn.request.id, self._wall))
             if turn.message is not None:
                 if turn.status == OK:
                     self.consumed.append(turn.message.id)

@@ -102,3 +102,16 @@ def test_program_loads_entities_that_main_never_uses(tmp_path: Path) -> None:
     loaded = "__import__('sys').modules['mesh.seats'].Seat.name"
     main = f'@python("{loaded}") fn name() -> String\nfn main() = println(name())'
     assert run(tmp_path, "run", {"main.mpl": main, "seats.mpl": SEATS}) == "Seats.Seat\n"
+
+
+@pytest.mark.slow
+def test_id_is_recognized_after_a_field_was_added_to_an_argument(tmp_path: Path) -> None:
+    def build(field: str) -> dict[str, str]:
+        return {
+            "main.mpl": f"struct Item do\ncount :: Int\n{field}\nend\n@entity service A do\n"
+            "fn init() = 0\ncall Add(item :: Item) :: Int do |n| (n + item.count, n) end\nend\n"
+            'fn main() = println("${A.add(Item { count: 1 }, id: "order")}")'
+        }
+
+    assert run(tmp_path, "run", build("")) == "0\n"
+    assert run(tmp_path, "run", build('note :: String = ""')) == "0\n"
