@@ -97,9 +97,10 @@ class Activation:
             self.problem = "the key does not have the type that the owner's build expects"
         if row is None:
             return
+        if not is_intact(row):
+            self.problem = f"the stored state cannot be read: {MISMATCH}"
+            return
         try:
-            if not is_intact(row):
-                raise UnreadableState(MISMATCH)
             self.replies = Replies(row.replies)
             if row.state is None:
                 return

@@ -9,6 +9,7 @@ import pytest
 import trio
 
 from meshrt.entities import definition, runtime
+from meshrt.entities.checksums import MISMATCH
 from meshrt.entities.definition import EntityType
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.serialization import UnreadableState
@@ -199,7 +200,7 @@ def test_changed_row_is_refused_for_its_key_only(
 
     add = counter.call("add", increment)
     message, other = result_of(body)
-    assert f"refused: the stored {subject} cannot be read: its checksum does not match" in message
+    assert message.endswith(f"refused: the stored {subject} cannot be read: {MISMATCH}")
     assert other == 1
 
 
