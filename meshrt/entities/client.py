@@ -66,6 +66,8 @@ class Client:
         calls: The open calls by number.
         done: The calls that have an outcome, which the driver must deliver.
         is_waiting: Whether a call has no route, so that the claims should be read again soon.
+        is_paused: Whether new calls wait for `reroute`, because the store is unusable. If it stays
+            so, they fail without any doubt about their effect.
     """
 
     def __init__(
@@ -77,14 +79,14 @@ class Client:
         self._by_address: dict[Address, dict[int, None]] = {}
         self.calls: dict[int, Call] = {}
         self.done: list[Call] = []
-        self.is_waiting = False
+        self.is_waiting = self.is_paused = False
 
     def start(self, call: Call, now: float) -> None:
         """Open a call, and send it if its owner is known and connected."""
         call.number = self._count = self._count + 1
         self.calls[call.number] = call
         self._by_address.setdefault(call.address, {})[call.number] = None
-        self._attempt(call, self._route(call), now)
+        self._attempt(call, None if self.is_paused else self._route(call), now)
 
     def _route(self, call: Call) -> Route | None:
         membership = self._membership

@@ -116,6 +116,7 @@ class Writer:
             self._failed(error)
         else:
             self.error, self._failing_since = "", inf
+            host.client.is_paused = False
 
     def _failed(self, error: StoreError) -> None:
         host, now = self._host, self._clock.now()
@@ -124,6 +125,7 @@ class Writer:
         self._retry_at = now + min(now - self._failing_since + 0.01, host.settings.heartbeat)
         host.membership.restart_timeouts()
         if isinstance(error, StoreFailure):
+            host.client.is_paused = True
             host.log(self.error)
             host.fail_calls(REFUSED, self.error)
         elif now - self._failing_since >= host.settings.disconnected_lease:

@@ -558,6 +558,7 @@ def test_full_disk_fails_calls_and_loses_nothing(cluster: Cluster, node: Node) -
     ask(node, "add", 1)
     node.store.error = StoreFailure("the disk is full")
     assert ask(node, "add", 2, id=b"x") == (UNKNOWN, "the disk is full")
+    assert ask(node, "add", 3) == (REFUSED, "the disk is full")
     node.store.error = None
     assert ask(node, "add", 2, id=b"x") == (OK, 2)
     assert cluster.stored(BOX) == (1, 2)
