@@ -40,6 +40,7 @@ WHERE pg_backend_pid() = $1"""
 # libpq reports no SQLSTATE for a failed connection.
 _MISCONFIGURED: Final = re.compile(
     r"authentication|password|does not exist|invalid |pg_hba|permission denied|certificate|^URL "
+    r"|does not support SSL|unsupported startup parameter"
 )
 
 # The SQLSTATE classes for connection errors, rollbacks, unavailable locks and operator actions.

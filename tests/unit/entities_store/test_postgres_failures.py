@@ -154,6 +154,23 @@ def test_store_reconnects_and_checks_its_identity(admin: Any, connect: Any) -> N
             trio.run(store.commit, COMMIT)
 
 
+@pytest.mark.parametrize(
+    "reason",
+    ["server does not support SSL, but SSL was required", "unsupported startup parameter: options"],
+)
+def test_unsupported_option_is_a_configuration_error(
+    reason: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    from meshrt.entities.store import postgres_connection
+
+    async def reject(*_arguments: object) -> None:
+        raise postgres_connection.ConnectionFailed(reason)
+
+    monkeypatch.setattr(postgres_connection, "connect", reject)
+    with pytest.raises(StoreFailure, match=f"{reason}. Check MESH_STORE"):
+        trio.run(PostgresStore("postgres://db/shop").open)
+
+
 def test_connection_errors_hide_the_password(connect: Any, postgres: str) -> None:
     (port,) = free_ports(1)
     server = postgres.partition("@")[2]
