@@ -70,10 +70,13 @@ class _Comparison:
         self._found.append(Difference(place, severity, text))
 
     def _changed(self, what: str, old: Endpoint, new: Endpoint) -> bool:
-        """Report a change of the signature, and return whether there is one."""
+        """Report a changed signature or order of names. Return whether the signature changed."""
         if old.signature != new.signature:
             text = f"{what} changed from {old.signature} to {new.signature}"
             self._report(new.place, "breaking", text)
+        elif moved := _moved_names(old, new):
+            # The values are sent by position, so they would be exchanged without any error.
+            self._report(new.place, "breaking", f"{what} changed the position of {moved}")
         return old.signature != new.signature
 
     def _endpoints(
@@ -231,6 +234,15 @@ class _Comparison:
         )
 
 
+def _moved_names(old: Endpoint, new: Endpoint) -> str:
+    """Return the names that both endpoints have at different positions, separated by commas."""
+    return ", ".join(
+        before
+        for before, after in zip(old.names, new.names, strict=True)
+        if before is not None and before != after and before in new.names
+    )
+
+
 def _members(info: StructInfo | SumInfo) -> dict[str, Endpoint]:
     """Return the fields of a struct or the variants of a sum type, by name."""
 
@@ -245,7 +257,10 @@ def _members(info: StructInfo | SumInfo) -> dict[str, Endpoint]:
     assert info.source is not None and info.definition is not None
     return {
         node.name: Endpoint(
-            place_of(info.source, node.name_span), printed(TTuple(payload)), payload
+            place_of(info.source, node.name_span),
+            printed(TTuple(payload)),
+            payload,
+            names=tuple(name for name, _ in node.fields),
         )
         for node in info.definition.variants
         for payload in [info.variants[node.name].payload]

@@ -39,12 +39,14 @@ class Endpoint:
         signature: The printed types, on which the sender and the receiver must agree.
         types: The types of the values that they exchange.
         used: False for a function or actor that is not known to be started by other nodes.
+        names: The names of a handler's parameters or a variant's fields, with None for no name.
     """
 
     place: Place
     signature: str
     types: tuple[Type, ...]
     used: bool = True
+    names: tuple[str | None, ...] = ()
 
 
 @dataclass(slots=True)
@@ -118,6 +120,10 @@ def _add_server(contract: Contract, module: TypedModule, service: Service) -> No
             place_of(module.source, client.span),
             show_handler(type_, replies=replies, is_keyless=info.is_keyless),
             (*type_.params, type_.result),
+            names=tuple(
+                param.pattern.name if isinstance(param.pattern, tree.PName) else None
+                for param in handler.definition.params
+            ),
         )
     if entity is None:
         if definition.messages is not None:

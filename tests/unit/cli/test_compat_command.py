@@ -314,3 +314,19 @@ def test_command_names_the_program_that_cannot_be_compiled(tmp_path: Path) -> No
     done = meshc("compat", "missing", "good.mpl", cwd=tmp_path)
     assert (done.returncode, done.stdout) == (1, "")
     assert done.stderr == "error: Project directory 'missing' does not exist\n"
+
+
+@pytest.mark.parametrize(
+    ("program", "subject"),
+    [
+        (edited(CART, "Paid(Int)", "Paid(net :: Int, tax :: Int)"), "variant Main.Status.Paid"),
+        (
+            edited(CART, "_cents :: Int", "net :: Int, tax :: Int"),
+            "handler pay of entity Main.Cart",
+        ),
+    ],
+)
+def test_swapping_two_values_of_one_type_is_breaking(program: str, subject: str) -> None:
+    swapped = edited(program, "net :: Int, tax ::", "tax :: Int, net ::")
+    assert compare(program, swapped) == [f"breaking: {subject} changed the position of net, tax"]
+    assert compare(program, edited(program, "net ::", "price ::")) == []
