@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Final
 
 from meshrt.entities import protocol
-from meshrt.values import Variant, entity_error
-from meshrt.values.panic import Panic
+from meshrt.values import entity_error
+from meshrt.values.panic import CallPanic
 
 _WITH_TEXT: Final = {
     protocol.PANICKED: entity_error.Panicked,
@@ -26,7 +26,7 @@ _SUMMARIES: Final = {
 }
 
 
-class EntityCallFailed(Panic):
+class EntityCallFailed(CallPanic):
     """The panic of a process whose call of `target`, such as `Account.balance`, failed.
 
     Attributes:
@@ -35,6 +35,6 @@ class EntityCallFailed(Panic):
 
     def __init__(self, target: str, status: int, text: str) -> None:
         variant = _WITH_TEXT.get(status)
-        self.error: Variant = _WITHOUT_TEXT[status] if variant is None else variant(text)
+        self.error = _WITHOUT_TEXT[status] if variant is None else variant(text)
         target = target.removeprefix("Main.")
         super().__init__(f"entity call failed: {target} {_SUMMARIES[status]}: {text}")

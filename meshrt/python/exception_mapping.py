@@ -5,8 +5,9 @@ from __future__ import annotations
 from _signal import NSIG, getsignal  # type: ignore[import-not-found]  # `signal` is slow.
 
 from meshrt.crash_report import message_of
-from meshrt.python.errors import MeshError, MeshPanic, Mismatch, WrappedException
+from meshrt.python.errors import MeshCallError, MeshError, MeshPanic, Mismatch, WrappedException
 from meshrt.values import Err, Panic
+from meshrt.values.panic import CallPanic
 from meshrt.values.preemption_marks import CALLS_IN_PLACE
 
 TYPE_CHECKING = False
@@ -93,9 +94,12 @@ def raised(failure: Exception) -> Exception:
     """Return the exception that a Python caller gets when `failure` leaves a Mesh function."""
     if isinstance(failure, MeshError | Mismatch) or _is_from_signal_handler(failure):
         return failure
-    panic = MeshPanic(message_of(failure)).with_traceback(failure.__traceback__)
+    panic = MeshPanic(message_of(failure))
+    if isinstance(failure, CallPanic):
+        panic = MeshCallError(*panic.args)
+        panic.kind = failure.error.mesh_name
     panic.__cause__ = failure.__cause__
-    return panic
+    return panic.with_traceback(failure.__traceback__)
 
 
 def rejected(error: object) -> NoReturn:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from operator import attrgetter
-
 from meshrt.library import mesh
 from meshrt.process.behaviours.call_failure import catch_failed_call
 
@@ -27,7 +25,7 @@ def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, An
     """
     from meshrt.entities.errors import EntityCallFailed
 
-    return (yield from catch_failed_call(me, function, EntityCallFailed, attrgetter("error")))
+    return (yield from catch_failed_call(me, function, EntityCallFailed))
 
 
 @mesh("Entity.key", "() -> K", process=True)

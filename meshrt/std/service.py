@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.process.behaviours.call_failure import CallFailed, catch_failed_call
-from meshrt.values import Variant
-from meshrt.values.call_error import Crashed, NoConnection, NoProcess, Overloaded, Timeout
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -13,13 +11,6 @@ if TYPE_CHECKING:
     from typing import Any
 
     from meshrt.process import Pid, Process
-
-_ERRORS = {
-    "timeout": Timeout,
-    "noproc": NoProcess,
-    "noconnection": NoConnection,
-    "overloaded": Overloaded,
-}
 
 
 @mesh("Service.attempt", "(() -> T) -> Result<T, CallError>", suspends=True)
@@ -32,11 +23,7 @@ def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, An
 
     Example: Service.attempt(fn -> Supervisor.count(Process.whereis("none")) end) == Err(NoProcess)
     """
-    return (yield from catch_failed_call(me, function, CallFailed, _call_error))
-
-
-def _call_error(failure: CallFailed) -> Variant:
-    return Crashed(failure.text) if failure.kind == "exit" else _ERRORS[failure.kind]
+    return (yield from catch_failed_call(me, function, CallFailed))
 
 
 @mesh("Service.stop", "(Pid) -> ()", suspends=True)

@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
 
 class Panic(Exception):
     """A panic, which crashes the running process.
@@ -15,6 +19,12 @@ class Panic(Exception):
     def __init__(self, message: str) -> None:
         super().__init__(message)
         self.message = message
+
+
+class CallPanic(Panic):
+    """The panic of a process whose call failed. `error` is a `CallError` or an `EntityError`."""
+
+    error: Any
 
 
 class StartupFailure(SystemExit):

@@ -3,12 +3,18 @@
 from __future__ import annotations
 
 import os
+import pickle
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
+from meshrt.entities import protocol
+from meshrt.entities.errors import EntityCallFailed
+from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.python import MeshCallError
+from meshrt.python.exception_mapping import raised
 from tests.support import forking
 
 BANK = """\
@@ -27,6 +33,10 @@ end
 
   call Get() :: Int do |total|
     (total, total)
+  end
+
+  call Divide(by :: Int) :: Int do |total|
+    (total, total / by)
   end
 end
 """
@@ -52,11 +62,10 @@ def write_project(directory: Path) -> None:
     (directory / "bank/main.mpl").write_text(BANK)
 
 
-@pytest.mark.slow
-def test_python_calls_entities_with_options(tmp_path: Path) -> None:
+def run_caller(tmp_path: Path, source: str) -> subprocess.CompletedProcess[str]:
     write_project(tmp_path)
-    done = subprocess.run(
-        [sys.executable, "-c", CALLER],
+    return subprocess.run(
+        [sys.executable, "-c", source],
         cwd=tmp_path,
         env={**os.environ, "XDG_CACHE_HOME": str(tmp_path)},
         capture_output=True,
@@ -64,8 +73,49 @@ def test_python_calls_entities_with_options(tmp_path: Path) -> None:
         timeout=60,
         check=False,
     )
+
+
+@pytest.mark.slow
+def test_python_calls_entities_with_options(tmp_path: Path) -> None:
+    done = run_caller(tmp_path, CALLER)
     expected = "6 6\n5 ['ann'] []\nthe option `timeout` must be int, not str\n"
     assert (done.stdout, done.stderr) == (expected, "")
+
+
+FAILING_CALLER = """\
+import meshc.importer
+from meshrt.python import MeshCallError
+bank = meshc.importer.install("bank")
+for call in (
+    lambda: bank.Total.divide(0),
+    lambda: bank.Total.get(id="x" * 513),
+):
+    try:
+        call()
+    except MeshCallError as error:
+        print(error.kind)
+"""
+
+
+@pytest.mark.slow
+def test_failed_call_raises_an_error_with_its_kind(tmp_path: Path) -> None:
+    kinds = run_caller(tmp_path, FAILING_CALLER).stdout.split()
+    assert kinds == ["Panicked", "Refused"]
+
+
+@pytest.mark.parametrize(
+    ("failure", "kind"),
+    [
+        (EntityCallFailed("Total.get", protocol.UNKNOWN, "no reply"), "Unknown"),
+        (EntityCallFailed("Total.get", protocol.UNAVAILABLE, "no owner"), "Unavailable"),
+        (CallFailed("timeout: no reply"), "Timeout"),
+        (CallFailed("exit: noproc"), "Crashed"),
+    ],
+)
+def test_kind_is_the_name_of_the_variant(failure: Exception, kind: str) -> None:
+    error = pickle.loads(pickle.dumps(raised(failure)))
+    assert isinstance(error, MeshCallError)
+    assert (error.kind, str(error)) == (kind, str(failure))
 
 
 def test_stubs_declare_keys_and_options(tmp_path: Path) -> None:

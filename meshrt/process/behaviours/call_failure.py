@@ -16,24 +16,29 @@ of the other failures. Any other reason, such as a signature mismatch, is classi
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.panic import Panic
+from meshrt.values.call_error import Crashed, NoConnection, NoProcess, Overloaded, Timeout
+from meshrt.values.panic import CallPanic
 from meshrt.values.preemption_marks import preemptible_in_callback
-
-F = TypeVar("F", bound=Panic)
 
 OVERLOADED: Final = "overloaded"
 """The reason of a call that a full mailbox rejected."""
 
-_KINDS: Final = ("timeout", "noproc", "noconnection", OVERLOADED, "exit")
+_ERRORS: Final[dict[str, Variant]] = {
+    "timeout": Timeout,
+    "noproc": NoProcess,
+    "noconnection": NoConnection,
+    OVERLOADED: Overloaded,
+}
+_KINDS: Final = (*_ERRORS, "exit")
 
 
-class CallFailed(Panic):
+class CallFailed(CallPanic):
     """The panic of a process whose service call failed with `reason`.
 
     Attributes:
@@ -45,16 +50,17 @@ class CallFailed(Panic):
         kind, colon, text = reason.partition(": ")
         self.kind = kind if kind in _KINDS else "exit"
         self.text = text if colon and kind in _KINDS else reason
+        self.error = Crashed(self.text) if self.kind == "exit" else _ERRORS[self.kind]
         self.by_shutdown = scheduler.stopping and self.text in ("noproc", "shutdown")
         super().__init__(f"service call failed: {self.text}")
 
 
 @preemptible_in_callback
 def catch_failed_call(
-    me: Process, function: Callable[..., Any], kind: type[F], error_of: Callable[[F], Variant]
+    me: Process, function: Callable[..., Any], kind: type[CallPanic]
 ) -> Generator[Any, Any, Variant]:
-    """Return `Ok(function())`, or `Err(error_of(failure))` if it panics with a `kind`."""
+    """Return `Ok(function())`, or `Err(failure.error)` if it panics with a `kind`."""
     try:
         return Ok((yield from call(me, function)))
     except kind as failure:
-        return Err(error_of(failure))
+        return Err(failure.error)
