@@ -27,6 +27,9 @@ if TYPE_CHECKING:
 
 PACKAGE = "mesh"
 
+EVALUATING_LETS: list[None] = []
+"""A mutable flag that is non-empty while entities must wait for the top-level `let`s."""
+
 # The recursion limit. Frames of compiled code use no C stack, so only memory bounds their number.
 _DEPTH = 1_000_000
 

@@ -383,6 +383,7 @@ def _start(module: ModuleContext) -> list[ast.stmt]:
             name = python_name(other.name)
             if name not in imported_already:
                 body.append(py.import_(name))
+    inits: Statements = []
     for other in effects.modules.values():
         if not other.globals:
             continue
@@ -392,7 +393,14 @@ def _start(module: ModuleContext) -> list[ast.stmt]:
             package, name = python_name(other.name).rsplit(".", 1)
             imported = module.names.import_name(package, name, name + "_module")
             init = py.attribute(py.name(imported), "__mesh_init__")
-        body.append(py.expression(py.call(init, [])))
+        inits.append(py.expression(py.call(init, [])))
+    if inits and any(each.entity for other in effects.modules.values() for each in other.services):
+        # A stored timer must not run a handler that reads a `let` before it is initialized.
+        flag = module.runtime("meshrt.loader", "EVALUATING_LETS")
+        begin = py.call(py.attribute(py.name(flag), "append"), [py.constant(None)])
+        finish = py.call(py.attribute(py.name(flag), "pop"), [])
+        inits = [py.expression(begin), *inits, py.expression(finish)]
+    body += inits
     called = target(f, main)
     params: list[str] = []
     if effects.uses_processes:

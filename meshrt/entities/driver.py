@@ -25,6 +25,7 @@ from meshrt.entities.settings import Settings
 from meshrt.entities.store.interface import Store
 from meshrt.entities.turn import RUNNING, Behaviour, Turn
 from meshrt.entities.writer import Clock, Writer
+from meshrt.loader import EVALUATING_LETS
 from meshrt.node.wire import names
 from meshrt.node.wire.messages import Send
 from meshrt.process.core.entity_hooks import ENTITY_RECEIVER, entity_hooks
@@ -205,6 +206,8 @@ class Driver:
     def synchronize(self) -> None:
         """Take over the entity types, the node's name and its connections, and dial the members."""
         host, membership, now = self.host, self.host.membership, time.monotonic()
+        # A `let` may have started the runtime. The store of a test has no earlier messages.
+        host.inbox.is_paused = bool(EVALUATING_LETS) and not entity_hooks.is_testing
         node = entity_hooks.node.value
         name = node.cluster.name if node is not None and node.cluster.started else ""
         if membership.me.node and not name:

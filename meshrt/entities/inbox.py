@@ -32,6 +32,7 @@ class Inbox:
 
     Attributes:
         fetch_at: The monotonic time of the next fetch.
+        is_paused: Whether the program is not ready for messages yet.
         busy: The number of such messages for each entity.
         limit: The limit of the next fetch. It shrinks while the messages are large.
     """
@@ -41,6 +42,7 @@ class Inbox:
         self._types = types
         self.fetch_at = 0.0
         self.limit = FETCH_LIMIT
+        self.is_paused = False
         self.busy: dict[Address, int] = {}
         self._casts = 0
         # The entities for which the store may have casts. None represents any entity.

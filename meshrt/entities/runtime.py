@@ -1,8 +1,8 @@
 """The lifetime of a program's entity runtime.
 
 The runtime starts with the first call or with the node, whichever comes first. A program that does
-neither starts it after a second, so that its timers fire. `Node.stop` stops the runtime, and a
-later call starts a new one.
+neither starts it after a second, so that its timers fire. No stored message runs before the
+top-level `let`s are initialized. `Node.stop` stops the runtime, and a later call starts a new one.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ from meshrt.entities.driver import Driver, SystemClock
 from meshrt.entities.settings import Settings
 from meshrt.entities.store.opening import configured_store, memory_store
 from meshrt.entities.turn import Behaviour, defer_effect
+from meshrt.loader import EVALUATING_LETS
 from meshrt.process.core.commit_hook import defer_until_commit
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.run_state import RunLocal
@@ -101,7 +102,7 @@ def _start() -> None:
 def _start_later() -> None:
     def start(_timer: object) -> None:
         node = entity_hooks.node.value
-        if node is not None and node.is_starting:
+        if EVALUATING_LETS or (node is not None and node.is_starting):
             _start_later()
         else:
             _start()

@@ -253,7 +253,7 @@ class Writer:
     def _fetch_due(self) -> float:
         host = self._host
         can_fetch = host.owner.epochs and host.inbox.has_room and not host.membership.me.leaving
-        return host.inbox.fetch_at if can_fetch else inf
+        return host.inbox.fetch_at if can_fetch and not host.inbox.is_paused else inf
 
     async def _fetch(self) -> None:
         inbox, clock = self._host.inbox, self._clock

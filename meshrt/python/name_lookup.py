@@ -11,6 +11,7 @@ import sys
 from importlib import import_module
 from importlib.machinery import all_suffixes
 
+from meshrt.loader import EVALUATING_LETS
 from meshrt.python.exception_mapping import HOSTED, text_of
 from meshrt.python.module_path import add_project
 from meshrt.values.panic import Panic
@@ -49,12 +50,16 @@ def load_program(modules: Sequence[str]) -> None:
 
     `modules` are Python names, with dependencies first."""
     HOSTED[:] = [None]
-    for name in modules:
-        __import__(name)
-    for name in modules:
-        initialise = sys.modules[name].__dict__.get("__mesh_init__")
-        if initialise is not None:
-            initialise()
+    EVALUATING_LETS.append(None)
+    try:
+        for name in modules:
+            __import__(name)
+        for name in modules:
+            initialise = sys.modules[name].__dict__.get("__mesh_init__")
+            if initialise is not None:
+                initialise()
+    finally:
+        EVALUATING_LETS.pop()
 
 
 def _module(name: str) -> Any:

@@ -250,3 +250,34 @@ def test_functions_for_tests_and_invalid_settings_fail_clearly(tmp_path: Path) -
     assert (status, "`Entity.advance` can be used only in a test" in errors) == (1, True)
     status, _, errors = run(tmp_path, 'fn main() = Counter.add("a", 1)', MESH_ENTITIES_MAX="0")
     assert (status, "MESH_ENTITIES_MAX must be an integer" in errors) == (1, True)
+
+
+ALARM = """
+@entity service Alarm do
+  fn init() = 0
+
+  cast Set() do |count|
+    count + 1
+  end
+
+  cast Ring() do |count|
+    println(sound)
+    exit(0)
+    count
+  end
+end
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("early", ["Timer.sleep(1400)", "(Alarm.set(), Timer.sleep(600))"])
+def test_due_timer_waits_for_the_top_level_lets(tmp_path: Path, early: str) -> None:
+    # The first build's handler panics, so the timer stays in the store even if it is due there.
+    first = (
+        ALARM.replace("println(sound)", "let _ = 1 / count") + "fn main() = Alarm.ring(after: 200)"
+    )
+    second = f'{ALARM}let _early = {early}\nlet sound = String.repeat("ring", 2)\n'
+    write_files(tmp_path, {"a.mpl": first, "b.mpl": second + "fn main() = Timer.sleep(100000)"})
+    assert meshc(tmp_path, "run", "a.mpl")[0] == 0
+    status, output, errors = meshc(tmp_path, "run", "b.mpl")
+    assert (status, output.split()[0], "not initialized" in errors) == (0, "ringring", False)
