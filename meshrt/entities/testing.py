@@ -16,7 +16,10 @@ _LAST_TIME: Final = 2**62
 
 
 def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
-    """Move the test's clock, and wait until no stored message is due."""
+    """Move the test's clock, and wait until no stored message is due.
+
+    Panics if a stored message has failed since the last call. It has no caller that could notice.
+    """
     _require_test(me, "Entity.advance")
     sandbox = runtime.sandbox()
     if not 0 <= ms <= _LAST_TIME - sandbox.time:
@@ -27,6 +30,9 @@ def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
         fetches = driver.writer.idle_fetches
         driver.host.inbox.fetch_at = 0.0
         yield from me.trio(driver.until, lambda: driver.writer.idle_fetches > fetches)
+    errors, sandbox.store.errors = sandbox.store.errors, []
+    if errors:
+        raise Panic(f"a stored cast or timer failed: {'; '.join(dict.fromkeys(errors))}")
 
 
 def restart(me: Process) -> Generator[Any, Any, None]:

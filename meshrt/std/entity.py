@@ -64,7 +64,8 @@ def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
     """Advance the clock of entity timers by `ms` milliseconds, in a test.
 
     Returns when all stored casts and all timers that are due have run, so `Entity.advance(0)` waits
-    for the casts between entities. Panics outside of a test, or if `ms` is negative.
+    for the casts between entities. Panics if the handler of a stored cast or timer has failed since
+    the last call. Also panics outside of a test, or if `ms` is negative.
     """
     from meshrt.entities import testing
 

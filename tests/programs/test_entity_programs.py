@@ -115,3 +115,14 @@ def test_id_is_recognized_after_a_field_was_added_to_an_argument(tmp_path: Path)
 
     assert run(tmp_path, "run", build("")) == "0\n"
     assert run(tmp_path, "run", build('note :: String = ""')) == "0\n"
+
+
+def test_failed_stored_cast_fails_the_test_that_waits_for_it(tmp_path: Path) -> None:
+    (tmp_path / "main.mpl").write_text("fn main() = ()")
+    (tmp_path / "a.test.mpl").write_text(
+        "@entity service A do\nfn init() = 0\ncast Go() do |n| 1 / n end\nend\n"
+        'test("go") do\nA.go(after: 5)\nEntity.advance(5)\nend\n'
+    )
+    done = forking.meshc(["test", "."], tmp_path, dict(os.environ))
+    assert done.returncode == 1
+    assert "a.test.mpl:7: panic: a stored cast or timer failed: division by zero" in done.stdout

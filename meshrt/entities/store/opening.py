@@ -11,7 +11,7 @@ from typing import Final
 
 import trio
 
-from meshrt.entities.store.interface import StoreError, StoreFailure
+from meshrt.entities.store.interface import Commit, StoreError, StoreFailure
 from meshrt.entities.store.postgres import PostgresStore
 from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
 from meshrt.entities.store.sqlite_database import MEMORY
@@ -33,9 +33,23 @@ def configured_store() -> SqlStore:
     return _LocalStore(setting, os.environ.get(SEED, "").strip())
 
 
-def memory_store() -> SqlStore:
+class MemoryStore(SqliteStore):
+    """The store of a test. `errors` collects the errors of the stored messages that have failed."""
+
+    def __init__(self) -> None:
+        super().__init__(MEMORY)
+        self.errors: list[str] = []
+
+    async def commit(self, commit: Commit) -> bool:
+        is_committed = await super().commit(commit)
+        if is_committed:
+            self.errors += [retry.error for retry in commit.retries]
+        return is_committed
+
+
+def memory_store() -> MemoryStore:
     """Return an empty store in memory. Its operations never suspend."""
-    return SqliteStore(MEMORY)
+    return MemoryStore()
 
 
 async def existing_store(setting: str | None, *, read_only: bool) -> SqlStore:

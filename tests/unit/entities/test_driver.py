@@ -19,7 +19,7 @@ from meshrt.process import Process, run, spawn
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.reason import KILLED
 from meshrt.std import entity
-from meshrt.values import entity_error
+from meshrt.values import Panic, entity_error
 
 Steps = Generator[Any, Any, Any]
 
@@ -208,7 +208,8 @@ def test_changed_timer_does_not_run_and_stays_in_the_store(counter: EntityType) 
     def body(me: Process) -> Steps:
         yield from add(me, 1, 5, after=10)
         yield from damage(me, "UPDATE _mesh_store_messages SET arguments = x'9107'")
-        yield from entity.advance(me, 10)
+        with pytest.raises(Panic, match="a stored cast or timer failed"):
+            yield from entity.advance(me, 10)
         sql = "SELECT error FROM _mesh_store_messages"
         return (yield from get(me, 1)), (yield from me.trio(runtime.sandbox().store.select, sql))
 

@@ -70,6 +70,10 @@ fn nested_cast(key :: String) = Counter.add(key, 1)
     count
   end
 
+  cast Invert() do |count|
+    100 / count
+  end
+
   cast Quit() do |count|
     let _ = 1 / String.length(Env.get("SECOND", ""))
     println("timer fired")
@@ -122,6 +126,16 @@ test("a timer does not overtake earlier casts") do
   Counter.burst("a", 300)
   Entity.advance(0)
   assert_eq(Counter.get("other"), 604)
+end
+
+test("advance reports a failed timer once, and the timer is retried") do
+  Counter.invert("a", after: 10)
+  assert_raises(fn -> Entity.advance(10) end)
+  Counter.add("a", 4)
+  Entity.advance(999)
+  assert_eq(Counter.get("a"), 4)
+  Entity.advance(1)
+  assert_eq(Counter.get("a"), 25)
 end
 
 test("keys are paged in order, without deleted ones") do
@@ -182,7 +196,7 @@ def run(directory: Path, source: str, **variables: str) -> tuple[int, str, str]:
 def test_tests_use_a_store_in_memory(tmp_path: Path) -> None:
     write_files(tmp_path, {"main.mpl": "fn main() = ()", "tests/a.test.mpl": COUNTER + TESTS})
     status, output, errors = meshc(tmp_path, "test")
-    assert (status, "11 passed" in output) == (0, True), output + errors
+    assert (status, "12 passed" in output) == (0, True), output + errors
     assert "<unknown>" not in errors
     assert not list(tmp_path.rglob("store.db"))
 
