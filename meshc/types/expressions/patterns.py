@@ -129,11 +129,12 @@ def _sum_of(cx: Context, type_: Type) -> SumInfo | None:
 
 
 def _variants_in_scope(cx: Context) -> list[str]:
-    # The variants of `EntityError` resemble common constant names, such as `Available`.
+    # These variants resemble common names, such as `Available` and `Token`.
+    ignored = BUILT_IN_SUMS["EntityError"], BUILT_IN_SUMS["NameError"]
     return [
         name
         for name, value in cx.values.items()
-        if isinstance(value, VariantInfo) and value.of is not BUILT_IN_SUMS["EntityError"]
+        if isinstance(value, VariantInfo) and all(value.of is not each for each in ignored)
     ]
 
 
@@ -199,6 +200,8 @@ def _help_lines(expected: Type, found: Type) -> list[str]:
         inner = prune(value.args[0])
         if isinstance(inner, TCon) and isinstance(pattern, TCon) and inner.name == pattern.name:
             return [f"match it inside `{'Some' if value.name == 'Option' else 'Ok'}(…)`"]
+    if pattern in (TCon("EntityError"), TCon("NameError")):
+        return ["this name is a built-in variant; to bind a variable, write it in lowercase"]
     return []
 
 

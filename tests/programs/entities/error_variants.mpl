@@ -24,7 +24,12 @@ fn is_overloaded(result :: Result<Int, CallError>) -> Bool do
   end
 end
 
+# A variable may resemble a built-in variant.
+fn total(Token :: Int, Available :: Int) = Token + Available
+
 fn main() do
+  let Taken = 1
+  println("${total(Taken, 2)}")
   let lease = Lease { days: 3 }
   println("${inspect([Unknown, Refused(lease.days)])}")
   println("${describe(Overloaded)}, ${describe(Unknown)}, ${describe(EntityError.Refused("no"))}")
