@@ -33,6 +33,7 @@ class _Use(Enum):
     MESSAGE = auto()  # The field is skipped.
     STATE = auto()  # The field is kept, and written back.
     INSIDE_STATE = auto()  # The state is unreadable.
+    KEY = auto()  # A map or set is rejected if two of its keys differ only in that field.
 
 
 def differences(old: Contract, new: Contract) -> list[Difference]:
@@ -56,7 +57,7 @@ class _Comparison:
             old, new = self._old.types[key], self._new.types[key]
             name = f"{key[0]}.{key[1]}"
             if isinstance(old, StructInfo) and isinstance(new, StructInfo):
-                self._fields(name, old, new, _Use.INSIDE_STATE in uses)
+                self._fields(name, old, new, uses)
             elif isinstance(old, SumInfo) and isinstance(new, SumInfo):
                 self._variants(name, old, new)
             else:
@@ -182,6 +183,8 @@ class _Comparison:
         stack = [(type_, use) for type_ in types]
         # An inferred type can share subterms, and be exponentially large as a tree.
         seen: set[tuple[int, _Use]] = set()
+        # The arguments of each type parameter, which are keys if the parameter is one.
+        arguments: dict[int, list[Type]] = {}
         while stack:
             type_, use = stack.pop()
             type_ = prune(type_)
@@ -192,10 +195,24 @@ class _Comparison:
             if isinstance(type_, TCon) and (key := (type_.module, type_.name)) in self._new.types:
                 self._uses.setdefault(key, set()).add(use)
                 parts += _common_parts(self._old.types[key], self._new.types[key])
-            inner = _Use.MESSAGE if use is _Use.MESSAGE else _Use.INSIDE_STATE
+                for variable, argument in zip(
+                    self._old.types[key].variables, type_.args, strict=False
+                ):
+                    arguments.setdefault(id(variable), []).append(argument)
+                    if (id(variable), _Use.KEY) in seen:
+                        stack.append((argument, _Use.KEY))
+            elif isinstance(type_, TCon) and type_.name in ("Map", "Set"):
+                stack += [(part, _Use.KEY) for part in type_.args[:1]]
+            elif use is _Use.KEY:
+                parts += arguments.get(id(type_), ())
+            inner = _Use.INSIDE_STATE if use is _Use.STATE else use
             stack += [(part, inner) for part in parts]
 
-    def _fields(self, name: str, old: StructInfo, new: StructInfo, inside_state: bool) -> None:
+    def _fields(self, name: str, old: StructInfo, new: StructInfo, uses: set[_Use]) -> None:
+        # The place in which a decoder cannot skip an unknown field, if there is one.
+        strict = "inside a map key or set member" if _Use.KEY in uses else ""
+        if _Use.INSIDE_STATE in uses:
+            strict = "inside a stored state"
         before, after = _members(old), _members(new)
         added = [field for field in after if field not in before]
         for field, was in before.items():
@@ -215,16 +232,16 @@ class _Comparison:
                 self._report(after[renamed].place, "breaking", f"{what} was renamed to {renamed}")
             elif not optional:
                 self._report(was.place, "breaking", f"{what} was removed, and had no default")
-            elif inside_state:
-                self._report(was.place, "breaking", f"{what} was removed inside a stored state")
+            elif strict:
+                self._report(was.place, "breaking", f"{what} was removed {strict}")
             else:
                 self._report(was.place, "safe", f"{what} was removed, and had a default")
         for field in added:
             what, place = f"field {name}.{field} was added", after[field].place
             if field not in new.optional_fields:
                 self._report(place, "breaking", f"{what} without a default")
-            elif inside_state:
-                self._report(place, "staged", f"{what} with a default inside a stored state")
+            elif strict:
+                self._report(place, "staged", f"{what} with a default {strict}")
             else:
                 self._report(place, "safe", f"{what} with a default")
 

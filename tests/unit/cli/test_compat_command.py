@@ -266,6 +266,35 @@ def test_state_struct_that_is_also_nested_counts_as_nested(edits: tuple[str, str
     ]
 
 
+@pytest.mark.parametrize(
+    ("type_", "is_key"),
+    [
+        ("Set<Price>", True),
+        ("Map<(Int, List<Price>), Int>", True),
+        ("Index<Price, Int>", True),
+        ("(Index<Int, Int>, Index<Price, Int>, Index<Int, Int>)", True),
+        ("Map<Int, Price>", False),
+        ("Index<Int, Price>", False),
+    ],
+)
+def test_optional_field_of_a_key_is_not_safe(type_: str, is_key: bool) -> None:
+    old = edited(ADDRESSES, "Group<Price>", f"Group<{type_}>")
+    old += "struct Index<K, V> do\n  entries :: Map<K, V>\nend\n"
+    new = edited(old, *field("Price", "tax :: Int = 0"))
+    classes = [line.partition(":")[0] for line in compare(old, new) + compare(new, old)]
+    assert classes == (["staged", "breaking"] if is_key else ["safe", "safe"])
+
+
+def test_changed_actor_is_safe_only_if_neither_build_starts_it_remotely() -> None:
+    local = edited(REMOTE, 'Node.spawn("a@b", worker', "spawn(worker")
+    found = [
+        line.partition(":")[0]
+        for old, new in [(local, local), (local, REMOTE), (REMOTE, local)]
+        for line in compare(old, edited(new, "n + 1", "n + 1.0"))
+    ]
+    assert found == ["safe", "staged", "breaking"]
+
+
 def test_type_passed_through_a_generic_function_is_compared() -> None:
     old = 'fn named<T>(text :: String) -> Name<T> = Name.of(text)\nfn a() -> Name<Int> = named("a")'
     assert compare(old, edited(old, "<Int>", "<Bool>")) == [
