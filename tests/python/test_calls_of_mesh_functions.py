@@ -195,6 +195,12 @@ def test_fields_with_defaults_can_be_omitted(kinds: Any) -> None:
         kinds.limit({"limit": 1})
 
 
+def test_misspelled_key_does_not_select_the_default(kinds: Any) -> None:
+    with pytest.raises(Mismatch, match="unknown key 'limti'"):
+        kinds.limit({"text": "tea", "limti": 1})
+    assert kinds.limit({"text": "tea", "limit": 1, "tags": [], "extra": 2}) == 1
+
+
 def test_required_field_after_a_default_is_keyword_only(kinds: Any) -> None:
     assert kinds.Window(width=3).title == "untitled"
     with pytest.raises(TypeError, match="positional"):
