@@ -30,7 +30,10 @@ def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, An
 
 @mesh("Entity.key", "() -> K", process=True)
 def key() -> Any:
-    """Return the key of the entity whose handler is running. Panics outside of a handler."""
+    """Return the key of the entity whose handler is running. Panics outside of a handler.
+
+    Example: Entity.key() == "ann"
+    """
     from meshrt.entities.turn import current_turn
 
     return current_turn("Entity.key").key
@@ -42,6 +45,8 @@ def delete() -> None:
 
     The deletion takes effect when the handler returns, and the state that the handler returns is
     discarded. The next request starts from `init`. Panics outside of a handler.
+
+    Example: Entity.delete() == ()
     """
     from meshrt.entities.turn import current_turn
 
@@ -53,6 +58,8 @@ def cancel(timer: str) -> None:
     """Cancel a named timer of the entity whose handler is running, even if it is already due.
 
     Does nothing if there is no such timer. Panics outside of a handler.
+
+    Example: Entity.cancel("expiry") == ()
     """
     from meshrt.entities.turn import current_turn
 
@@ -66,6 +73,8 @@ def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
     Returns when all stored casts and all timers that are due have run, so `Entity.advance(0)` waits
     for the casts between entities. Panics if the handler of a stored cast or timer has failed since
     the last call. Also panics outside of a test, or if `ms` is negative.
+
+    Example: Entity.advance(60000) == ()
     """
     from meshrt.entities import testing
 
@@ -77,6 +86,8 @@ def restart(me: Process) -> Generator[Any, Any, None]:
     """Discard all entities from memory, in a test, so that they are loaded from the store again.
 
     Panics outside of a test.
+
+    Example: Entity.restart() == ()
     """
     from meshrt.entities import testing
 

@@ -13,14 +13,9 @@ from tests.support import forking
 
 meshrt.std.load()
 
-# An example is an expression in `main`, but these work only in a handler or a test.
-WITHOUT_EXAMPLE = [
-    "Entity.advance",
-    "Entity.cancel",
-    "Entity.delete",
-    "Entity.key",
-    "Entity.restart",
-]
+# The other examples run in `main`.
+IN_HANDLER = ["Entity.cancel", "Entity.delete", "Entity.key"]
+IN_TEST = ["Entity.advance", "Entity.restart"]
 
 # Definitions that the process, HTTP and database examples use.
 PRELUDE = """
@@ -110,12 +105,11 @@ def library() -> list[LibraryFunction]:
 
 
 def entries(*, process: bool) -> list[LibraryFunction]:
-    return [entry for entry in library() if entry.process is process and entry.example]
+    return [e for e in library() if e.process is process and e.name not in IN_HANDLER + IN_TEST]
 
 
 def test_every_function_has_documentation_and_an_example() -> None:
-    assert [entry.name for entry in library() if not entry.doc] == []
-    assert sorted(entry.name for entry in library() if not entry.example) == WITHOUT_EXAMPLE
+    assert [entry.name for entry in library() if not (entry.doc and entry.example)] == []
 
 
 def test_examples_evaluate_to_true(tmp_path: Path) -> None:
@@ -130,3 +124,17 @@ def test_examples_evaluate_to_true_in_a_program_with_processes(tmp_path: Path) -
     checked = entries(process=True) + [entry for entry in entries(process=False) if entry.suspends]
     lines, _ = outcomes(program(checked, PRELUDE), tmp_path)
     assert lines == [f"{entry.name} Ok(true)" for entry in checked]
+
+
+def test_examples_for_handlers_and_tests_evaluate_to_true(tmp_path: Path) -> None:
+    examples = {entry.name: entry.example for entry in library()}
+    in_handler = " and ".join(examples[name] for name in IN_HANDLER)
+    in_test = " and ".join(examples[name] for name in IN_TEST)
+    (tmp_path / "main.mpl").write_text("fn main() = ()")
+    (tmp_path / "examples.test.mpl").write_text(
+        "@entity service User do\nfn init(_name :: String) = 0\n"
+        f"call Check() :: Bool do |n| (n, {in_handler}) end\nend\n"
+        f'test("examples") do\nassert(User.check("ann") and {in_test})\nend\n'
+    )
+    done = forking.meshc(["test", "."], tmp_path, dict(os.environ))
+    assert (done.returncode, "1 passed" in done.stdout) == (0, True), done.stdout + done.stderr
