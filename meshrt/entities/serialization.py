@@ -164,7 +164,7 @@ def _map_header(count: int) -> bytes:
 
 
 def _printable(text: str) -> str:
-    """Shorten and escape a text that contains names from the store, which can be anything."""
+    """Shorten and escape a message that contains untrusted names from the store."""
     if len(text) > _MAX_REASON_LENGTH:
         text = text[:_MAX_REASON_LENGTH] + "…"
     return text if text.isprintable() else repr(text)[1:-1]

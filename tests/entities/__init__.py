@@ -21,7 +21,7 @@ These are the acceptance scenarios and their tests. A path with a directory star
 9. Answered writes and request ids survive the loss of all nodes: `test_workloads.py`.
 10. A handler casts and then panics: `programs/entities/panic_stores_nothing.mpl`. The compile
     errors: `unit/types/test_entities.py`.
-11. Memory stays level with many keys, and a deleted key starts anew: `test_workloads.py`.
+11. Memory stays level with many keys, and a deleted key starts from `init`: `test_workloads.py`.
 12. Misconfigured stores are refused: `test_configuration.py`.
 13. Timers fall due while all nodes are down: `test_workloads.py`.
 14. Timers are cancelled or replaced, and a message always panics: `test_workloads.py`.

@@ -57,7 +57,7 @@ def many_keys(cluster: Cluster, keys: int, progress: Callable[[str], None] = pri
     """Write `keys` entities, and assert that memory stays level once the first half is written.
 
     Half of the keys must exceed what the nodes keep in memory. Returns the growth in memory blocks
-    for each key of the second half. A deleted key must not be listed, and must start anew.
+    for each key of the second half. A deleted key must not be listed, and must start from `init`.
     """
     node, half = cluster.nodes[0], keys // 2
 

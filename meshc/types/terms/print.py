@@ -124,7 +124,7 @@ def show_stored(type_: Type) -> str:
 
 
 def show_identity(type_: Type, variables: Mapping[TVar, str]) -> str:
-    """Format the type that identifies a name or group, with the given texts for its variables."""
+    """Format the type that identifies a name or group, with the given strings as variables."""
     return _Printer(_full_name, dict(variables), is_signature=True).text(type_)
 
 

@@ -240,7 +240,7 @@ class SqlStore(Store, ABC):
     async def commit(self, commit: Commit) -> bool:
         await self._verify()
         if commit.retries:
-            # A panic's text may contain characters that a text column rejects.
+            # A panic's message may contain characters that a text column rejects.
             retries = [each._replace(error=_storable(each.error)) for each in commit.retries]
             commit = commit._replace(retries=retries)
         # The check is a separate statement. If this commit waited for an earlier transmission of

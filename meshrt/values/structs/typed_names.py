@@ -1,4 +1,4 @@
-"""`Name<T>` and `Group<T>`: a text together with the printed message type."""
+"""`Name<T>` and `Group<T>`: a string together with the printed message type."""
 
 from __future__ import annotations
 
