@@ -47,6 +47,8 @@ serve(sys.argv[2])
 # The time in seconds that the child gets for its last checkpoint.
 _EXIT_TIMEOUT: Final = 2.0
 
+_RECEIVE_SIZE: Final = 1 << 16
+
 _CHECK_ACCESS: Final = (
     "Check that the file and its directory exist and are writable, or set MESH_STORE to another "
     "location"
@@ -216,31 +218,26 @@ class SqliteProcessStore(SqliteStore):
     def __init__(self, path: str) -> None:
         super().__init__(path)
         self.child: subprocess.Popen[bytes] | None = None
-        self._stream: trio.SocketStream | None = None
+        self._socket: socket.socket | None = None
 
     async def _exchange(self, writes: bool, steps: Sequence[Step]) -> Reply:
         try:
-            if self._stream is None:
+            if self._socket is None:
                 await self._reap()
-                self._stream = self._start()
-            await self._stream.send_all(frame((writes, steps)))
-            data = bytearray()
-            while len(data) < HEADER + int.from_bytes(data[:HEADER], "little"):
-                if not (received := await self._stream.receive_some()):
-                    raise trio.BrokenResourceError
-                data += received
+                self._socket = self._start()
+            data = await _round_trip(self._socket, frame((writes, steps)))
         except BaseException as error:
             # After a cancellation, the reply would be mistaken for that of the next request.
             self._disconnect()
+            if isinstance(error, ConnectionError):
+                return sqlite3.SQLITE_BUSY, "the SQLite process exited"
             if isinstance(error, OSError):
                 return sqlite3.SQLITE_BUSY, f"cannot start the SQLite process: {error.strerror}"
-            if isinstance(error, trio.BrokenResourceError):
-                return sqlite3.SQLITE_BUSY, "the SQLite process exited"
             raise
         reply: Reply = marshal.loads(memoryview(data)[HEADER:])
         return reply
 
-    def _start(self) -> trio.SocketStream:
+    def _start(self) -> socket.socket:
         near, far = socket.socketpair()
         close_on_fork(near)
         root = os.path.dirname(meshrt.__path__[0])
@@ -256,12 +253,14 @@ class SqliteProcessStore(SqliteStore):
             except OSError:
                 near.close()
                 raise
-        return trio.SocketStream(trio.socket.from_stdlib_socket(near))
+        near.setblocking(False)
+        return near
 
     def _disconnect(self) -> None:
-        if self._stream is not None:
-            self._stream.socket.close()
-            self._stream = None
+        if self._socket is not None:
+            trio.lowlevel.notify_closing(self._socket)
+            self._socket.close()
+            self._socket = None
 
     async def _reap(self) -> None:
         """Wait until the disconnected child has exited, and kill it if that takes too long."""
@@ -296,6 +295,25 @@ def _decoded(kind: type, rows: Sequence[Row]) -> list[Row]:
         for index in texts:
             row[index] = (row[index] or b"").decode(errors="replace")
     return list(map(tuple, decoded))
+
+
+async def _round_trip(child: socket.socket, request: bytes) -> bytearray:
+    """Send a frame on a non-blocking socket, and return the next one. Raises `OSError`.
+
+    `trio.SocketStream` would double the iterations of Trio's loop, which dominate a small commit.
+    """
+    unsent, reply = memoryview(request), bytearray()
+    while unsent:
+        try:
+            unsent = unsent[child.send(unsent) :]
+        except BlockingIOError:
+            await trio.lowlevel.wait_writable(child)
+    while len(reply) < HEADER + int.from_bytes(reply[:HEADER], "little"):
+        await trio.lowlevel.wait_readable(child)
+        if not (received := child.recv(_RECEIVE_SIZE)):
+            raise ConnectionResetError
+        reply += received
+    return reply
 
 
 def _plain(rows: Sequence[Row]) -> list[Row]:

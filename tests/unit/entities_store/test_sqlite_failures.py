@@ -259,12 +259,12 @@ def test_child_has_its_own_group_ignores_sigterm_and_is_restarted() -> None:
 
 def test_child_holds_no_lock_for_a_partial_request_and_exits_when_its_input_closes() -> None:
     with joined(store := SqliteProcessStore("store.db")):
-        assert store._stream is not None and store.child is not None
+        assert store._socket is not None and store.child is not None
         request = frame((True, [("DELETE FROM _mesh_store_states", [()])]))
-        trio.run(store._stream.send_all, request[:-1])
+        store._socket.sendall(request[:-1])
         other = SqliteStore("store.db")
         assert write(other, 2)
-        store._stream.socket.shutdown(socket.SHUT_RDWR)
+        store._socket.shutdown(socket.SHUT_RDWR)
         assert store.child.wait() == 0 and written(other) == [1, 2]
         trio.run(other.aclose)
 
