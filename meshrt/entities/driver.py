@@ -105,7 +105,7 @@ class Driver:
     # The writer's task.
 
     async def _run(self) -> None:
-        host, writer = self.host, self.writer
+        host, writer, task = self.host, self.writer, trio.lowlevel.current_task()
         try:
             with self._scope:
                 while not (writer.has_left or (host.is_closed and not host.membership.me.id)):
@@ -115,9 +115,15 @@ class Driver:
                             await trio.sleep_forever()
                         self._sleep = None
                         continue
+                    # Trio clears this if the task suspends. An in-process store never does.
+                    task.custom_sleep_data = True
                     await self._step()
                     scheduler.hooks.in_turn(self._after_step)
-                    await trio.lowlevel.checkpoint()
+                    if task.custom_sleep_data or scheduler.parked is None:
+                        await trio.lowlevel.checkpoint()
+                    else:
+                        # All callers have run, so the next commit has nothing to wait for.
+                        await trio.lowlevel.checkpoint_if_cancelled()
         finally:
             self.stop()
             if self._closes_store:
