@@ -280,7 +280,8 @@ class Driver:
             # The processes that are runnable now add their requests to the same batch.
             self._is_posted = True
             scheduler.post(self._continue)
-        if self._sleep is not None:
+        if self._sleep is not None and (not self._is_posted or owner.ready):
+            # Otherwise `_continue` does this once for the whole batch.
             self.wake()
 
     def _continue(self) -> None:
