@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Container
+from operator import attrgetter
 from typing import Any, Final
 
 from meshrt.entities.checksums import MISMATCH, is_intact, with_checksum
@@ -35,6 +36,8 @@ _KEY_CLASSES: Final = {"String": str, "Int": int, None: type(None)}
 
 # The handler of the requests that the runtime serves itself.
 _IDENTITY: Final = Handler(lambda _me, state: state, "", False, True, False)
+
+_changes_row: Final = attrgetter("changes_row")
 
 
 class IdRecord:
@@ -212,7 +215,7 @@ class Activation:
     def row(self, members: Container[int]) -> StateRow | None:
         """Return the row that the finished turns need, or None. Raises as `State.encode` does."""
         assert self.state is not None
-        if not any(turn.changes_row for turn in self.finished):
+        if not any(map(_changes_row, self.finished)):
             return None
         data = self.state.encode()
         self.size = len(data or b"")

@@ -19,10 +19,16 @@ Row = TypeVar("Row", StateRow, RequestRow, Message)
 MISMATCH: Final = "its checksum does not match. Restore the store from a backup"
 """The end of the error message for a row that is not intact."""
 
+# `msgpack.packb` would allocate a large buffer for each row.
+_pack: Final = msgpack.Packer().pack
+
 
 def with_checksum(row: Row) -> Row:
     """Return `row` with the checksum of its contents."""
-    return row._replace(checksum=_checksum(row))
+    if isinstance(row, Message):
+        return row._replace(checksum=_checksum(row))
+    # `_replace` would take longer than the checksum.
+    return tuple.__new__(type(row), (*row[:-1], _checksum(row)))
 
 
 def is_intact(row: StateRow | RequestRow | Message) -> bool:
@@ -42,4 +48,4 @@ def _checksum(row: StateRow | RequestRow | Message) -> int:
         )
     else:
         fields = row[:-1]
-    return crc32(msgpack.packb(fields))
+    return crc32(_pack(fields))

@@ -8,12 +8,15 @@ scheme of RIFL (Lee et al., "Implementing Linearizability at Large Scale and Low
 from __future__ import annotations
 
 from collections.abc import Container
-from typing import Any
+from typing import Any, Final
 
 import msgpack
 
 from meshrt.entities.protocol import Request
 from meshrt.entities.serialization import UnreadableState
+
+# `msgpack.packb` would allocate a large buffer for each row.
+_pack: Final = msgpack.Packer().pack
 
 
 class Replies:
@@ -58,7 +61,7 @@ class Replies:
             for member, (floor, replies) in self._callers.items()
             if member in members
         }
-        data: bytes = msgpack.packb(self._callers)
+        data: bytes = _pack(self._callers)
         return data
 
 
