@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from operator import attrgetter
 from typing import Final
 
 from meshrt.entities.activation import Activation
@@ -24,6 +25,8 @@ _FIRST_BACKOFF: Final = 1000
 _MAX_BACKOFF: Final = 3600 * 1000
 
 _END_OF_TIME: Final = 2**63 - 1
+
+_commit_fields: Final = attrgetter(*Commit._fields[1:])
 
 
 class Batch:
@@ -95,4 +98,4 @@ class Batch:
 
     def commit(self, member: Member) -> Commit:
         """Return the transaction, which makes `member` the member's row."""
-        return Commit(member, *(getattr(self, field) for field in Commit._fields[1:]))
+        return Commit(member, *_commit_fields(self))

@@ -322,5 +322,7 @@ def _plain(rows: Sequence[Row]) -> list[Row]:
 
 
 def _insert(template: str, rows: list[Row]) -> Step:
-    marks = ", ".join("?" * len(rows[0])) if rows else ""
+    if not rows:
+        return "", rows
+    marks = ", ".join("?" * len(rows[0]))
     return template.format(rows=f"VALUES ({marks})"), rows

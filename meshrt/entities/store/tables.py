@@ -10,7 +10,7 @@ import json
 import secrets
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
-from functools import cache
+from functools import cache, lru_cache
 from typing import Any, Final, NamedTuple, TypeVar, get_type_hints
 
 from meshrt.entities.store.interface import (
@@ -288,7 +288,12 @@ def schema(bytes_type: str, serial_type: str) -> str:
 
 def member_parameters(member: Member) -> Row:
     """Return the five parameters of `JOIN` and `FENCE`."""
-    return member.id, member.node, json.dumps(member.types), int(member.leaving), member.seq
+    return member.id, member.node, _encode_types(member.types), int(member.leaving), member.seq
+
+
+@lru_cache(maxsize=1)
+def _encode_types(types: tuple[str, ...]) -> str:
+    return json.dumps(types)
 
 
 @cache
