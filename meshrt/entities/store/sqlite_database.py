@@ -123,6 +123,9 @@ def serve(path: str) -> None:
     # An init system may signal all processes of a service, but the node needs its store to stop.
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.SIG_IGN)
+    # Without an adapter, `sqlite3` searches for one for each `bytes` parameter, which takes a
+    # quarter of the time of a row. Adapters are global, so only this process registers it.
+    sqlite3.register_adapter(bytes, bytes.__bytes__)
     database = Database(path, read_only=False)
     with suppress(OSError), open(0, "rb") as requests, open(0, "wb", closefd=False) as replies:
         while size := int.from_bytes(requests.read(HEADER), "little"):
