@@ -18,6 +18,7 @@ from meshrt.entities.turn import defer_effect
 from meshrt.process import Process, run, spawn
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.reason import KILLED
+from meshrt.process.core.scheduler import scheduler
 from meshrt.std import entity
 from meshrt.values import Panic, entity_error
 
@@ -69,6 +70,21 @@ def test_killed_caller_leaves_no_open_call(counter: EntityType) -> None:
     main: Any = None
     slow, add = counter.call("wait", wait, suspends=True), counter.call("add", increment)
     assert result_of(body) == (2, {})
+
+
+def test_calls_to_an_in_process_store_do_not_starve_other_tasks(counter: EntityType) -> None:
+    async def set_event() -> None:
+        event.set()
+
+    def body(me: Process) -> Steps:
+        for count in range(20):
+            yield from add(me, 1)
+            if count == 10:
+                scheduler.nursery.start_soon(set_event)
+        return event.is_set()
+
+    event, add = trio.Event(), counter.call("add", increment, brief=True)
+    assert result_of(body)
 
 
 def test_killed_handler_fails_only_its_call(counter: EntityType) -> None:
