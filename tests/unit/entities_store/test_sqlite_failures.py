@@ -269,6 +269,13 @@ def test_child_holds_no_lock_for_a_partial_request_and_exits_when_its_input_clos
         trio.run(other.aclose)
 
 
+def test_request_and_reply_may_exceed_the_socket_buffer() -> None:
+    row = StateRow("Cart", b"large", "shard", "Int", bytes(range(256)) * 4096, b"")
+    with joined(store := SqliteProcessStore("store.db")):
+        assert trio.run(store.commit, Commit(MEMBER._replace(seq=2), states=[row]))
+        assert trio.run(store.load, [row[:2]], []) == ([row], [])
+
+
 def test_reply_to_a_cancelled_operation_is_discarded() -> None:
     async def cancel_commit() -> None:
         async with trio.open_nursery() as nursery:
