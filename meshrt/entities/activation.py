@@ -14,8 +14,8 @@ from typing import Any, Final
 
 from meshrt.entities.checksums import MISMATCH, is_intact, with_checksum
 from meshrt.entities.placement import shard_of
-from meshrt.entities.protocol import REDIRECTED, REFUSED
-from meshrt.entities.replies import Replies
+from meshrt.entities.protocol import OVERLOADED, REDIRECTED, REFUSED
+from meshrt.entities.replies import MAX_KEPT, Replies
 from meshrt.entities.request_digest import is_same_request, request_digest
 from meshrt.entities.serialization import UnreadableState, decode_state, decode_term
 from meshrt.entities.store.interface import (
@@ -134,6 +134,9 @@ class Activation:
             return False
         if self.problem:
             turn.fail(self.problem, REFUSED)
+            return False
+        if turn.origin is not None and self.replies.is_full(request):
+            turn.fail(f"{MAX_KEPT >> 20} MiB of its replies to this node are in flight", OVERLOADED)
             return False
         try:
             turn.handler, turn.arguments = self._resolve(turn)

@@ -18,6 +18,9 @@ from meshrt.entities.serialization import UnreadableState
 # `msgpack.packb` would allocate a large buffer for each row.
 _pack: Final = msgpack.Packer().pack
 
+MAX_KEPT: Final = 16 << 20
+"""The bytes of kept replies at which an entity is overloaded for the member that awaits them."""
+
 
 class Replies:
     """The kept replies of one entity, read from the result of `encode`.
@@ -25,11 +28,12 @@ class Replies:
     Raises `UnreadableState` if `data` is corrupt.
     """
 
-    __slots__ = ("_callers",)
+    __slots__ = ("_callers", "_size")
 
     def __init__(self, data: bytes = b"") -> None:
         # Maps a member to a list of its floor and its replies by number.
         self._callers: dict[int, list[Any]] = _decode(data) if data else {}
+        self._size = len(data)
 
     def is_obsolete(self, request: Request) -> bool:
         """Raise the caller's floor, and return whether `request` is below it."""
@@ -43,6 +47,13 @@ class Replies:
         """Return the reply if an earlier attempt of `request` has taken effect."""
         caller = self._callers.get(request.member)
         return None if caller is None else caller[1].get(request.number)
+
+    def is_full(self, request: Request) -> bool:
+        """Return whether the caller must receive some replies before more are kept for it."""
+        if self._size < MAX_KEPT or request.member not in self._callers:
+            return False
+        floor, kept = self._callers[request.member]
+        return sum(len(reply) for n, reply in kept.items() if n >= floor) >= MAX_KEPT
 
     def add(self, request: Request, reply: bytes) -> None:
         """Keep the reply of a turn that has taken effect."""
@@ -62,6 +73,7 @@ class Replies:
             if member in members
         }
         data: bytes = _pack(self._callers)
+        self._size = len(data)
         return data
 
 

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.entities import owner, protocol, writer
+from meshrt.entities import owner, protocol, replies, writer
 from meshrt.entities.checksums import with_checksum
 from meshrt.entities.inbox import FETCH_LIMIT
 from meshrt.entities.protocol import OK, OVERLOADED, PANICKED, REFUSED, UNAVAILABLE, UNKNOWN
@@ -67,6 +67,7 @@ HANDLERS: dict[str, Any] = {
     "send": send,
     "post": post,
     "note": lambda _turn, state, number, _padding: ((*state, number), None),
+    "fill": lambda _turn, state: ((*state, 0), bytes(1000)),
     "drop": lambda _turn, state, _item: (state, None),
     "crash": crash,
 }
@@ -274,6 +275,17 @@ def test_kept_replies_do_not_accumulate(cluster: Cluster, pair: tuple[Node, Node
     cluster.until(lambda: len(pair[0].host.membership.members) == 1)
     ask(pair[0], "add", 0)
     assert len(rows(cluster)[0].replies) <= 1
+
+
+def test_burst_of_large_replies_does_not_inflate_the_row(
+    cluster: Cluster, pair: tuple[Node, Node], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(replies, "MAX_KEPT", 5000)
+    monkeypatch.setattr(owner, "MAX_UNCOMMITTED", 6000)
+    calls = [pair[1].call(BOX, "fill") for _ in range(40)]
+    statuses = [cluster.outcome(call)[0] for call in calls]
+    assert set(statuses) == {OK, OVERLOADED} and len(rows(cluster)[0].replies) < 20_000
+    assert ask(pair[1], "add", 1) == (OK, statuses.count(OK) + 1)
 
 
 def test_tombstone_is_purged_after_ten_minutes(cluster: Cluster, node: Node) -> None:
