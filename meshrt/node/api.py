@@ -15,7 +15,7 @@ import trio
 
 from meshrt.node.bootstrap import BadEnvironment, describe_bind, plan
 from meshrt.node.driver import ALREADY_STARTED, CANNOT_BIND, STARTED, Node
-from meshrt.node.remote_pid import RemotePid, pid_to_triple
+from meshrt.node.remote_pid import pid_to_triple
 from meshrt.node.state.calls import TIMEOUT
 from meshrt.node.state.effects import NOCONNECTION
 from meshrt.node.state.name_table import is_global_name
@@ -250,28 +250,6 @@ def whereis(name: str) -> Pid:
     node = program_node()
     triple = node.cluster.whereis(name)
     return NULL_PID if triple is None else node.pid(triple)
-
-
-# ------------------------------------------------- runtime processes that serve several peers
-
-
-def post(name: str, message: object) -> bool:
-    """Send a message to the process with the global name `name`, without backpressure.
-
-    Returns False if the name is not registered.
-    """
-    pid = whereis(name)
-    if isinstance(pid, RemotePid):
-        program_node().post(pid, message)
-    else:
-        pid.send(message)
-    return pid is not NULL_PID
-
-
-def is_congested(name: str) -> bool:
-    """Return whether the send buffer for the node `name` is full."""
-    session = program_node().cluster.sessions.find(name)
-    return session is not None and session.connection.full
 
 
 def _now() -> float:

@@ -100,7 +100,6 @@ class Node:
         self._admin_server = AdminServer(self)
         self.responsiveness = Responsiveness(self)
         self.send = self._sender.send
-        self.post = self._sender.post
         self.check = self._sender.check
         self.cast = self._sender.cast
         self.wait_for_room = self._sender.wait_for_room

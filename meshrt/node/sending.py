@@ -4,8 +4,8 @@ A connection is full when more than `HIGH_WATER` bytes are queued. A process tha
 parked until the connection drains or is lost. The same applies to remote spawns, function calls
 and their results, and service calls. Other processes continue.
 
-A process that serves several peers must not be parked, or one hung peer would stop the others. It
-uses `post`. The replies of services are not subject to backpressure for the same reason.
+A process that serves several peers must not be parked, or one hung peer would stop the others. The
+replies of services are therefore not subject to backpressure.
 
 Control messages, such as exit signals and name updates, never block and are queued without limit. A
 connection's reader never waits for buffer space either. Two nodes whose processes are all blocked
@@ -53,11 +53,6 @@ class Sender:
         triple = pid.triple
         self._send(pid, Send(triple.number, triple.creation, message))
 
-    def post(self, pid: RemotePid, message: object) -> None:
-        """Like `send`, but queue the message even if the connection is full."""
-        triple = pid.triple
-        self._send(pid, Send(triple.number, triple.creation, message), wait=False)
-
     def check(self, pid: RemotePid, message: object) -> None:
         """Panic if `message` cannot be serialized."""
         session = self._host.cluster.session_with(pid.triple)
@@ -75,13 +70,13 @@ class Sender:
         sender = running.number if running.__class__ is Process else 0
         self._send(pid, Request(0, sender, triple.number, triple.creation, *handler, args))
 
-    def _send(self, pid: RemotePid, message: Message, wait: bool = True) -> None:
+    def _send(self, pid: RemotePid, message: Message) -> None:
         triple = pid.triple
         find = self._host.cluster.session_with
         session = find(triple)
         while session is not None and session.connection.full:
             sender = scheduler.running
-            if not wait or sender.__class__ is not Process or session.connection.closed:
+            if sender.__class__ is not Process or session.connection.closed:
                 break
             self._park(sender, session.connection)
             session = find(triple)
