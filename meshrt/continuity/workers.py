@@ -52,6 +52,7 @@ class Workers:
         # For each process, the attempts that it holds, each with its key and its expiry.
         self._held: dict[object, dict[str, tuple[str, float]]] = {}
         DECLARED.handler_panicked = lambda: self._fail(scheduler.running, "panic: HTTP handler")
+        DECLARED.handler_returned = lambda: self._held.get(scheduler.running, {}).clear()
         driver.before_drain.append(self._drain)
         scheduler.nursery.start_soon(self._host)
 

@@ -21,13 +21,16 @@ class DeclaredWork:
         wanted: Whether the program has `@cluster` functions or uses `Continuity`.
         begin: The callback that starts the work when a server begins to listen, because `main` does
             not return in that case.
-        handler_panicked: The callback that releases the keys of the running process when an HTTP
-            handler panics, because the process does not exit in that case.
+        handler_panicked: The callback that releases the keys of the running process when an HTTP or
+            WebSocket handler panics, because the process does not crash in that case.
+        handler_returned: The callback that detaches the keys from the running process after an
+            HTTP request, because the process may go on to handle unrelated requests.
     """
 
     __slots__ = (
         "begin",
         "handler_panicked",
+        "handler_returned",
         "routes",
         "served",
         "served_changed",
@@ -43,6 +46,7 @@ class DeclaredWork:
         self.wanted = False
         self.begin: Callable[[], object] = _nothing
         self.handler_panicked: Callable[[], object] = _nothing
+        self.handler_returned: Callable[[], object] = _nothing
 
 
 def _nothing() -> None:

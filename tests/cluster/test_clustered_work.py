@@ -9,7 +9,6 @@ import subprocess
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import closing
-from http.client import HTTPConnection
 from pathlib import Path
 from time import monotonic, sleep
 
@@ -17,7 +16,8 @@ import pytest
 
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, describe_all, killing_programs
 from tests.support import forking
-from tests.web.http_client import port_of
+from tests.web.http_client import Client, port_of, request
+from tests.web.websocket_client import Peer
 
 SOURCE = (Path(__file__).parent / "programs" / "work.mpl").read_text()
 
@@ -144,10 +144,16 @@ def test_key_is_released_if_its_submitter_fails(start: Start) -> None:
     assert outcome == "accepted"
     failed = {"actor": a.tell("spawn", "actor", "panic")[1]}
     a.write("serve||")
-    with closing(HTTPConnection("127.0.0.1", port_of(a), timeout=TIMEOUT)) as client:
-        client.request("POST", "/", "handler")
-        assert client.getresponse().status == 500
-        failed["handler"] = a.match(r"= accepted\|(.*)\|.*")[1]
+    port, accepted = port_of(a), r"= accepted\|(.*)\|.*"
+    with Client(port) as client, Peer(port, "/socket") as peer:
+        assert client.request("/later", body=b"earlier request").status == 202
+        earlier = a.match(accepted)[1]
+        assert client.request("/", body=b"handler").status == 500
+        failed["handler"] = a.match(accepted)[1]
+        client.send(request("/stream", body=b"stream"))
+        failed["stream"] = a.match(accepted)[1]
+        peer.send_text("socket")
+        failed["socket"] = a.match(accepted)[1]
     for key, stale in failed.items():
         assert a.await_phase(key, "rejected")[2].startswith("panic: ")
         assert a.tell("done", key, stale) == ["error", "stale attempt"]
@@ -158,6 +164,7 @@ def test_key_is_released_if_its_submitter_fails(start: Start) -> None:
         assert a.tell("done", key, attempt) == ["completed", attempt, a.name, ""]
     assert a.tell("take", "handed over", "hash")[:2] == ["duplicate", kept]
     assert a.tell("done", "handed over", kept)[0] == "completed"
+    assert a.tell("done", "earlier request", earlier)[0] == "completed"
 
 
 def test_finished_record_is_deleted_after_the_retention_time(start: Start) -> None:

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
+from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import SHUTDOWN
 from meshrt.process.core.scheduler import scheduler
@@ -348,6 +349,7 @@ def answer(me: Process, connection: HttpConnection, request: Request) -> Generat
                 else:
                     response = handler(request)
             except HttpError as rejection:
+                DECLARED.handler_panicked()
                 request.answered(rejection.status)
                 connection.refuse(rejection.status)
                 return
@@ -365,6 +367,8 @@ def answer(me: Process, connection: HttpConnection, request: Request) -> Generat
                     connection.respond_wrong(request, wrong)
             else:
                 connection.respond(request, response)
+            if DECLARED.wanted:
+                DECLARED.handler_returned()
             if connection.unsent:
                 yield from connection.sent(me)
             if request.closing:

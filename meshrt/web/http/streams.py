@@ -10,6 +10,7 @@ from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.crash_report import report
+from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import BODILESS, Deferred, Fields, Response, encoded
@@ -65,6 +66,7 @@ class Streamed(Deferred):
         try:
             yield from call(me, self._function, Suspending(write))
         except Exception as failure:
+            DECLARED.handler_panicked()
             # Close without the final chunk, so that the client sees an incomplete body.
             report(failure, title=f"[mesh-rt] HTTP handler panicked ({request.named})")
             connection.close()

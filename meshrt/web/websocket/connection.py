@@ -12,6 +12,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from meshrt.crash_report import report
+from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import ready as run
 from meshrt.process.core.scheduler import scheduler
@@ -415,6 +416,7 @@ def run_connection(
                 headers = Map.from_pairs(head.fields.items())
                 accepted = yield from call(me, callbacks.connect, number, target, headers)
         except Exception as error:
+            DECLARED.handler_panicked()
             report(error, title="[mesh-rt] WS on_connect panicked")
             connection.end(b"\x03\xf3internal error")
             return
@@ -495,5 +497,6 @@ def message_loop(
                 if connection.departing:
                     break
     except Exception as error:
+        DECLARED.handler_panicked()
         report(error, title="[mesh-rt] WS on_message panicked")
         return failure(1011, "internal error")

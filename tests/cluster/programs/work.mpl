@@ -35,9 +35,27 @@ fn charge(request :: Request) -> Response do
   panic("no provider")
 end
 
+fn hand_over(request :: Request) -> Response do
+  decision(Continuity.submit(Request.body(request), "hash"))
+  HTTP.response(202, "")
+end
+
+fn export(request :: Request) -> Response do
+  decision(Continuity.submit(Request.body(request), "hash"))
+  HTTP.stream(200, %{}, fn _write -> panic("no provider") end)
+end
+
+fn order(_connection, key :: String) do
+  decision(Continuity.submit(key, "hash"))
+  panic("no provider")
+end
+
 actor server() do
   HTTP.router()
     |> HTTP.route("/", charge)
+    |> HTTP.route("/later", hand_over)
+    |> HTTP.route("/stream", export)
+    |> HTTP.ws_route("/socket", fn _ -> 1 end, order, fn _ -> () end)
     |> HTTP.serve(0, "127.0.0.1")
 end
 
