@@ -31,6 +31,7 @@ from meshrt.entities.store.interface import Message
 from meshrt.entities.turn import current_turn, defer_effect
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.run_state import per_run
+from meshrt.system.terminal import safe_line
 from meshrt.values import entity_error
 
 if TYPE_CHECKING:
@@ -215,7 +216,7 @@ def _log(key: str, record: Record) -> None:
     log_event(_TRANSITIONS[record.phase], key, attempt_id=attempt, node=record.node, error=error)
     # No process has crashed in these cases, so there is no other report.
     if error in (NO_CONNECTION, rules.undefined(record.work)):
-        log.write("error", f"the clustered work `{key}` was rejected: {error}")
+        log.write("error", safe_line(f"the clustered work `{key}` was rejected: {error}"))
 
 
 def _schedule(record: Record) -> None:

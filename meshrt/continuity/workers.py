@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator
+import os
+from collections.abc import Generator, Iterable
 from functools import partial
 from math import inf
 from time import monotonic
 from types import GeneratorType
 from typing import TYPE_CHECKING, Any, Final
 
+import trio
+
+from meshrt import log
 from meshrt.continuity.entity import Records, retention
 from meshrt.continuity.record import RUNNING, Record
 from meshrt.crash_report import check_end
 from meshrt.entities.lease_driver import run_while_member
 from meshrt.entities.runtime import TYPES
+from meshrt.entities.settings import integer_setting
 from meshrt.node.remote_pid import text_to_wire
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.reason import SHUTDOWN, Reason
@@ -21,6 +26,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.core.trio_call import exit_of
+from meshrt.system.terminal import safe_line
 from meshrt.values import Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -30,6 +36,12 @@ if TYPE_CHECKING:
 
 START_DELAY: Final = 5000
 """The milliseconds after which a node runs work even if its `main` shows no sign of being ready."""
+
+DRAIN_TIME: Final = 30_000
+"""The default milliseconds for which a shutdown waits for work that must not be repeated."""
+
+# The seconds for which a shutdown waits until the ends of all attempts are stored.
+_REPORT_TIMEOUT: Final = 10.0
 
 
 class Workers:
@@ -42,6 +54,7 @@ class Workers:
 
     def __init__(self, driver: Driver) -> None:
         self._retention = retention() / 1000
+        self._drain_time = integer_setting(os.environ, "MESH_CLUSTER_DRAIN_MS", DRAIN_TIME, 0)
         self.records = Records(driver, self._offer)
         self.gate = spawn(await_main, START_DELAY)
         self.takeovers = 0
@@ -49,11 +62,15 @@ class Workers:
         self._is_draining = False
         # The process that supervises each attempt.
         self._attempts: dict[str, Process] = {}
+        # For each supervisor of work that a shutdown waits for, the key and the work's process.
+        self._spared: dict[Process, tuple[str, list[Process]]] = {}
         # For each process, the attempts that it holds, each with its key and its expiry.
         self._held: dict[object, dict[str, tuple[str, float]]] = {}
         DECLARED.handler_panicked = lambda: self._fail(scheduler.running, "panic: HTTP handler")
         DECLARED.handler_returned = lambda: self._held.get(scheduler.running, {}).clear()
         driver.before_drain.append(self._drain)
+        driver.before_leave.append(self._finish_attempts)
+        scheduler.before_shutdown(self._finish_attempts)
         scheduler.nursery.start_soon(self._host)
 
     async def _host(self) -> None:
@@ -69,8 +86,29 @@ class Workers:
         """Wait until the attempts, which stop like the bodies of leases, have been handed back."""
         self._is_draining = True
         self.gate.interrupt(SHUTDOWN)
-        for process in list(self._attempts.values()):
-            await exit_of(process)
+        await _exits(each for each in self._attempts.values() if each not in self._spared)
+
+    async def _finish_attempts(self) -> None:
+        """Wait for the spared work, and until the store knows how each attempt has ended.
+
+        An attempt without a report would count as lost. The waits are shielded, because they may
+        take longer than the shutdown allows for requests.
+        """
+        self._is_draining = True
+        if scheduler.ending:
+            return
+        with trio.move_on_after(self._drain_time / 1000, shield=True):
+            await _exits(self._spared)
+        for key, started in list(self._spared.values()):
+            if started and started[0].exit_reason is None:
+                started[0].interrupt(SHUTDOWN)
+                text = f"the clustered work `{key}` was rejected: it did not finish within "
+                log.write(
+                    "error", safe_line(f"{text}{self._drain_time} ms (MESH_CLUSTER_DRAIN_MS)")
+                )
+        if not self._driver.writer.error:
+            with trio.move_on_after(_REPORT_TIMEOUT, shield=True):
+                await _exits(self._attempts.values())
 
     # Functions.
 
@@ -93,7 +131,16 @@ class Workers:
             return
         self.takeovers += record.attempt > 1
         started: list[Process] = []
-        outcome = yield from run_while_member(me, member.id, Suspending(_work), record, started)
+        outcome = None
+        if not self._is_draining:
+            # No other node may repeat this work. A startup function may never return, and the next
+            # node that starts submits it again.
+            if is_spared := record.limit == 1 and not record.life:
+                self._spared[me] = key, started
+                me.at_exit(self._spared.pop)
+            outcome = yield from run_while_member(
+                me, member.id, Suspending(_work), record, started, is_spared=is_spared
+            )
         if outcome is None or not started:
             yield from call("release", key, attempt, bool(started))
         else:
@@ -128,6 +175,11 @@ class Workers:
     def _fail(self, process: Any, error: str) -> None:
         for attempt in list(self._held.get(process, ())):
             self.forget(process, attempt, error)
+
+
+async def _exits(processes: Iterable[Process]) -> None:
+    for process in list(processes):
+        await exit_of(process)
 
 
 def await_main(me: Process, ms: int) -> Generator[Any, Any, None]:

@@ -67,6 +67,7 @@ class Driver:
     Attributes:
         before_drain: Functions that are awaited when a shutdown or `Node.stop` begins, while the
             member still owns its shards. They share a timeout of 3 seconds.
+        before_leave: Functions that `leave` awaits without a timeout, after the drain.
         after_step: Functions that are called after each store operation, successful or not.
         is_draining: Whether a shutdown or `Node.stop` has begun.
         is_stopped: Whether the driver has stopped for good.
@@ -78,6 +79,7 @@ class Driver:
         self.host = Host(types, settings, self._log)
         self.writer = Writer(self.host, store, clock, lambda: secrets.randbits(63) or 1)
         self.before_drain: list[Callable[[], Awaitable[object]]] = []
+        self.before_leave: list[Callable[[], Awaitable[object]]] = []
         self.after_step: list[Callable[[], None]] = []
         self.is_stopped = self.is_draining = self._is_posted = False
         self._store = store
@@ -350,6 +352,8 @@ class Driver:
         host, writer = self.host, self.writer
         with trio.move_on_after(_EXIT_TIMEOUT if scheduler.ending else inf):
             await self.drain()
+            for hook in self.before_leave:
+                await hook()
             await self.until(lambda: writer.error or not host.client.calls, _EXIT_TIMEOUT)
             host.is_closed = True
             host.rebalance(time.monotonic())

@@ -6,8 +6,6 @@ import time
 from collections.abc import Callable, Generator
 from typing import Any, Final
 
-import trio
-
 from meshrt.entities.driver import Driver
 from meshrt.entities.leases import Leases
 from meshrt.entities.runtime import current_driver
@@ -18,6 +16,7 @@ from meshrt.process.core.reason import Reason
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
+from meshrt.process.core.trio_call import exit_of
 from meshrt.values import Err, Variant
 from meshrt.values.panic import Panic
 
@@ -36,12 +35,14 @@ class _Watchdog:
 
     Attributes:
         bodies: Those processes, each with the name of its lease or None.
+        spared: The bodies that a drain does not kill.
     """
 
     def __init__(self, driver: Driver) -> None:
         self.driver = driver
         self.leases = Leases[_Contender](driver.host)
         self.bodies: dict[Process, str | None] = {}
+        self.spared: set[Process] = set()
         self._timer: Timer | None = None
         driver.host.on_view.append(self._grant)
         driver.host.on_failure.append(self._refuse)
@@ -49,10 +50,11 @@ class _Watchdog:
         driver.after_step.append(self._check)
         driver.before_drain.append(self._drain)
 
-    def _may_run(self) -> bool:
+    def _may_run(self, *, is_spared: bool = False) -> bool:
         driver = self.driver
         is_confirmed = time.monotonic() < self.leases.expiry(driver.writer.confirmed_at)
-        return is_confirmed and not (driver.is_draining or driver.host.store_conflict)
+        is_stopping = driver.is_draining and not is_spared
+        return is_confirmed and not (is_stopping or driver.host.store_conflict)
 
     def _grant(self) -> None:
         host = self.driver.host
@@ -81,17 +83,16 @@ class _Watchdog:
             self._timer = None
         if not self._may_run():
             for body in self.bodies:
-                body.interrupt(_LOST)
-        elif self.bodies and self._timer is None:
+                if not self._may_run(is_spared=body in self.spared):
+                    body.interrupt(_LOST)
+        if self.bodies and self._timer is None and self._may_run(is_spared=True):
             due = self.leases.expiry(self.driver.writer.confirmed_at)
             self._timer = scheduler.timers.start(due, self._check)
 
     async def _drain(self) -> None:
         self._check()
-        for body in list(self.bodies):
-            exited = trio.Event()
-            body.at_exit(lambda _body, exited=exited: exited.set())  # type: ignore[misc]
-            await exited.wait()
+        for body in [each for each in self.bodies if each not in self.spared]:
+            await exit_of(body)
 
 
 _watchdog: Final[RunLocal[_Watchdog]] = RunLocal()
@@ -141,17 +142,22 @@ def hold(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any,
 
 
 def run_while_member(
-    me: Process, member: int, function: Callable[..., Any], *arguments: Any
+    me: Process, member: int, function: Callable[..., Any], *arguments: Any, is_spared: bool = False
 ) -> Generator[Any, Any, Variant | None]:
     """Call a function value in a job of `me`, which is killed like the body of a lease.
 
     `member` is the id that this program must still have in the store. The job has stopped one lease
-    time after that member's eviction at the latest, unless the node is paused.
+    time after that member's eviction at the latest, unless the node is paused. A drain kills the
+    job too, unless `is_spared` is true.
 
     Returns `Ok(result)`, `Err(reason)` after a crash, or None if the job was killed or not started.
     """
-    body = _current_watchdog().start(me, member, None, function, *arguments)
+    watchdog = _current_watchdog()
+    body = watchdog.start(me, member, None, function, *arguments)
     if body is None:
         return None
+    if is_spared:
+        watchdog.spared.add(body)
+        body.at_exit(watchdog.spared.remove)
     outcome: Variant = yield from job.wait(me, body)
     return None if body.exit_reason is _LOST and isinstance(outcome, Err) else outcome

@@ -16,6 +16,7 @@ import pytest
 
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, describe_all, killing_programs
 from tests.support import forking
+from tests.support.tiers import slow
 from tests.web.http_client import Client, port_of, request
 from tests.web.websocket_client import Peer
 
@@ -27,6 +28,7 @@ PATIENT = "60000"
 # With this one it may, so the tests that use it allow for additional attempts.
 HASTY = "1000"
 PERSISTENT = SOURCE.replace("@cluster", "@cluster(1000)")
+AT_MOST_ONCE = SOURCE.replace("@cluster", "@cluster(1)")
 
 
 class Worker(Program):
@@ -136,6 +138,38 @@ def test_rolling_restart_drops_no_accepted_work(start: Start, tmp_path: Path) ->
     third.expect("begin wait")
     (tmp_path / "go").touch()
     assert third.await_phase("photo", "completed")[0].startswith("3/")
+
+
+@pytest.mark.parametrize("how", ["signal", *slow("call")])
+def test_shutdown_waits_for_work_that_runs_at_most_once(
+    start: Start, tmp_path: Path, how: str
+) -> None:
+    a = start(AT_MOST_ONCE, MESH_CLUSTER_DRAIN_MS="600000")
+    attempt = a.tell("do", "photo", "wait")[1]
+    a.expect("begin wait")
+    b = start(AT_MOST_ONCE)
+    if how == "signal":
+        a.process.terminate()
+    else:
+        a.write("stop||")
+    # The node hands over its records while it waits.
+    until(lambda: b.tell("do", "photo", "wait")[2:] == [b.name])
+    (tmp_path / "go").touch()
+    until(lambda: b.tell("ask", "photo")[0] != "submitted")
+    assert b.tell("ask", "photo") == ["completed", attempt, a.name, ""]
+
+
+def test_work_that_outlasts_the_drain_time_is_rejected_and_logged(start: Start) -> None:
+    a = start(AT_MOST_ONCE, MESH_CLUSTER_DRAIN_MS="0")
+    attempt = a.tell("do", "photo", "wait")[1]
+    a.expect("begin wait")
+    assert "`photo` was rejected: it did not finish within 0 ms" in a.end(signal.SIGTERM)[2]
+    assert start(AT_MOST_ONCE).tell("ask", "photo") == [
+        "rejected",
+        attempt,
+        a.name,
+        "exit: shutdown",
+    ]
 
 
 def test_key_is_released_if_its_submitter_fails(start: Start) -> None:

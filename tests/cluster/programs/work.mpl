@@ -71,6 +71,7 @@ fn obey(verb :: String, key :: String, text :: String) do
       spawn(server)
       ()
     end
+    "stop" -> println("stopped ${Node.stop()}")
     "done" -> record(Continuity.mark_completed(key, text))
     "safe" -> record(Continuity.acknowledge_replica(key, text))
     "ask" -> record(Continuity.status(key))
