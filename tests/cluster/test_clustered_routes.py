@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import signal
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
-from meshrt.node.admin_client import query_subject
+from meshrt.node.admin_client import query_status, query_subject
+from meshrt.node.wire.transport import HIGH_WATER
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, killing_programs, reserved_ports
 
 PROGRAM = Path(__file__).parent / "programs" / "clustered.mpl"
@@ -103,3 +105,21 @@ def test_graceful_shutdown_completes_in_flight_requests(
     stopped.process.terminate()
     (tmp_path / "go").touch()
     assert workers[0].match("who waited at (.*)")[1] == stopped.name
+
+
+@pytest.mark.slow
+def test_hung_node_does_not_stop_requests_between_the_others(workers: list[Worker]) -> None:
+    a, b, hung = workers
+    hung.process.send_signal(signal.SIGSTOP)
+
+    def flood() -> int:
+        """Send large requests, and return the bytes that are queued for the hung node."""
+        a.write("burst|large|500000")
+        sessions = query_status(a.name, COOKIE, TIMEOUT)["sessions"]
+        return next(int(each["queued_bytes"]) for each in sessions if each["name"] == hung.name)
+
+    while flood() <= HIGH_WATER:
+        pass
+    a.write("burst|small|1")
+    for worker in (a, b):
+        a.expect(f"small at {worker.name}")

@@ -1,4 +1,4 @@
-"""`@cluster` functions and `Continuity` on real nodes that share a SQLite store."""
+"""`@cluster` functions and `Continuity` on real nodes that share a store."""
 
 from __future__ import annotations
 
@@ -15,7 +15,9 @@ from time import monotonic, sleep
 import pytest
 
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, describe_all, killing_programs
+from tests.postgres.server import temporary_server
 from tests.support import forking
+from tests.support.conda_forge import Missing
 from tests.support.tiers import slow
 from tests.web.http_client import Client, port_of, request
 from tests.web.websocket_client import Peer
@@ -59,7 +61,8 @@ def start(tmp_path: Path) -> Iterator[Start]:
         if source not in builds:
             builds[source] = tmp_path / f"work{len(builds)}.mpl"
             builds[source].write_text(source)
-        environment |= {"MESH_STORE": f"sqlite:{tmp_path}/store.db", "MESH_LEASE_MS": lease}
+        environment.setdefault("MESH_STORE", f"sqlite:{tmp_path}/store.db")
+        environment["MESH_LEASE_MS"] = lease
         worker = Worker(builds[source], str(tmp_path), **environment)
         worker.name = worker.match("started (.*)")[1]
         until(lambda: worker.tell("ask", "nothing") == ["error", "unknown key"])
@@ -159,6 +162,7 @@ def test_shutdown_waits_for_work_that_runs_at_most_once(
     assert b.tell("ask", "photo") == ["completed", attempt, a.name, ""]
 
 
+@pytest.mark.slow
 def test_work_that_outlasts_the_drain_time_is_rejected_and_logged(start: Start) -> None:
     a = start(AT_MOST_ONCE, MESH_CLUSTER_DRAIN_MS="0")
     attempt = a.tell("do", "photo", "wait")[1]
@@ -186,8 +190,10 @@ def test_key_is_released_if_its_submitter_fails(start: Start) -> None:
         failed["handler"] = a.match(accepted)[1]
         client.send(request("/stream", body=b"stream"))
         failed["stream"] = a.match(accepted)[1]
+        client.read_to_end()
         peer.send_text("socket")
         failed["socket"] = a.match(accepted)[1]
+        peer.wait_for_close()
     for key, stale in failed.items():
         assert a.await_phase(key, "rejected")[2].startswith("panic: ")
         assert a.tell("done", key, stale) == ["error", "stale attempt"]
@@ -227,14 +233,29 @@ def test_joining_node_repeats_no_work_when_it_takes_over_records(start: Start) -
     assert [runs(payload, a, b) for payload in payloads] == [1] * 40
 
 
-@pytest.mark.slow
-def test_work_fails_over_and_keys_are_released_after_sigkill(start: Start, tmp_path: Path) -> None:
-    a = start(PERSISTENT, HASTY)
+@pytest.fixture(params=[*slow("sqlite"), pytest.param("postgres", marks=pytest.mark.external)])
+def store(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[str]:
+    """Provide the value of `MESH_STORE` for each kind of store."""
+    if request.param == "sqlite":
+        yield f"sqlite:{tmp_path}/store.db"
+        return
+    pytest.importorskip("psycopg")
+    try:
+        with temporary_server() as server:
+            yield server.url
+    except Missing as reason:
+        pytest.skip(f"no PostgreSQL: {reason}")
+
+
+def test_work_fails_over_and_keys_are_released_after_sigkill(
+    store: str, start: Start, tmp_path: Path
+) -> None:
+    a = start(PERSISTENT, HASTY, MESH_STORE=store)
     until(lambda: a.tell("do", "photo", "wait")[0] != "error")
     until(lambda: a.tell("take", "order", "hash")[0] != "error")
     a.expect("begin wait")
     a.kill()
-    b = start(PERSISTENT, HASTY)
+    b = start(PERSISTENT, HASTY, MESH_STORE=store)
     b.expect("begin wait")
     (tmp_path / "go").touch()
     assert b.await_phase("photo", "completed")[1] == b.name
@@ -279,6 +300,7 @@ def cluster(*arguments: str) -> subprocess.CompletedProcess[str]:
     )
 
 
+@pytest.mark.slow
 def test_continuity_and_diagnostics_commands_show_records(start: Start) -> None:
     node = start()
     assert cluster("continuity", node.name).stdout.splitlines() == [

@@ -57,6 +57,12 @@ fn obey(verb :: String, key :: String, text :: String) do
       let response = HTTP.dispatch_bytes(router(), "POST", "/hello/${key}", Bytes.from_list([255]))
       println("binary ${response.status} ${Hex.encode(response.body)}")
     end
+    "burst" -> do
+      for _ in 0..60 do
+        spawn(client, key, String.repeat("x", String.to_int(text).unwrap()))
+      end
+      ()
+    end
     "serve" -> do
       Process.register("server", spawn(server))
       ()
@@ -71,6 +77,11 @@ fn obey(verb :: String, key :: String, text :: String) do
     end
     _ -> println("cannot ${verb}")
   end
+end
+
+actor client(name :: String, body :: String) do
+  let response = HTTP.dispatch(router(), "POST", "/hello/${name}", body)
+  println(List.head(String.split(response.body, ": ")))
 end
 
 fn router() -> Router do
