@@ -163,11 +163,15 @@ def cut_store(cluster: Cluster) -> Node:
 
 
 def cut_peers(cluster: Cluster) -> None:
-    """Drop all packets between nodes for longer than a lease."""
+    """Drop all packets between nodes for longer than a lease, and then close the connections.
+
+    Requests and replies are lost, so the callers must send their calls again.
+    """
     for proxy in cluster.peer_proxies.values():
         proxy.cut()
     time.sleep(1.2 * cluster.lease)
     for proxy in cluster.peer_proxies.values():
+        proxy.disconnect()
         proxy.heal()
 
 

@@ -26,6 +26,7 @@ class Proxy:
         self._connected = threading.Event()
         self._connected.set()
         self._closed = False
+        self._sockets: list[socket.socket] = []
         threading.Thread(target=self._accept, daemon=True).start()
 
     def cut(self) -> None:
@@ -35,6 +36,12 @@ class Proxy:
     def heal(self) -> None:
         """Forward again. As in TCP, delayed data arrives only if its sender is still connected."""
         self._connected.set()
+
+    def disconnect(self) -> None:
+        """Close all connections. Data that a cut has delayed is lost."""
+        while self._sockets:
+            with suppress(OSError):
+                self._sockets.pop().shutdown(socket.SHUT_RDWR)
 
     def drop_answer(self, marker: bytes) -> None:
         """Forward the next request that contains `marker`, and disconnect instead of answering."""
@@ -61,6 +68,7 @@ class Proxy:
         self._connected.wait()
         with suppress(OSError), client, socket.socket() as server:
             server.connect(("127.0.0.1", self._target))
+            self._sockets += (client, server)
             doomed = threading.Event()
             answers = threading.Thread(
                 target=self._forward, args=(server, client, doomed, False), daemon=True
