@@ -16,6 +16,8 @@ from pathlib import Path
 from typing import TypeVar
 from urllib.parse import urlsplit
 
+from meshrt.entities.placement import shard_of
+from meshrt.entities.store.interface import encode_key
 from meshrt.node.placement import ranked
 from tests.cluster.mesh_programs import (
     TIMEOUT,
@@ -210,7 +212,13 @@ class Cluster:
             lambda: all(node.client in self.history.members for node in self.nodes),
             "all nodes have joined",
         )
+        names = {node.name for node in self.nodes}
+        wait_until(lambda: names <= self.members(), "no node is still evicted")
         return started
+
+    def members(self) -> set[str | None]:
+        """Return the node names of the store's members."""
+        return {name for (name,) in self.rows("SELECT node FROM _mesh_store_members")}
 
     def joins(self) -> int:
         """Return the number of times that a node has joined. It grows after each eviction."""
@@ -263,9 +271,11 @@ class Cluster:
         )
         return {str(name): (node, str(epoch)) for name, node, epoch in rows}
 
-    def home(self, shard: str) -> str:
-        """Return the name of the running node on which `shard` belongs."""
-        return ranked(shard, [node.name for node in self.nodes])[0]
+    def homes(self) -> dict[str, Node]:
+        """Return the running node on which each account belongs."""
+        nodes = {node.name: node for node in self.nodes}
+        shards = {key: shard_of("Main.Account", encode_key(key)) for key in ACCOUNTS}
+        return {key: nodes[ranked(shard, nodes)[0]] for key, shard in shards.items()}
 
     def settle(self) -> dict[str, tuple[str | None, str]]:
         """Wait until every shard is on the node where it belongs. Return `shards()`."""

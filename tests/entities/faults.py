@@ -18,7 +18,7 @@ from tests.entities.cluster import ACCOUNTS, Cluster, Node, wait_until
 
 Fault = Callable[[Cluster], Node | None]
 
-ATTEMPTS = 4
+ATTEMPTS = 6
 """The number of times that a fault is injected if premature evictions disturb it."""
 
 
@@ -36,22 +36,26 @@ class Report(NamedTuple):
     repeats: int
 
 
-def check(cluster: Cluster, fault: Fault, *, size: int = 3, warm_up: float = 0.0) -> Report:
+def check(
+    cluster: Cluster, fault: Fault, *, size: int = 3, warm_up: float = 0.0, strict: bool = True
+) -> Report:
     """Inject `fault` under load, and assert that the history is correct and no other call failed.
 
-    On a busy machine, a node can stall for long enough to be evicted, which fails its own calls.
-    The history must be correct even then, but the fault is repeated. A fault that always causes
-    an eviction therefore fails.
+    On a busy machine, a node can stall for long enough to be evicted. Its own calls may then fail
+    with `Unknown`, but the history must still be correct.
 
-    The fault starts with `size` nodes. The load runs for at least `warm_up` seconds before and
-    after it.
+    Args:
+        size: The number of nodes at the start of the fault.
+        warm_up: The seconds for which the load runs at least, before and after the fault.
+        strict: Whether to repeat the fault until a run evicts no unharmed node. A fault that always
+            causes such an eviction then fails the check.
     """
     for repeats in range(ATTEMPTS):
         for node in cluster.nodes[size:]:
-            _drain(cluster, node)
+            _drain(node)
         cluster.grow(size)
         history = cluster.history
-        calls, steps = len(history.calls), len(history.steps)
+        calls, steps, evictions = len(history.calls), len(history.steps), len(history.evictions)
         joins = {client: len(members) for client, members in history.members.items()}
         with _load(cluster):
             time.sleep(warm_up)
@@ -61,14 +65,17 @@ def check(cluster: Cluster, fault: Fault, *, size: int = 3, warm_up: float = 0.0
             time.sleep(warm_up)
         assert cluster.violations() == []
         harmed = victim.client if victim else ""
-        evicted = [
-            client
-            for client, members in history.members.items()
-            if len(members) > joins.get(client, 1) and client != harmed
-        ]
         others = [call for call in list(history.calls.values())[calls:] if call.client != harmed]
-        assert [call for call in others if call.error and call.client not in evicted] == []
-        if not evicted:
+        # A node that was evicted just before the run shows only by joining again.
+        evicted = {
+            client
+            for client in {call.client for call in others}
+            if client in history.evictions[evictions:]
+            or len(history.members[client]) > joins.get(client, 1)
+        }
+        failed = [call for call in others if call.error]
+        assert [c for c in failed if c.error != "Unknown" or c.client not in evicted] == []
+        if not (evicted and strict):
             longest = max(call.ended - call.started for call in others if call.ended)
             times = [step.time for step in history.steps[steps:]]
             gap = max((b - a for a, b in pairwise(times)), default=0.0)
@@ -106,14 +113,16 @@ def _lease_holder(cluster: Cluster) -> Node:
 
 
 def _busiest_node(cluster: Cluster) -> Node:
-    """Return the holder of the lease, once it also owns accounts."""
-    node = _lease_holder(cluster)
+    """Return a node that owns accounts. It also holds the lease, unless the holder gets none."""
+    holder, homes = _lease_holder(cluster), cluster.homes()
+    node = holder if holder in homes.values() else homes["k0"]
     cluster.wait_for_shards(node)
     return node
 
 
 def _wait_for_successors(cluster: Cluster, victim: Node, since: float) -> None:
     """Wait until other nodes have taken over everything, and for 1.6 leases after `since`."""
+    wait_until(lambda: victim.name not in cluster.members(), "the node is evicted")
     _write_all(cluster.others(victim))
     wait_until(lambda: _lease_holder(cluster) is not victim, "another node holds the lease")
     time.sleep(max(0.0, since + 1.6 * cluster.lease - time.monotonic()))
@@ -187,18 +196,19 @@ def crash_store(cluster: Cluster) -> None:
 
 
 def terminate(cluster: Cluster) -> None:
-    """Stop a node with SIGTERM. Its own calls must not fail either."""
-    _drain(cluster, _busiest_node(cluster))
+    """Stop a node with SIGTERM. Its own calls must not fail, and it must not need an eviction."""
+    node = _busiest_node(cluster)
+    _drain(node)
+    wait_until(lambda: node.name not in cluster.members(), "the node is no longer a member")
 
 
-def _drain(cluster: Cluster, node: Node) -> None:
+def _drain(node: Node) -> None:
     assert node.end(signal.SIGTERM)[0] == 128 + signal.SIGTERM
-    assert (node.name,) not in cluster.rows("SELECT node FROM _mesh_store_members")
 
 
 def join(cluster: Cluster) -> None:
     """Add a node, and assert that no shard moves between the other nodes."""
-    before, members = cluster.settle(), cluster.joins()
+    members, before = cluster.joins(), cluster.settle()
     (newcomer,) = cluster.grow(len(cluster.nodes) + 1)
     cluster.start_load(newcomer)
     after = cluster.settle()
@@ -243,6 +253,6 @@ def _roll(cluster: Cluster, build: str) -> None:
     cluster.build = build
     nodes = cluster.nodes
     for node in nodes:
-        _drain(cluster, node)
+        _drain(node)
         (successor,) = cluster.grow(len(nodes))
         cluster.start_load(successor)

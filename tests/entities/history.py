@@ -8,6 +8,7 @@ Each line begins with a monotonic time in seconds and the client, which is one r
     TIME CLIENT end CALL COUNT|ERROR
     TIME CLIENT published CALL COUNT     a subscriber received the message of a write
     TIME CLIENT joined MEMBER            the node became a member of the store
+    TIME CLIENT evicts MEMBER            the node is about to delete a member, or itself
     TIME CLIENT held TOKEN               the body of the lease took a step
 
 Each account counts its writes. A write returns the new count, and a read returns the current one.
@@ -66,12 +67,14 @@ class History:
     Attributes:
         calls: All calls by name, in the order of their starts.
         members: The member ids that each client has had. A second id means that it was evicted.
+        evictions: The clients that another node has tried to evict, once for each attempt.
         steps: The steps of all lease holders, in order.
     """
 
     def __init__(self, text: str = "") -> None:
         self.calls: dict[str, Call] = {}
         self.members: defaultdict[str, set[str]] = defaultdict(set)
+        self.evictions: list[str] = []
         self.steps: list[Step] = []
         self._events: list[tuple[Call, bool]] = []
         self._published: list[tuple[Call, int]] = []
@@ -99,6 +102,9 @@ class History:
                     self._published.append((self.calls[name], int(count)))
                 case ["joined", member]:
                     self.members[client].add(member)
+                case ["evicts", member]:
+                    others = (each for each in self.members if each != client)
+                    self.evictions += (each for each in others if member in self.members[each])
                 case ["held", token]:
                     self.steps.append(Step(float(time), client, int(token)))
                 case _:
@@ -173,12 +179,14 @@ class History:
         found = []
         latest: dict[int, Step] = {}
         paused: set[int] = set()
-        highest = -math.inf
+        highest = now = -math.inf
         for step in self.steps:
             previous = latest.get(step.token, step)
             if previous.client != step.client:
                 found.append(f"shared token: {previous.client} and {step.client} had {step.token}")
-            if step.time - previous.time >= pause:
+            # A pause can also fall between reading the clock and writing the line.
+            now = max(now, step.time)
+            if step is not previous and now - previous.time >= pause:
                 paused.add(step.token)
             if step.token < highest and step.token not in paused:
                 found.append(f"overlap: {step.client} used token {step.token} after {highest}")

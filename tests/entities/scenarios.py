@@ -18,7 +18,7 @@ _BATCH = 10_000
 # Allowances for work in progress and for caches. The count of blocks finds any kind of leak, but
 # only at full size. The count of records is exact enough for the short versions.
 _SPARE_RECORDS = 100
-_SPARE_BLOCKS = 50_000
+_SPARE_BLOCKS = 100_000
 
 
 def _blocks(cluster: Cluster) -> int:

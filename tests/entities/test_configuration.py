@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from tests.entities.cluster import Cluster, Node, wait_until
+from tests.entities.faults import ATTEMPTS
 from tests.support import forking
 
 pytestmark = pytest.mark.slow
@@ -45,12 +46,17 @@ def test_connected_nodes_with_different_stores_refuse_calls(cluster: Cluster) ->
 
 
 def test_program_that_is_not_a_node_cannot_share_a_store(shared_cluster: Cluster) -> None:
-    shared_cluster.grow(2)
-    program = shared_cluster.start(NODE="")
-    try:
-        assert "give each its own MESH_STORE" in refusal(program)
-    finally:
-        program.kill()
+    def call_from_program() -> str:
+        shared_cluster.grow(2)
+        program = shared_cluster.start(NODE="")
+        try:
+            return program.ask("try-total", "key")
+        finally:
+            program.kill()
+
+    # If all nodes stall, the program evicts them and gets the store for itself.
+    refused = "Refused .*give each its own MESH_STORE"
+    assert any(re.match(refused, call_from_program()) for _ in range(ATTEMPTS))
 
 
 def test_seed_on_another_machine_needs_a_store_setting(tmp_path: Path) -> None:

@@ -108,6 +108,14 @@ def test_lease_holders_may_overlap_only_after_a_pause(events: str, expected: set
     assert kinds(history(events).lease_violations(pause=3)) == expected
 
 
+def test_pause_before_a_line_is_written_counts() -> None:
+    assert History("0 a held 1\n5 b held 2\n0.1 a held 1\n").lease_violations(pause=3) == []
+
+
+def test_leaving_is_not_an_eviction() -> None:
+    assert history("a joined 1, b joined 2, a evicts 1, a evicts 2").evictions == ["b"]
+
+
 def test_line_can_arrive_in_parts() -> None:
     parts = History("0 a start w write k\n1 a end w 1")
     assert parts.calls["w"].count is None

@@ -11,8 +11,6 @@ from collections.abc import Callable
 
 import pytest
 
-from meshrt.entities.placement import shard_of
-from meshrt.entities.store.interface import encode_key
 from tests.entities.cluster import Cluster, Node, wait_until
 from tests.entities.faults import ATTEMPTS
 
@@ -23,11 +21,8 @@ def pick_account(cluster: Cluster) -> tuple[str, Node, Node]:
     cluster.wait_for_messages()
 
     def placed() -> list[tuple[str, Node]]:
-        return [
-            (key, owner)
-            for key, owner in cluster.owners().items()
-            if cluster.home(shard_of("Main.Account", encode_key(key))) == owner.name
-        ]
+        homes = cluster.homes()
+        return [(key, owner) for key, owner in cluster.owners().items() if owner is homes[key]]
 
     key, owner = wait_until(placed, "an account is on the node where it belongs")[0]
     return key, owner, cluster.others(owner)[0]

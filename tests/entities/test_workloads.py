@@ -60,7 +60,7 @@ def test_excess_calls_of_one_entity_are_rejected(shared_cluster: Cluster) -> Non
 def test_unreadable_state_is_refused_and_left_unchanged(shared_cluster: Cluster) -> None:
     cluster = shared_cluster
     cluster.grow(1)
-    cluster.nodes[0].ask("write-all")
+    wait_until(lambda: cluster.nodes[0].ask("write", "k0").isdigit(), "the account has a row")
     accounts = cluster.accounts()
     cluster.kill_all()
     query = "SELECT * FROM _mesh_store_states WHERE type = 'Main.Account' ORDER BY key"

@@ -114,6 +114,11 @@ class FaultyStore:
         self.last_view = await self.store.view(version)
         return self.last_view
 
+    async def evict(self, member: int, seq: int) -> None:
+        await self._reachable()
+        record(f"evicts {member}")
+        await self.store.evict(member, seq)
+
     async def is_current(self, member: int, seq: int) -> bool:
         await self._reachable()
         return flag("no-fence") or await self.store.is_current(member, seq)
