@@ -138,6 +138,23 @@ def test_id_returns_the_first_reply_and_rejects_other_arguments(pair: tuple[Node
     assert ask(pair[1], "add", 8, id=b"x") == (OK, 2)
 
 
+def test_retry_of_a_turn_that_only_publishes_does_not_publish_again(cluster: Cluster) -> None:
+    published: list[None] = []
+
+    def publish(turn: Turn, state: Any) -> Any:
+        turn.effects = [lambda: published.append(None)]
+        return state, None
+
+    nodes = [cluster.start(name, behaviour("Box", (), publish=publish)) for name in ("n1", "n2")]
+    cluster.run(1.0)
+    call = nodes[nodes[0] is cluster.owner_of(BOX)].call(BOX, "publish")
+    cluster.until(lambda: published)
+    # The reply is lost with the connection.
+    cluster.disconnect("n1", "n2")
+    cluster.connect("n1", "n2")
+    assert (cluster.outcome(call), call.attempt, len(published)) == ((OK, None), 2, 1)
+
+
 def test_full_queue_is_overloaded_and_other_keys_are_answered(
     cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
