@@ -212,6 +212,7 @@ class Cluster:
             lambda: all(node.client in self.history.members for node in self.nodes),
             "all nodes have joined",
         )
+        assert all(node.is_running for node in started), f"a node exited\n{describe_all()}"
         names = {node.name for node in self.nodes}
         wait_until(lambda: names <= self.members(), "no node is still evicted")
         return started
@@ -313,6 +314,11 @@ class Cluster:
                 states = [Account(*json.loads(state)) for state in text.split(";")]
                 return dict(zip(ACCOUNTS, states, strict=True))
             previous = text
+
+    def assert_correct(self) -> None:
+        """Assert that there are no `violations`."""
+        violations = self.violations()
+        assert not violations, "\n".join([*violations[:20], describe_all()])
 
     def violations(self) -> list[str]:
         """Check the whole history so far, and the log of each node. No client may be running."""

@@ -63,7 +63,7 @@ def check(
             _write_all(cluster.nodes)
             _lease_holder(cluster)
             time.sleep(warm_up)
-        assert cluster.violations() == []
+        cluster.assert_correct()
         harmed = victim.client if victim else ""
         others = [call for call in list(history.calls.values())[calls:] if call.client != harmed]
         # A node that was evicted just before the run shows only by joining again.
@@ -73,8 +73,8 @@ def check(
             if client in history.evictions[evictions:]
             or len(history.members[client]) > joins.get(client, 1)
         }
-        failed = [call for call in others if call.error]
-        assert [c for c in failed if c.error != "Unknown" or c.client not in evicted] == []
+        for call in others:
+            assert not call.error or (call.error == "Unknown" and call.client in evicted), call
         if not (evicted and strict):
             longest = max(call.ended - call.started for call in others if call.ended)
             times = [step.time for step in history.steps[steps:]]
@@ -214,7 +214,8 @@ def join(cluster: Cluster) -> None:
     after = cluster.settle()
     # An eviction moves other shards as well. `check` then repeats the fault.
     if cluster.joins() == members + 1:
-        assert {after[name][0] for name in after if after[name] != before[name]} == {newcomer.name}
+        receivers = {after[name][0] for name in after if after[name] != before[name]}
+        assert receivers == {newcomer.name}, receivers
 
 
 def die_after_commit(cluster: Cluster) -> Node:

@@ -34,7 +34,7 @@ def _assert_level_memory(cluster: Cluster, blocks_before: int, requests: int) ->
         f"each node has at most {limit} entities, calls and turns in memory",
     )
     growth = _blocks(cluster) - blocks_before
-    assert growth < _SPARE_BLOCKS + requests / 2
+    assert growth < _SPARE_BLOCKS + requests / 2, f"memory grew by {growth} blocks"
     return growth / requests
 
 
@@ -50,7 +50,7 @@ def restart_all(cluster: Cluster) -> None:
     cluster.grow(size)
     assert [node.ask("add", key, 5, "first") for node in cluster.nodes] == ["5"] * size
     assert cluster.nodes[0].ask("total", key) == "6"
-    assert cluster.violations() == []
+    cluster.assert_correct()
 
 
 def many_keys(cluster: Cluster, keys: int, progress: Callable[[str], None] = print) -> float:
@@ -95,7 +95,7 @@ def many_timers(cluster: Cluster, timers: int, early: float, late: float) -> int
     rings = json.loads(cluster.nodes[0].ask("rings", 0, timers))
     assert [len(each) for each in rings] == [1] * timers
     lateness = [ms for (ms,) in rings]
-    assert min(lateness) >= 0
+    assert min(lateness) >= 0, f"a timer fired {-min(lateness)} ms early"
     return int(max(lateness[half:]))
 
 
@@ -134,7 +134,8 @@ def overload(cluster: Cluster, handler_ms: int, seconds: float) -> Flood:
     finished()
     wait_until(all_returned, "all calls have returned", timeout=120)
     outcomes = counts()
-    assert outcomes.keys() == {"started", "answered", "Overloaded", "Unknown"}
-    assert 0 <= int(caller.ask("total", key)) - outcomes["answered"] <= outcomes["Unknown"]
+    assert outcomes.keys() == {"started", "answered", "Overloaded", "Unknown"}, outcomes
+    total = int(caller.ask("total", key))
+    assert 0 <= total - outcomes["answered"] <= outcomes["Unknown"], (total, outcomes)
     growth = _assert_level_memory(cluster, before, outcomes["Overloaded"])
     return Flood(outcomes["answered"], outcomes["Overloaded"], growth)

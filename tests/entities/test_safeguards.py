@@ -67,12 +67,12 @@ def lose_reply(cluster: Cluster, removed: str | None = None) -> bool:
 
 def test_replaced_owner_answers_nothing_and_publishes_nothing(shared_cluster: Cluster) -> None:
     assert any(call_replaced_owner(shared_cluster) == ["Unknown"] * 2 for _ in range(ATTEMPTS))
-    assert shared_cluster.violations() == []
+    shared_cluster.assert_correct()
 
 
 def test_retry_after_a_lost_reply_gets_the_first_reply(shared_cluster: Cluster) -> None:
     assert any(lose_reply(shared_cluster) for _ in range(ATTEMPTS))
-    assert shared_cluster.violations() == []
+    shared_cluster.assert_correct()
 
 
 @pytest.mark.slow

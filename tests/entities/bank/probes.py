@@ -54,6 +54,8 @@ def start_call(kind: str, key: str) -> str:
 
 def set_flag(name: str, value: bool) -> None:
     (_flags.add if value else _flags.discard)(name)
+    if name == "flood" and value:
+        _counts.clear()
     if name in _REMOVALS:
         _REMOVALS[name]()
 
