@@ -21,34 +21,10 @@ PORTABLE_MODULES = frozenset(
 # The modules that depend on the main OS process: they print, wait, use connections or exit.
 LOCAL_MODULES = frozenset(
     {
-        *(
-            "Command",
-            "Continuity",
-            "Entity",
-            "Expr",
-            "Global",
-            "HTTP",
-            "Http",
-            "IO",
-            "Job",
-            "Log",
-            "Migration",
-        ),
-        *(
-            "Node",
-            "Orm",
-            "Pg",
-            "Pool",
-            "Process",
-            "Query",
-            "Repo",
-            "Request",
-            "Response",
-            "Service",
-            "Sqlite",
-            "Supervisor",
-        ),
-        *("Test", "Timer", "Ws"),
+        *("Command", "Continuity", "Entity", "Expr", "Global", "Group", "HTTP", "Http", "IO"),
+        *("Job", "Lease", "Log", "Migration", "Name", "Node", "Orm", "Pg", "Pool", "Process"),
+        *("Query", "Repo", "Request", "Response", "Service", "Sqlite", "Supervisor", "Test"),
+        *("Timer", "Ws"),
     }
 )
 
