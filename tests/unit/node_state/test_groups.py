@@ -37,8 +37,9 @@ def test_publication_is_one_message_for_each_node() -> None:
             group.join(NEWS, member)
         group.publish(NEWS, 5)
         assert first.messages() == second.messages() == [(KEY, 5)]
-        me.watch(members[-1])
-        yield from me.receive()
+        for member in members:
+            me.watch(member)
+            yield from me.receive()
         assert not groups.MEMBERS
 
     with_peers(test)
