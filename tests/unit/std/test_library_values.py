@@ -43,8 +43,8 @@ def variants(entry: LibraryFunction, number: int) -> Iterator[tuple[str, str]]:
     if "/" in entry.name:
         # An arity overload can only be resolved from the arguments of a call.
         return
-    if "FromJson" not in entry.signature:
-        # A `FromJson` function needs a known result type, which a top-level `let` lacks.
+    if not re.search("FromJson|Concrete", entry.signature):
+        # A function with such a bound needs a known result type, which a top-level `let` lacks.
         yield f"let {name_of} = {name}\n", example
     yield f"fn {name_of}(f) = f\n", called.sub(f"{name_of}({name})(", entry.example)
 
