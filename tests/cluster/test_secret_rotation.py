@@ -17,7 +17,7 @@ from meshrt.node.wire.ca_certificates import Authority
 from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.dialling import DialFailed, dial
 from tests.cluster.connected_nodes import TWO, Node, connect, run
-from tests.cluster.mesh_programs import Member, Program
+from tests.cluster.mesh_programs import MEMBER, Member, Program, reserved_ports
 from tests.support.certificates import TestAuthority
 
 
@@ -69,6 +69,14 @@ def write_secret(path: Path, text: str) -> None:
     path.write_text(text)
 
 
+def write_cookies(path: Path, first: str, second: str | None) -> None:
+    write_secret(path, first)
+    if second is None:
+        path.with_suffix(".also").unlink(missing_ok=True)
+    else:
+        write_secret(path.with_suffix(".also"), second)
+
+
 def test_nodes_can_connect_at_every_step_of_a_cookie_rotation(tmp_path: Path) -> None:
     async def scenario() -> None:
         a, b = map(Node, TWO)
@@ -81,11 +89,7 @@ def test_nodes_can_connect_at_every_step_of_a_cookie_rotation(tmp_path: Path) ->
                 nursery.start_soon(node.serve)
             for first, second in (("old", "new"), ("new", "old"), ("new", None)):
                 for path in files:
-                    write_secret(path, first)
-                    if second is None:
-                        path.with_suffix(".also").unlink()
-                    else:
-                        write_secret(path.with_suffix(".also"), second)
+                    write_cookies(path, first, second)
                     await connect(a, b, nursery)
                     await connect(b, a, nursery)
             write_secret(files[0], "old")
@@ -95,6 +99,67 @@ def test_nodes_can_connect_at_every_step_of_a_cookie_rotation(tmp_path: Path) ->
             nursery.cancel_scope.cancel()
 
     run(scenario)
+
+
+def lost_peers(node: Member) -> list[str]:
+    """Return the peer of each connection that `node` has lost since `Member.watch`."""
+    node.tell("watch", "say", "flushed")
+    node.expect("watch: flushed")
+    return [line.split()[-1] for line in node.output if line.startswith("watch: nodedown")]
+
+
+@pytest.mark.slow
+def test_cookie_rotation_with_restarts_loses_no_other_connection(
+    member: type[Member], tmp_path: Path
+) -> None:
+    source = tmp_path / "member.mpl"
+    from_file = "Node.start(text, Node.read_cookie(target).unwrap())"
+    source.write_text(MEMBER.read_text().replace("Node.start(text, target)", from_file))
+    nodes: dict[str, Member] = {}
+
+    def start(part: str, port: int) -> None:
+        node = member(part, port=port, cookie=str(tmp_path / part), path=source)
+        for peer in nodes.values():
+            assert node.call("connect", peer.name) == "0"
+        nodes[part] = node
+
+    def peers(part: str) -> list[Member]:
+        return [node for node in nodes.values() if node.part != part]
+
+    with reserved_ports(3) as reserved:
+        ports = dict(zip("abc", reserved, strict=True))
+        for part, port in ports.items():
+            write_cookies(tmp_path / part, "old", None)
+            start(part, port)
+        for part, node in nodes.items():
+            node.watch(*peers(part))
+        expected: dict[str, list[str]] = {part: [] for part in ports}
+
+        for part, *cookies in (("a", "old", "new"), ("b", "new", "old"), ("c", "new", None)):
+            stopped = nodes.pop(part)
+            assert stopped.end(signal.SIGTERM)[0] == 128 + signal.SIGTERM
+            for peer in peers(part):
+                peer.expect(f"watch: nodedown {stopped.name}")
+                expected[peer.part].append(stopped.name)
+            # The node restarts one step ahead of its peers.
+            write_cookies(tmp_path / part, *cookies)
+            start(part, ports[part])
+            nodes[part].watch(*peers(part))
+            expected[part] = []
+            for peer in peers(part):
+                peer.expect(f"watch: nodeup {stopped.name}")
+                write_cookies(tmp_path / peer.part, *cookies)
+            assert {each: lost_peers(node) for each, node in nodes.items()} == expected
+
+        write_cookies(tmp_path / "d", "old", None)
+        outsider = member("d", cookie=str(tmp_path / "d"), path=source)
+        for part, node in nodes.items():
+            assert outsider.call("connect", node.name) != "0"
+            assert set(node.nodes()) == {peer.name for peer in peers(part)}
+        assert {each: lost_peers(node) for each, node in nodes.items()} == expected
+        # Only the cookie kept the node out.
+        write_cookies(tmp_path / "d", "new", None)
+        assert outsider.call("connect", nodes["a"].name) == "0"
 
 
 def test_unusable_files_keep_the_first_cookie_and_revoke_the_second(tmp_path: Path) -> None:
