@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import ExitStack
+from pathlib import Path
 
 import pytest
 
@@ -16,6 +17,11 @@ LEASE = 1.5
 
 # A stall must not make a call time out, and the load must leave CPU time for other tests.
 _ENVIRONMENT = {"CALL_TIMEOUT_MS": "40000", "CLIENTS": "4", "CLIENT_PAUSE_MS": "100"}
+
+_STORES = [
+    pytest.param("sqlite", marks=pytest.mark.slow),
+    pytest.param("postgres", marks=pytest.mark.external),
+]
 
 
 def _start(
@@ -41,13 +47,15 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
         yield _start(resources, tmp_path_factory, "sqlite")
 
 
-@pytest.fixture(
-    scope="package",
-    params=[
-        pytest.param("sqlite", marks=pytest.mark.slow),
-        pytest.param("postgres", marks=pytest.mark.external),
-    ],
-)
+@pytest.fixture(params=_STORES)
+def private_cluster(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Cluster]:
+    """Provide a cluster without nodes on each store, for a test that corrupts its data."""
+    url = request.getfixturevalue("postgres") if request.param == "postgres" else None
+    with running_cluster(tmp_path, url, LEASE, **_ENVIRONMENT) as cluster:
+        yield cluster
+
+
+@pytest.fixture(scope="package", params=_STORES)
 def shared_cluster(
     request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[Cluster]:

@@ -75,7 +75,6 @@ def test_retry_after_a_lost_reply_gets_the_first_reply(shared_cluster: Cluster) 
     shared_cluster.assert_correct()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("fault", "removed", "expected"),
     [
@@ -86,11 +85,14 @@ def test_retry_after_a_lost_reply_gets_the_first_reply(shared_cluster: Cluster) 
     ids=["fence", "read gate", "deduplication"],
 )
 def test_history_check_fails_without_a_safeguard(
-    cluster: Cluster, fault: Callable[[Cluster, str], object], removed: str, expected: set[str]
+    private_cluster: Cluster,
+    fault: Callable[[Cluster, str], object],
+    removed: str,
+    expected: set[str],
 ) -> None:
     for _ in range(ATTEMPTS):
-        fault(cluster, removed)
-        found = {violation.partition(":")[0] for violation in cluster.violations()}
+        fault(private_cluster, removed)
+        found = {violation.partition(":")[0] for violation in private_cluster.violations()}
         if expected <= found:
             return
     pytest.fail(f"expected {expected}, found {found}")
