@@ -8,7 +8,8 @@ delays with their limits.
 These are the acceptance scenarios and their tests. A path with a directory starts at `tests`.
 
 1. Calls are linearizable and take effect once under faults: each test in `test_faults.py`. The
-   check fails without the fence, the read gate or the deduplication: `test_safeguards.py`.
+   check fails on both stores without the fence, the read gate or the deduplication:
+   `test_safeguards.py`.
 2. An owner is killed: `test_faults.py`.
 3. A node is paused, replaced and fenced, and rejoins: `test_faults.py`. It answers nothing stale:
    `test_safeguards.py`.
@@ -26,14 +27,16 @@ These are the acceptance scenarios and their tests. A path with a directory star
 13. Timers fall due while all nodes are down: `test_workloads.py`.
 14. Timers are cancelled or replaced, and a message always panics: `test_workloads.py`.
 15. A lease has increasing tokens and one holder: each test in `test_faults.py`, because every node
-    competes for a lease during the faults.
+    competes for a lease during the faults. The holder writes to a SQL table that checks tokens,
+    and that table rejects the old token of a paused node.
 16. A name, a group or a service pid rejects the wrong type: `programs/rejected/typed_names.mpl` and
     `unit/types/test_service_pids.py`. Two builds differ in the type: `cluster/test_groups.py`.
 17. Groups deliver across nodes and after a partition: `cluster/test_groups.py` and
     `unit/node_state/test_groups.py`. A fenced turn publishes nothing: `test_safeguards.py`.
 18. A new field survives an upgrade and a rollback under load: `test_faults.py`. An unreadable state
     is refused: `test_workloads.py`. The classes of changes: `unit/cli/test_compat_command.py`.
-19. The cookie is rotated: `cluster/test_secret_rotation.py`.
+19. The cookie of three nodes is rotated, with a restart at each step:
+    `cluster/test_secret_rotation.py`.
 20. A node listens behind a forwarded port: `cluster/test_bind_address.py`.
 21. An entity is overloaded: `test_workloads.py`. A mailbox has a limit:
     `unit/process/test_bounded_mailbox.py` and `cluster/test_bounded_mailboxes.py`.

@@ -26,7 +26,7 @@ from tests.cluster.mesh_programs import (
     killing_programs,
     reserved_ports,
 )
-from tests.entities.history import Account, History
+from tests.entities.history import Account, Export, History, export_violations
 from tests.postgres import databases
 from tests.postgres.server import Server
 from tests.support.proxy import Proxy
@@ -51,6 +51,13 @@ _BUILDS: dict[str, dict[str, str]] = {
         "    cents: 1000,\n": '    cents: 1000,\n    currency: "EUR",\n',
     },
 }
+
+# The lease holders write to this table. It has its own file, so faults of the store spare it.
+_EXPORTS_SCHEMA = """
+PRAGMA journal_mode = WAL;
+CREATE TABLE exports (client TEXT, token BIGINT);
+CREATE INDEX exports_by_token ON exports (token);
+"""
 
 _compiled: set[str] = set()
 
@@ -153,7 +160,11 @@ class Cluster:
         self._loads: dict[Node, Callable[[], str]] = {}
         self._history = History()
         self._history_file = resources.enter_context((folder / "history").open("w+"))
+        exports = folder / "exports.db"
+        self._exports = resources.enter_context(closing(sqlite3.connect(exports, timeout=TIMEOUT)))
+        self._exports.executescript(_EXPORTS_SCHEMA)
         self._environment = environment | {
+            "EXPORTS": str(exports),
             "HISTORY": str(folder / "history"),
             "MESH_LEASE_MS": str(round(lease * 1000)),
         }
@@ -172,6 +183,11 @@ class Cluster:
         """The events that the nodes have recorded so far."""
         self._history.extend(self._history_file.read())
         return self._history
+
+    def exports(self) -> list[Export]:
+        """Return the accepted writes of the lease holders, oldest first."""
+        rows = self._exports.execute("SELECT client, token FROM exports ORDER BY rowid")
+        return [Export(*row) for row in rows]
 
     def others(self, node: Node) -> list[Node]:
         """Return the running nodes except `node`."""
@@ -330,7 +346,12 @@ class Cluster:
             if "Traceback" in line or "internal error" in line
         ]
         history = self.history
-        return history.violations(accounts) + history.lease_violations(self.lease / 3) + crashes
+        return [
+            *history.violations(accounts),
+            *history.lease_violations(self.lease / 3),
+            *export_violations(self.exports()),
+            *crashes,
+        ]
 
 
 @contextmanager

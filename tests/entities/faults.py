@@ -62,6 +62,7 @@ def check(
             victim = fault(cluster)
             _write_all(cluster.nodes)
             _lease_holder(cluster)
+            _wait_for_export(cluster)
             time.sleep(warm_up)
         cluster.assert_correct()
         harmed = victim.client if victim else ""
@@ -112,6 +113,15 @@ def _lease_holder(cluster: Cluster) -> Node:
     return wait_until(holders, "a node holds the lease")[0]
 
 
+def _wait_for_export(cluster: Cluster, least: int = 0) -> None:
+    """Wait until the table accepts another write, with a token of at least `least`."""
+    seen = len(cluster.exports())
+    wait_until(
+        lambda: any(export.token >= least for export in cluster.exports()[seen:]),
+        "the table accepts a write of the lease holder",
+    )
+
+
 def _busiest_node(cluster: Cluster) -> Node:
     """Return a node that owns accounts. It also holds the lease, unless the holder gets none."""
     holder, homes = _lease_holder(cluster), cluster.homes()
@@ -145,14 +155,19 @@ def kill(cluster: Cluster) -> Node:
 
 
 def pause(cluster: Cluster) -> Node:
-    """Suspend a node with SIGSTOP until it has been replaced."""
+    """Suspend a node with SIGSTOP until it is replaced. The table must reject its old token."""
     victim = _busiest_node(cluster)
+    steps = cluster.history.steps
+    token = max((step.token for step in steps if step.client == victim.client), default=0)
     with _rejoining(cluster, victim):
         victim.process.send_signal(signal.SIGSTOP)
         try:
             _wait_for_successors(cluster, victim, time.monotonic())
         finally:
             victim.process.send_signal(signal.SIGCONT)
+    # The body may be killed before its next write, so the test requests a late write.
+    _wait_for_export(cluster, token + 1)
+    wait_until(lambda: victim.ask("export", token) == "Ok(0)", "the table rejects the old token")
     return victim
 
 

@@ -19,8 +19,9 @@ from __future__ import annotations
 
 import math
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import pairwise
 from typing import NamedTuple
 
 OPENING_BALANCE = 1000
@@ -59,6 +60,20 @@ class Step(NamedTuple):
     time: float
     client: str
     token: int
+
+
+class Export(NamedTuple):
+    """A write of a lease holder that the table has accepted."""
+
+    client: str
+    token: int
+
+
+def export_violations(exports: Sequence[Export]) -> Iterator[str]:
+    """Yield a violation for each accepted write of a new holder without a greater token."""
+    for earlier, later in pairwise(exports):
+        if later != earlier and later.token <= earlier.token:
+            yield f"stale export: {later} was accepted after {earlier}"
 
 
 class History:
@@ -174,7 +189,7 @@ class History:
         """Return the violated guarantees of the lease.
 
         A holder may overlap with its successor only if it was paused, which shows as `pause`
-        seconds without a step. A resource that checks tokens would reject those late steps.
+        seconds without a step. The table that checks tokens rejects the writes of late steps.
         """
         found = []
         latest: dict[int, Step] = {}

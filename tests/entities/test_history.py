@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.entities.history import Account, History
+from tests.entities.history import Account, Export, History, export_violations
 
 
 def history(events: str) -> History:
@@ -106,6 +106,16 @@ def test_changed_total_is_found(cents: int) -> None:
 )
 def test_lease_holders_may_overlap_only_after_a_pause(events: str, expected: set[str]) -> None:
     assert kinds(history(events).lease_violations(pause=3)) == expected
+
+
+@pytest.mark.parametrize(
+    ("client", "token", "is_stale"),
+    [("a", 2, False), ("b", 3, False), ("b", 2, True), ("b", 1, True), ("a", 1, True)],
+)
+def test_new_writer_of_exports_needs_a_greater_token(
+    client: str, token: int, is_stale: bool
+) -> None:
+    assert any(export_violations([Export("a", 2), Export(client, token)])) == is_stale
 
 
 def test_pause_before_a_line_is_written_counts() -> None:

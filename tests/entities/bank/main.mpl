@@ -226,15 +226,29 @@ actor subscriber() do
   subscriber()
 end
 
-fn hold(token :: Int) -> Int do
-  record("held ${token}")
-  Timer.sleep(40)
-  hold(token)
+fn open_exports() = Pool.open("sqlite:${Env.get("EXPORTS", "")}", 1, 1, 40000).unwrap()
+
+# Returns the number of new rows, which is 0 if the table has seen a greater token.
+fn export(db :: PoolHandle, token :: Int) -> Int ! String do
+  # A node that is paused during a write keeps the lock, so the write should be short.
+  Pool.execute(db, "PRAGMA synchronous = OFF", [])?
+  let row = "SELECT $1, CAST($2 AS BIGINT) AS mine"
+  let check = "NOT EXISTS (SELECT 1 FROM exports WHERE token > mine)"
+  let sql = "INSERT INTO exports ${row} WHERE ${check}"
+  Pool.execute(db, sql, [Env.get("CLIENT", ""), "${token}"])
 end
 
-actor contender() do
-  let _ = Lease.hold("export", hold)
-  contender()
+# Continues after a rejected write, so that the history shows each overlap.
+fn hold(db :: PoolHandle, token :: Int) -> Int do
+  record("held ${token}")
+  let _ = export(db, token)
+  Timer.sleep(40)
+  hold(db, token)
+end
+
+actor contender(db :: PoolHandle) do
+  let _ = Lease.hold("export", fn token -> hold(db, token) end)
+  contender(db)
 end
 
 fn fill(n :: Int) = retried(fn -> Counter.put("n${n}", n + 1) end)
@@ -253,6 +267,7 @@ fn run(words :: List<String>) -> String do
     ["report", name] -> report(name)
     ["connect", node] -> "${Node.connect(node)}"
     ["ping", node] -> "${Node.ping(node)}"
+    ["export", token] -> "${export(open_exports(), int(token))}"
     ["load"] -> done(concurrently((0..Env.get_int("CLIENTS", 12)).to_list(), client))
     ["read", key] -> read(key)
     ["write", key] -> write(key)
@@ -298,7 +313,7 @@ fn main() do
     panic("cannot start ${name}")
   end
   Group.join(transfers(), spawn(subscriber))
-  spawn(contender)
+  spawn(contender, open_exports())
   for line in IO.lines() do
     spawn(command, line)
   end
