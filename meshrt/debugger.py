@@ -18,9 +18,9 @@ from typing import Any, Final
 
 from meshrt.library import PARKS, parks
 from meshrt.line_reader import STANDARD_INPUT, readable
+from meshrt.observe.interception import disable_fast_send
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
-from meshrt.process.observe.interception import disable_fast_send
 from meshrt.system.offload import OFFLOAD
 
 RUNTIME: Final = ("meshrt", "meshrt.*", "trio.*", "outcome.*", "greenlet.*", "_frozen_importlib*")

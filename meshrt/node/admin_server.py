@@ -46,7 +46,7 @@ ValueError becomes an error reply.
 
 
 async def _overview(_tool: str, arguments: tuple[Any, ...]) -> str:
-    from meshrt.process.observe.overview import overview
+    from meshrt.observe.overview import overview
 
     return await overview(*arguments)
 

@@ -6,7 +6,6 @@ compiled code. Trio is imported when a program runs, not when this package is im
     core               processes, mailboxes, links, monitors and the scheduler's state
     scheduling         the dispatcher, preemption and non-blocking output
     behaviours         services, supervisors and jobs
-    observe            process information, message tracing and CPU sampling
     groups             the members of process groups on this node
     lifecycle          start-up, signal handling, shutdown and the exit status of a program
     cluster_functions  the registry of `@cluster` functions and clustered routes

@@ -23,6 +23,7 @@ import sys
 import threading
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager, suppress
+from importlib import import_module
 from types import FrameType
 from typing import Any, Final
 
@@ -51,8 +52,11 @@ from meshrt.system.stdio import write_error
 # The recursion limit for processes, in calls.
 _DEPTH: Final = 150_000
 
-# The environment variables that enable `mailbox_watch`.
-_WATCHING: Final = {"MESH_CRASH", "MESH_MAILBOX_WARN"}
+# Optional parts of the runtime, each with the environment variables that enable it. They belong to
+# higher layers, so they are loaded by name, like plugins. Each has a function `install()`.
+_PLUGINS: Final = {
+    "meshrt.observe.mailbox_watch": ("MESH_CRASH", "MESH_MAILBOX_WARN"),
+}
 
 # The timeout of the `before_shutdown` hooks. It is shorter than the grace period of an init system.
 _FINISHING_SECONDS: Final = 10.0
@@ -245,10 +249,9 @@ def run(main: Callable[..., Any], *, halt: bool = False) -> int:
     """
     program = _Program(main, halt)
     _reset()
-    if _WATCHING & os.environ.keys():
-        from meshrt.process.observe import mailbox_watch
-
-        mailbox_watch.install()
+    for module, variables in _PLUGINS.items():
+        if any(variable in os.environ for variable in variables):
+            import_module(module).install()
     async_stdio.install()
     thread_offload.install()
     try:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from meshrt.observe.process_info import information
 from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.reason import KILLED
-from meshrt.process.observe.process_info import information
 from meshrt.repl.pretty import shown
 from meshrt.repl.tracing import Tracer
 from meshrt.system.terminal import safe_line

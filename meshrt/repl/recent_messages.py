@@ -11,14 +11,14 @@ from typing import Any, Final
 
 import trio
 
+from meshrt.observe.message_trace import RECORDS, forget, keep
+from meshrt.observe.process_info import information
 from meshrt.process.behaviours.service import Request
 from meshrt.process.core.process import NAMES, Process
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
-from meshrt.process.observe.message_trace import RECORDS, forget, keep
-from meshrt.process.observe.process_info import information
 from meshrt.repl.pretty import shown
 from meshrt.repl.process_queries import process_of
 from meshrt.system.stdio import write_error

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from meshrt.observe.message_trace import leave, listen
 from meshrt.process.behaviours.service import Request
 from meshrt.process.core.process import Process
-from meshrt.process.observe.message_trace import leave, listen
 from meshrt.repl.pretty import shown
 from meshrt.system.terminal import safe_line
 from meshrt.values.panic import Panic

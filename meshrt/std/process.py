@@ -214,7 +214,7 @@ def info(pid: Pid) -> Map:
 
     Example: Map.get(Process.info(Process.self()), "status") == "running"
     """
-    from meshrt.process.observe.process_info import information
+    from meshrt.observe.process_info import information
     from meshrt.values.collections.map import Map
 
     return Map.from_pairs(information(pid))

@@ -149,8 +149,8 @@ def _attempted(me: Process, record: Record, function: Callable[[], Any]) -> None
 
 def _report_leaks(me: Process, before: set[Process]) -> Generator[Any, Any, None]:
     """Record a failure for each process that a test leaked, and for its unread messages."""
+    from meshrt.observe.process_info import position, status
     from meshrt.process import PROCESSES
-    from meshrt.process.observe.process_info import position, status
 
     end = monotonic() + _SETTLE_TIMEOUT
     while True:

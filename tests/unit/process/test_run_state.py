@@ -26,7 +26,7 @@ PROCESS_WIDE = {
     "multicore.portable_functions": {"_known"},
     "multicore.serialization": {"_read", "_written"},
     "node.wire.messages": {"MESSAGES"},
-    "process.observe.process_info": {"_NAMES"},
+    "observe.process_info": {"_NAMES"},
     "web.http.routes": {"_NO_PARAMETERS"},
     # `restart_numbers` resets the counter.
     "process.core.spawning": {"FUNCTIONS", "TERMINATING", "_numbers"},
@@ -34,8 +34,8 @@ PROCESS_WIDE = {
     # Python code may create a client before the run that uses it.
     "web.client.pool": {"POOLS", "_contexts"},
     # The state of threads, signal handlers, standard streams and debuggers.
-    "process.observe.cpu_sampler": {"_asked", "_begun", "_samples", "_spent"},
-    "process.observe.interception": {"_debugging"},
+    "observe.cpu_sampler": {"_asked", "_begun", "_samples", "_spent"},
+    "observe.interception": {"_debugging"},
     "process.scheduling.async_stdio": {"_streams"},
     "process.scheduling.stall_detector": {"_before", "_held", "_last", "_reported"},
     "python.asyncio": {"_loop"},
@@ -49,7 +49,7 @@ LEAKY_PROGRAM = """
 from meshrt.node import api
 from meshrt.process.behaviours.service import Service
 from meshrt.process.core.process import NAMES
-from meshrt.process.observe import message_trace
+from meshrt.observe import message_trace
 from meshrt.web.websocket import connection_ids, rooms
 
 Store = Service("Main.Store")

@@ -13,12 +13,12 @@ import os
 from collections import deque
 from typing import Any, Final
 
+from meshrt.observe.interception import replace_delivery
+from meshrt.observe.process_info import position
 from meshrt.process.core.mailbox import CLOSED, EMPTY
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import ready
-from meshrt.process.observe.interception import replace_delivery
-from meshrt.process.observe.process_info import position
 from meshrt.system.stdio import write_error
 
 # The mailbox length at which to warn.

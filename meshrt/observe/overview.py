@@ -14,13 +14,13 @@ from typing import Any, Final
 
 from trio.lowlevel import checkpoint
 
+from meshrt.observe.cpu_sampler import shares
+from meshrt.observe.process_info import definition, position, status
 from meshrt.process.behaviours.restart_policy import Child
 from meshrt.process.behaviours.supervisor import SupervisorState, supervisor_state
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NAMES, PROCESSES, Process
 from meshrt.process.core.scheduler import QUEUE, scheduler
-from meshrt.process.observe.cpu_sampler import shares
-from meshrt.process.observe.process_info import definition, position, status
 
 ORDERS: Final = ("mailbox", "time", "restarts")
 

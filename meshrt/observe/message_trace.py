@@ -11,11 +11,11 @@ from collections.abc import Callable
 from itertools import chain, islice
 from typing import Final
 
+from meshrt.observe.interception import set_tap
 from meshrt.process.behaviours.service import Request
 from meshrt.process.core.mailbox import CLOSED
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
-from meshrt.process.observe.interception import set_tap
 
 HISTORY_LENGTH: Final = 20
 """The number of messages in the history of a process."""
