@@ -1,0 +1,22 @@
+"""Loading of the modules that need the optional packages of the extra `observe`."""
+
+from __future__ import annotations
+
+from importlib import import_module
+from types import ModuleType
+
+from meshrt.system.stdio import write_error
+from meshrt.values.panic import StartupFailure
+
+
+def load_extra(switch: str, module: str) -> ModuleType:
+    """Import and return `module`, which the environment variable or function `switch` needs.
+
+    If a package is missing, report that in one line and raise `StartupFailure`.
+    """
+    try:
+        return import_module(module)
+    except ImportError as failure:
+        package = (failure.name or module).partition(".")[0]
+        write_error(f"{switch} needs {package}: pip install 'mesh-lang-py[observe]'\n", report=True)
+        raise StartupFailure from None
