@@ -1,0 +1,101 @@
+"""The declarations of the runtime's own metrics. docs/reference/metrics.md lists them.
+
+The layer that owns a figure either updates its metric when an event happens, or registers a
+collector that sets it at each scrape. HTTP and database names follow the OpenTelemetry semantic
+conventions, in Prometheus spelling.
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from meshrt.observe.metrics import REGISTRY, Metric
+from meshrt.process.core.run_state import per_run
+
+_SECONDS: Final = (0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0)
+
+
+def _declare(
+    kind: str, name: str, help: str, *labels: str, buckets: tuple[float, ...] = ()
+) -> Metric:
+    metric = REGISTRY[name] = per_run(Metric(kind, name, help, labels, buckets))
+    return metric
+
+
+def _counter(name: str, help: str, *labels: str) -> Metric:
+    return _declare("counter", name, help, *labels)
+
+
+def _gauge(name: str, help: str, *labels: str) -> Metric:
+    return _declare("gauge", name, help, *labels)
+
+
+def _duration(name: str, help: str, *labels: str) -> Metric:
+    return _declare("histogram", name, help, *labels, buckets=_SECONDS)
+
+
+PROCESSES = _gauge("mesh_processes", "Live processes.", "definition")
+MAILBOX_MESSAGES = _gauge("mesh_mailbox_messages", "Unread messages.", "definition")
+MAILBOX_LONGEST = _gauge("mesh_mailbox_longest", "Length of the longest mailbox.", "definition")
+SPAWNED = _counter("mesh_spawned_total", "Processes spawned.")
+CRASHES = _counter("mesh_crashes_total", "Panics that were not caught.", "definition")
+RESTARTS = _counter("mesh_restarts_total", "Children restarted by a supervisor.", "definition")
+CALL_TIMEOUTS = _counter("mesh_call_timeouts_total", "Service calls that timed out.", "definition")
+
+RUNNABLE = _gauge("mesh_runnable_processes", "Length of the run queue.")
+TIMERS = _gauge("mesh_timers", "Active timers.")
+SCHEDULER_CPU = _counter("mesh_scheduler_cpu_seconds_total", "CPU time of the scheduler's thread.")
+UTILIZATION = _gauge(
+    "mesh_scheduler_utilization_ratio",
+    "Share of a core that the scheduler used in the last second.",
+)
+LAG = _duration("mesh_scheduler_lag_seconds", "Delay before a process that is woken can run.")
+
+PEERS = _gauge("mesh_cluster_peers", "Connected nodes.")
+GLOBAL_NAMES = _gauge("mesh_global_names", "Global names that this node knows.")
+GLOBAL_CONFLICTS = _counter("mesh_global_conflicts_total", "Conflicts between global names.")
+PEER_SENT = _counter("mesh_peer_sent_bytes_total", "Bytes sent to a node.", "peer")
+PEER_RECEIVED = _counter("mesh_peer_received_bytes_total", "Bytes received from a node.", "peer")
+PEER_QUEUED = _gauge("mesh_peer_queued_bytes", "Bytes waiting to be sent to a node.", "peer")
+PEER_LOSSES = _counter("mesh_peer_losses_total", "Times that a node was lost.", "peer")
+
+HTTP_DURATION = _duration(
+    "http_server_request_duration_seconds",
+    "Time to handle an HTTP request.",
+    "http_request_method",
+    "http_route",
+    "http_response_status_code",
+)
+HTTP_ACTIVE = _gauge("http_server_active_requests", "HTTP requests in progress.")
+WEBSOCKETS = _gauge("mesh_websocket_connections", "Open WebSocket connections of servers.")
+
+_POOL: Final = "db_client_connection_pool_name"
+POOL_CONNECTIONS = _gauge(
+    "db_client_connection_count", "Open connections of a pool.", _POOL, "db_client_connection_state"
+)
+POOL_PENDING = _gauge(
+    "db_client_connection_pending_requests", "Processes waiting for a connection.", _POOL
+)
+POOL_TIMEOUTS = _counter(
+    "db_client_connection_timeouts_total", "Waits for a connection that timed out.", _POOL
+)
+
+ENTITIES_ACTIVE = _gauge("mesh_entities_active", "Entities in memory.", "entity")
+ENTITY_QUEUED = _gauge("mesh_entity_queued_requests", "Requests waiting for an entity.", "entity")
+ENTITY_SHARDS = _gauge("mesh_entity_shards", "Shards that this node owns.")
+ENTITY_COMMIT = _duration("mesh_entity_commit_duration_seconds", "Time to commit a batch.")
+ENTITY_BATCH = _declare(
+    "histogram",
+    "mesh_entity_commit_batch_size",
+    "Writes in a committed batch.",
+    buckets=(1, 2, 5, 10, 25, 50, 100, 250, 500, 1000),
+)
+ENTITY_SHARD_MOVES = _counter(
+    "mesh_entity_shard_moves_total", "Shards that this node acquired or gave up.", "direction"
+)
+ENTITY_FENCED = _counter("mesh_entity_fenced_total", "Shards lost because a commit was fenced.")
+ENTITY_FAILED = _counter(
+    "mesh_entity_failed_messages_total", "Messages that failed their last attempt.", "entity"
+)
+
+SPANS_DROPPED = _counter("mesh_spans_dropped_total", "Trace spans dropped before their export.")
