@@ -18,6 +18,7 @@ import sys
 from _frozen_importlib import ModuleSpec  # `importlib.machinery` is slower to import.
 
 from meshrt.system.gc_tuning import set_collector
+from meshrt.system.log_settings import STANDALONE, is_json, read_levels
 from meshrt.system.recursion_limit import allow_recursion
 
 TYPE_CHECKING = False
@@ -99,6 +100,22 @@ def install(codes: Mapping[str, CodeType]) -> ProgramFinder:
     return finder
 
 
+def start_logging() -> bool:
+    """Prepare logging for a Mesh program. Report an invalid setting and return False for it."""
+    STANDALONE[:] = [None]
+    try:
+        read_levels()
+        valid = True
+    except ValueError:
+        valid = False
+    if is_json() or not valid:
+        # Python modules can warn or log while the program imports them.
+        from meshrt.log import configure
+
+        configure()
+    return valid
+
+
 def start(entry: str, *, uses_processes: bool, halt: bool = False) -> int:
     """Import the module `entry`, run its `main`, and return the exit status.
 
@@ -109,6 +126,8 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False) -> int:
     With `halt`, a running node does not prevent the exit: the program stops once `main` has
     returned and all actors are idle.
     """
+    if not start_logging():
+        return 1
     if not uses_processes:
         allow_recursion(_DEPTH)
         set_collector()
@@ -130,7 +149,12 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False) -> int:
     except SystemExit as request:
         if request.code.__class__ is int:
             return request.code
-        raise
+        if request.code is None or not is_json():
+            raise
+        from meshrt.log import report_exit
+
+        report_exit(request.code)
+        return 1
     except Exception as failure:
         if failure.__class__.__name__ == "BdbQuit":
             # The user has quit the debugger.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import logging
 import os
 import signal
 from collections.abc import Iterator
@@ -12,6 +13,7 @@ import pytest
 from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
 
+from meshrt.log.handler import HANDLER
 from tests.support import tiers
 
 # A shell starts background jobs with SIGINT ignored, and the tests' subprocesses would inherit
@@ -19,6 +21,13 @@ from tests.support import tiers
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
     signal.signal(signal.SIGINT, signal.default_int_handler)
 
+# Many tests compare standard error. Hide the lines about restarts and about nodes that join and
+# leave, whose order depends on timing.
+os.environ["MESH_LOG"] = "mesh.supervisor=warning,mesh.node=warning"
+
+# Programs that run inside this process log as they do on their own, although pytest has handlers.
+logging.getLogger("mesh").addHandler(HANDLER)
+logging.getLogger("mesh").setLevel(logging.INFO)
 
 # These files belong to projects that the tests run, and some of them fail on purpose.
 collect_ignore_glob = ["*.test.mpl"]

@@ -216,7 +216,11 @@ def _log(key: str, record: Record) -> None:
     log_event(_TRANSITIONS[record.phase], key, attempt_id=attempt, node=record.node, error=error)
     # No process has crashed in these cases, so there is no other report.
     if error in (NO_CONNECTION, rules.undefined(record.work)):
-        log.write("error", safe_line(f"the clustered work `{key}` was rejected: {error}"))
+        log.write(
+            "error",
+            safe_line(f"the clustered work `{key}` was rejected: {error}"),
+            logger="mesh.node",
+        )
 
 
 def _schedule(record: Record) -> None:

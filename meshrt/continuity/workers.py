@@ -104,7 +104,9 @@ class Workers:
                 started[0].interrupt(SHUTDOWN)
                 text = f"the clustered work `{key}` was rejected: it did not finish within "
                 log.write(
-                    "error", safe_line(f"{text}{self._drain_time} ms (MESH_CLUSTER_DRAIN_MS)")
+                    "error",
+                    safe_line(f"{text}{self._drain_time} ms (MESH_CLUSTER_DRAIN_MS)"),
+                    logger="mesh.node",
                 )
         if not self._driver.writer.error:
             with trio.move_on_after(_REPORT_TIMEOUT, shield=True):

@@ -102,7 +102,7 @@ class Driver:
         self._logged = {line: at for line, at in self._logged.items() if now - at < _LOG_INTERVAL}
         if text not in self._logged:
             self._logged[text] = now
-            log.write("warning", f"entities: {text}")
+            log.write("warning", f"entities: {text}", logger="mesh.entities")
 
     # The writer's task.
 

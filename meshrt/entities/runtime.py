@@ -96,7 +96,7 @@ def _start() -> None:
         try:
             current_driver().synchronize()
         except Panic as failure:
-            log.write("error", f"entities: {failure.message}")
+            log.write("error", f"entities: {failure.message}", logger="mesh.entities")
 
 
 def _start_later() -> None:

@@ -22,7 +22,7 @@ from types import GeneratorType
 from typing import Any, Final, NoReturn
 
 from meshrt.crash_report import export_panic
-from meshrt.loader import install
+from meshrt.loader import install, start_logging
 from meshrt.multicore.protocol import FUNCTION_CACHE_SIZE, HEADER, frame
 from meshrt.multicore.serialization import decode, encode
 from meshrt.process.core.process import Process
@@ -30,6 +30,7 @@ from meshrt.process.core.reason import NORMAL
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.system.gc_tuning import set_collector
+from meshrt.system.log_settings import is_json
 from meshrt.system.recursion_limit import allow_recursion
 
 # The CPU time limit for serializing results, in seconds. The parent needs as long to decode them.
@@ -73,6 +74,8 @@ def main(descriptor: int, depth: int) -> None:
     # Let the kernel reap the workers automatically.
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     exit_with_parent(0)
+    if is_json():
+        start_logging()
     connection = socket.socket(fileno=descriptor)
     set_collector()
     allow_recursion(depth)

@@ -22,6 +22,7 @@ from typing import TYPE_CHECKING, Any
 
 import trio
 
+from meshrt import log
 from meshrt.node.admin_server import AdminServer
 from meshrt.node.bootstrap import SEED, bind_address, describe_bind
 from meshrt.node.discovery_task import discovery_task_from, outcome_of
@@ -45,7 +46,7 @@ from meshrt.node.state.settings import Settings
 from meshrt.node.wire import names
 from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.messages import Call, CallReply, Message, PidTriple, Request, Spawn
-from meshrt.node.wire.peer_log import Reporter
+from meshrt.node.wire.peer_log import PREFIX, Reporter
 from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import PROCESSES, Process, local
@@ -126,6 +127,7 @@ class Node:
             do.Resolve: lambda e: self.resolve(e.key, e.value),
             do.SendStatus: lambda e: self._admin_server.send_status(e.connection, e.request),
             do.Report: lambda e: self.report(e.text),
+            do.Announce: lambda e: log.report("info", "mesh.node", e.text, prefix=PREFIX),
         }
 
     @property
@@ -208,6 +210,7 @@ class Node:
         self._serving = trio.CancelScope()
         self.started_at = self.now
         self.cluster.start(name.text, creation, self.started_at)
+        log.CONTEXT["node"] = lambda: {"node": name.text} if self.cluster.started else {}
         scheduler.hold(HOLD)
         self.nursery.start_soon(self._serve, self._wire, listener, self._serving)
         self.nursery.start_soon(self._run_timer)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from importlib import import_module
 from types import ModuleType
 
-from meshrt.system.stdio import write_error
+from meshrt import log
 from meshrt.values.panic import StartupFailure
 
 
@@ -18,5 +18,6 @@ def load_extra(switch: str, module: str) -> ModuleType:
         return import_module(module)
     except ImportError as failure:
         package = (failure.name or module).partition(".")[0]
-        write_error(f"{switch} needs {package}: pip install 'mesh-lang-py[observe]'\n", report=True)
+        advice = "pip install 'mesh-lang-py[observe]'"
+        log.report("error", "mesh.crash", f"{switch} needs {package}: {advice}")
         raise StartupFailure from None

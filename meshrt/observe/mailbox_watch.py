@@ -13,13 +13,13 @@ import os
 from collections import deque
 from typing import Any, Final
 
+from meshrt import log
 from meshrt.observe.interception import replace_delivery
 from meshrt.observe.process_info import position
 from meshrt.process.core.mailbox import CLOSED, EMPTY
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import ready
-from meshrt.system.stdio import write_error
 
 # The mailbox length at which to warn.
 _limit: Final[RunLocal[int]] = RunLocal()
@@ -63,7 +63,9 @@ def _warn(process: Process) -> None:
     function, file, line = position(process)
     where = f" in {function} at {file}:{line}" if function else ""
     waiting = process.unread
-    write_error(f"Mesh warning: {process}{where} has {waiting} messages waiting\n", report=True)
+    log.report(
+        "warning", "mesh.runtime", f"Mesh warning: {process}{where} has {waiting} messages waiting"
+    )
 
 
 def install() -> None:

@@ -30,6 +30,7 @@ from typing import Any, Final
 import trio
 from trio.lowlevel import TrioToken, current_trio_token, reschedule
 
+from meshrt import log
 from meshrt.crash_report import report
 from meshrt.process.behaviours.job import Job
 from meshrt.process.behaviours.shutdown_order import shutdown_order
@@ -47,7 +48,6 @@ from meshrt.process.scheduling.dispatcher import dispatch, in_turn
 from meshrt.system.forking import TrioSockets
 from meshrt.system.gc_tuning import set_collector
 from meshrt.system.recursion_limit import allow_recursion
-from meshrt.system.stdio import write_error
 
 # The recursion limit for processes, in calls.
 _DEPTH: Final = 150_000
@@ -55,6 +55,7 @@ _DEPTH: Final = 150_000
 # Optional parts of the runtime, each with the environment variables that enable it. They belong to
 # higher layers, so they are loaded by name, like plugins. Each has a function `install()`.
 _PLUGINS: Final = {
+    "meshrt.observe.log_context": ("MESH_LOG_FORMAT",),
     "meshrt.observe.mailbox_watch": ("MESH_CRASH", "MESH_MAILBOX_WARN"),
 }
 
@@ -219,8 +220,10 @@ def _report_exit_signal(reason: Reason) -> None:
     if reason.kind == "error":
         return
     origin = "" if reason.pid is None else f" from the linked process {reason.pid}"
-    write_error(
-        f"Mesh program ended: main received the exit signal {reason.text}{origin}\n", report=True
+    log.report(
+        "error",
+        "mesh.crash",
+        f"Mesh program ended: main received the exit signal {reason.text}{origin}",
     )
 
 
@@ -249,6 +252,7 @@ def run(main: Callable[..., Any], *, halt: bool = False) -> int:
     """
     program = _Program(main, halt)
     _reset()
+    log.configure()
     for module, variables in _PLUGINS.items():
         if any(variable in os.environ for variable in variables):
             import_module(module).install()
@@ -306,7 +310,7 @@ def _status_of(failure: BaseException) -> int:
             if code is None or isinstance(code, int):
                 return code or 0
             # Match Python's behaviour for `sys.exit("…")`.
-            write_error(f"{code}\n")
+            log.report_exit(code)
             return 1
     if any(isinstance(leaf, KeyboardInterrupt) for leaf in leaves):
         return 128 + signal.SIGINT

@@ -17,6 +17,7 @@ from typing import Any, TypeVar
 import trio
 from trio.lowlevel import TrioToken
 
+from meshrt.observe import log_context
 from meshrt.process import run as run_processes
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -26,6 +27,9 @@ R = TypeVar("R")
 
 # The name of the hold that prevents the scheduler from exiting while it is idle.
 _HOLD = "python"
+
+# The handlers of a Python host receive the process in each record, whatever the log format.
+log_context.install()
 
 _starting = threading.Lock()
 _thread: threading.Thread | None = None

@@ -11,6 +11,7 @@ from typing import Any, Final
 
 import trio
 
+from meshrt import log
 from meshrt.observe.message_trace import RECORDS, forget, keep
 from meshrt.observe.process_info import information
 from meshrt.process.behaviours.service import Request
@@ -21,7 +22,6 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.repl.pretty import shown
 from meshrt.repl.process_queries import process_of
-from meshrt.system.stdio import write_error
 from meshrt.system.terminal import safe_line
 from meshrt.values import display
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -46,8 +46,10 @@ async def messages(_tool: str, arguments: tuple[Any, ...]) -> str:
     if process is None or not process.alive:
         raise ValueError(f"no such process {wanted}")
     if process not in _asked:
-        write_error(
-            f"Mesh observe: a client is inspecting the messages of {process}\n", report=True
+        log.report(
+            "warning",
+            "mesh.node",
+            f"Mesh observe: a client is inspecting the messages of {process}",
         )
         keep(process)
         scheduler.nursery.start_soon(_forget_later, process)

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
+from meshrt import log
 from meshrt.node import admin_server
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
@@ -24,7 +25,7 @@ from meshrt.repl.evaluation import Evaluator, Job, Outcome
 from meshrt.repl.process_queries import answer
 from meshrt.repl.recent_messages import messages
 from meshrt.repl.tracing import Tracer
-from meshrt.system.stdio import ERROR, OUTPUT, write_error
+from meshrt.system.stdio import ERROR, OUTPUT
 
 if TYPE_CHECKING:
     from meshrt.system.stdio import Writer
@@ -127,13 +128,13 @@ async def _handle_session_request(peer: str, arguments: tuple[Any, ...]) -> tupl
             raise ValueError("the session has ended")
         if len(_sessions) >= _MAX_SESSIONS:
             raise ValueError(f"this node already has the maximum of {_MAX_SESSIONS} sessions")
-        write_error(f"Mesh repl {name}: opened by {text!r}\n", report=True)
+        log.report("warning", "mesh.node", f"Mesh repl {name}: opened by {text!r}")
         session = _sessions[name] = _Session()
         scheduler.nursery.start_soon(_watch, name, session)
     session.asked = trio.current_time()
     if action == "run":
         job = _unpacked(data)
-        write_error(f"Mesh repl {name}: {text!r}\n", report=True)
+        log.report("warning", "mesh.node", f"Mesh repl {name}: {text!r}")
         session.begin(job)
     elif action == "result":
         return await session.result()
@@ -143,7 +144,7 @@ async def _handle_session_request(peer: str, arguments: tuple[Any, ...]) -> tupl
         _close(name)
     elif action != "open":
         command, _, argument = action.partition(" ")
-        write_error(f"Mesh repl {name}: ':{action}'\n", report=True)
+        log.report("warning", "mesh.node", f"Mesh repl {name}: ':{action}'")
         return (answer(session.process, session.tracer, command, argument),)
     return ()
 
@@ -158,6 +159,6 @@ async def _watch(name: str, session: _Session) -> None:
 def _close(name: str) -> None:
     session = _sessions.pop(name, None)
     if session is not None:
-        write_error(f"Mesh repl {name}: closed\n", report=True)
+        log.report("warning", "mesh.node", f"Mesh repl {name}: closed")
         session.tracer.close()
         session.evaluator.close()

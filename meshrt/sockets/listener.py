@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
+from meshrt import log
 from meshrt.crash_report import system_text
 from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.reactor import NEVER, READ, Reactor
 from meshrt.sockets.tls import Handshake
 from meshrt.system.descriptors import connection_limit, is_exhausted
-from meshrt.system.stdio import write_error
 from meshrt.values.panic import StartupFailure
 
 if TYPE_CHECKING:
@@ -73,12 +73,14 @@ def announce(
     except (OSError, OverflowError, TypeError) as failure:
         # Python raises TypeError for an address that cannot be encoded.
         why = "invalid address" if isinstance(failure, TypeError) else system_text(failure)
-        text = f"[mesh-rt] Failed to start {kind} server on {address}:{port}: {why}\n"
-        write_error(text, report=True)
+        text = f"Failed to start {kind} server on {address}:{port}: {why}"
+        log.report("error", "mesh.crash", text, prefix=log.PREFIX)
         raise StartupFailure from None
     port = stream.getsockname()[1]
     listener = Listener(reactor, stream, connected, tls)
-    write_error(f"[mesh-rt] {kind} server listening on {address}:{port}\n", report=True)
+    log.report(
+        "info", "mesh.http", f"{kind} server listening on {address}:{port}", prefix=log.PREFIX
+    )
     return listener
 
 
@@ -150,10 +152,12 @@ class Listener:
             return False
         if monotonic() >= self._next_warning:
             self._next_warning = monotonic() + _WARNING_INTERVAL
-            write_error(
-                f"[mesh-rt] connection limit of {self._limit} reached, so new clients must wait; "
-                "raise the limit on open files (ulimit -n) to accept more\n",
-                report=True,
+            log.report(
+                "warning",
+                "mesh.http",
+                f"connection limit of {self._limit} reached, so new clients must wait; "
+                "raise the limit on open files (ulimit -n) to accept more",
+                prefix=log.PREFIX,
             )
         return True
 

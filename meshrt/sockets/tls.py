@@ -12,9 +12,9 @@ from functools import partial
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
+from meshrt import log
 from meshrt.crash_report import system_text
 from meshrt.sockets.reactor import READ, WRITE, Reactor
-from meshrt.system.stdio import write_error
 from meshrt.values.panic import StartupFailure
 
 if TYPE_CHECKING:
@@ -36,12 +36,14 @@ def context(certificate: str, key: str) -> Renewable[ssl.SSLContext]:
         return Renewable(partial(_load, certificate, key), (certificate,), key, _report)
     except (OSError, ValueError) as failure:
         why = str(failure) if isinstance(failure, ssl.SSLError) else system_text(failure)
-        _report(f"Failed to load TLS certificates: {why}")
+        log.report(
+            "error", "mesh.crash", f"Failed to load TLS certificates: {why}", prefix=log.PREFIX
+        )
         raise StartupFailure from None
 
 
 def _report(text: str) -> None:
-    write_error(f"[mesh-rt] {text}\n", report=True)
+    log.report("warning", "mesh.http", text, prefix=log.PREFIX)
 
 
 def _load(certificate: str, key: str) -> ssl.SSLContext:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import Any
 
+from meshrt import log
 from meshrt.sql.constraint_errors import OTHER, constraint_violation
 from meshrt.sql.fragment import ByDialect, Text, parameter
 from meshrt.sql.handle import message
 from meshrt.sql.row_decoding import BOOLS, RowMismatch, row_bytes, row_datetime, row_float
-from meshrt.system.stdio import write_error
 from meshrt.values import Map, display
 from meshrt.values.decimal import parsed_decimal
 from meshrt.values.number import parsed_int
@@ -102,7 +102,9 @@ class Changeset:
                 # PostgreSQL does not allow NUL characters in text values.
                 if "\0" in value and not isinstance(value, Blob):
                     return self.with_error(name, "is invalid")
-            write_error(f"[mesh-rt] changeset for {table}: {message(error)}\n", report=True)
+            log.report(
+                "error", "mesh.sql", f"changeset for {table}: {message(error)}", prefix=log.PREFIX
+            )
         return self.with_error(field, text)
 
 

@@ -43,7 +43,11 @@ def get_int(name: str, default: int) -> int:
         from meshrt import log
 
         # The value may be a secret that was put into the wrong variable.
-        log.write("warning", f"environment variable {name} is not an Int; using {default}")
+        log.write(
+            "warning",
+            f"environment variable {name} is not an Int; using {default}",
+            logger="mesh.runtime",
+        )
     return default if number is None else number
 
 

@@ -28,14 +28,20 @@ if TYPE_CHECKING:
 
 
 class StdStream:
-    """A standard stream, whose `write(stream, text, report)` function can be replaced."""
+    """A standard stream, whose `write(stream, text, report)` function can be replaced.
 
-    __slots__ = ("write",)
+    `format` turns a message about a failure of the streams into a line in the log's format. Such a
+    message cannot go through `logging`, whose handler uses the streams.
+    """
+
+    __slots__ = ("format", "write")
 
     write: Writer
+    format: Callable[[str], str]
 
     def __init__(self) -> None:
         self.write = write_now
+        self.format = str
 
 
 def write_out(text: str) -> None:
@@ -50,8 +56,9 @@ def exit_on_write_error(failure: OSError | ValueError) -> None:
     """Exit with status 1 after a failed write to stdout. A closed stream is not reported."""
     # A closed Python stream raises ValueError.
     if not isinstance(failure, (BrokenPipeError, ValueError)):
-        try:  # noqa: SIM105 - contextlib costs every program 3 ms at its start
-            write_now(sys.stderr, f"cannot write to standard output: {failure.strerror}\n")
+        try:
+            line = ERROR.format(f"cannot write to standard output: {failure.strerror}")
+            write_now(sys.stderr, line + "\n")
         except (OSError, ValueError):
             pass
     os._exit(1)

@@ -98,6 +98,7 @@ class SimulatedNode:
             do.StartProcess: self._start_process,
             do.Resolve: lambda e: self.resolve(e.key, e.value),
             do.Report: lambda e: self.reports.append(e.text),
+            do.Announce: lambda _effect: None,
         }
         self.cluster.start(name, creation, self.now)
         self.watcher = self.spawn(trap=True)

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any
 from meshrt.node.state.calls import CallRequests
 from meshrt.node.state.duplicate_nodes import DuplicateNodes
 from meshrt.node.state.effects import (
+    Announce,
     Close,
     Effect,
     Report,
@@ -68,6 +69,14 @@ NO_NODE = "nonode@nohost"
 """The node name that is used for global names until the node is started."""
 DISCONNECT = "disconnect"
 """The `Goodbye` reason for an explicit `Node.disconnect`."""
+
+_DEPARTURES = {
+    Cause.LOST: "the connection was lost",
+    Cause.LEFT: "it disconnected",
+    Cause.STOPPED: "it stopped",
+    Cause.CLOSED: "this node disconnected",
+    Cause.RESTARTED: "it restarted",
+}
 
 
 class Cluster:
@@ -248,6 +257,7 @@ class Cluster:
 
     def session_ready(self, session: Session, now: float) -> None:
         self._node_monitors.up(session.name)
+        self._emit(Announce(f"{session.name} joined"))
 
     def session_closed(self, session: Session, cause: Cause, now: float) -> None:
         self._names.closed(session, now)
@@ -257,6 +267,7 @@ class Cluster:
         self._status_requests.session_closed(session)
         if session.ready:
             self._node_monitors.down(session.name)
+            self._emit(Announce(f"{session.name} left: {_DEPARTURES[cause]}"))
         self._membership.closed(session, cause, now)
 
     def dial_failed(self, name: str, now: float, *, name_in_use: bool) -> None:

@@ -148,4 +148,11 @@ class Report(Effect):
     text: str
 
 
+@dataclass(frozen=True, slots=True)
+class Announce(Effect):
+    """Log that a peer has joined or left. Unlike a `Report`, this is never suppressed."""
+
+    text: str
+
+
 Emit = Callable[[Effect], None]

@@ -1,4 +1,4 @@
-"""The node's rate-limited log on stderr.
+"""The node's rate-limited log.
 
 Unauthenticated peers can trigger log lines at will, so a token bucket allows a burst and then one
 line every few seconds. The next line that is written reports how many were suppressed. Identical
@@ -13,9 +13,10 @@ from collections.abc import Callable
 from math import inf
 from typing import Final
 
-from meshrt.system.stdio import write_error
+from meshrt import log
 from meshrt.system.terminal import safe_line
 
+PREFIX: Final = "mesh node: "
 BURST: Final = 20
 SECONDS_PER_LINE: Final = 5.0
 SECONDS_BETWEEN_EQUAL: Final = 60.0
@@ -35,7 +36,7 @@ class Reporter:
         write: Callable[[str], object] | None = None,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        self._write = write if write is not None else _write_to_stderr
+        self._write = write if write is not None else _log
         self._clock = clock
         self._tokens = float(BURST)
         self._filled_at = clock()
@@ -56,7 +57,7 @@ class Reporter:
         if self._suppressed:
             text = f"{text} (and {self._suppressed} more lines suppressed)"
             self._suppressed = 0
-        self._write(f"mesh node: {printable(text)}\n")
+        self._write(f"{PREFIX}{printable(text)}\n")
 
 
 def printable(text: str) -> str:
@@ -64,5 +65,5 @@ def printable(text: str) -> str:
     return safe_line(text, _LONGEST)
 
 
-def _write_to_stderr(line: str) -> None:
-    write_error(line, report=True)
+def _log(line: str) -> None:
+    log.report("warning", "mesh.node", line[len(PREFIX) : -1], prefix=PREFIX)

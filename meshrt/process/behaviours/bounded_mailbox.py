@@ -112,6 +112,7 @@ class BoundedMailbox(CustomMailbox):
                 "warning",
                 f"the mailbox of {process} is full (limit {self.limit}); "
                 f"messages dropped so far: {self.dropped}",
+                logger="mesh.runtime",
             )
 
 

@@ -10,6 +10,7 @@ from time import monotonic
 from types import GeneratorType, SimpleNamespace
 from typing import Any, Final
 
+from meshrt import log
 from meshrt.crash_report import report
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import (
@@ -25,7 +26,6 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED, NOPROC, PROGRAM_END, SHUTDOWN, ExitSignal, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import STOP_DEADLINES
-from meshrt.system.stdio import write_error
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 # The handler that identifies a stop request to another node.
@@ -63,7 +63,11 @@ def set_terminate(service: Service, block: Callable[..., Any]) -> None:
                 yield from result
         except ExitSignal:
             name = service.name.removeprefix("Main.")
-            write_error(f"Mesh service {name}: killed before `terminate` finished\n", report=True)
+            log.report(
+                "warning",
+                "mesh.runtime",
+                f"Mesh service {name}: killed before `terminate` finished",
+            )
         except Exception as failure:
             report(failure)
 
@@ -104,7 +108,7 @@ def shut_down(process: Process, sender: Pid, ms: int | None) -> None:
                 for each in process.mailbox
             )
             text = f"interrupted by the shutdown timeout; queued requests dropped: {queued}"
-            write_error(f"Mesh service {name}: {text}\n", report=True)
+            log.report("warning", "mesh.runtime", f"Mesh service {name}: {text}")
         process.interrupt(reason)
 
     start, awaited = scheduler.timers.start, not scheduler.stopping

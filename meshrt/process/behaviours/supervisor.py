@@ -226,7 +226,11 @@ def _start_child(
     child = state.supervision.add(start)
     if child is None:
         why = "it needs the strategy simple_one_for_one, a `child` and a start function"
-        log.write("error", f"supervisor {state.name} cannot start a dynamic child: {why}")
+        log.write(
+            "error",
+            f"supervisor {state.name} cannot start a dynamic child: {why}",
+            logger="mesh.supervisor",
+        )
         return state, NULL_PID
     failure = yield from _start(me, state, child)
     pid = child.pid
@@ -262,7 +266,12 @@ stop_child: Final = _SERVICE.call("stop_child", _stop_child, suspends=True)
 def _exited(
     me: Process, state: SupervisorState, pid: Pid, reason: Reason
 ) -> Generator[Any, Any, None]:
+    child = state.supervision.child_of(pid)
     plan = state.supervision.exited(pid, reason, monotonic())
+    if child is not None and plan.start:
+        names = ", ".join(each.name for each in plan.start)
+        text = f"supervisor {state.name} restarts {names}: {child.name} {pid} exited: {reason.text}"
+        log.write("info", safe_line(text), logger="mesh.supervisor")
     yield from _execute(me, state, plan)
 
 
@@ -394,7 +403,11 @@ def _await_remote_exits(me: Process, pids: dict[int, Pid], ms: int) -> Generator
     me.restore_skipped(others)
     for ref, pid in pids.items():
         me.unwatch(ref)
-        log.write("warning", safe_line(f"the remote child {pid} did not confirm its shutdown"))
+        log.write(
+            "warning",
+            safe_line(f"the remote child {pid} did not confirm its shutdown"),
+            logger="mesh.supervisor",
+        )
 
 
 def _await_exit(me: Process, process: Process) -> Generator[Any, Any, None]:
@@ -406,7 +419,11 @@ def _await_exit(me: Process, process: Process) -> Generator[Any, Any, None]:
 
 def _escalate(state: SupervisorState, reason: Reason) -> None:
     """Log an error and exit with `reason`, after the children have been stopped."""
-    log.write("error", safe_line(f"supervisor {state.name} gave up: {reason.text}"))
+    log.write(
+        "error",
+        safe_line(f"supervisor {state.name} gave up: {reason.text}"),
+        logger="mesh.supervisor",
+    )
     raise ExitSignal(reason)
 
 

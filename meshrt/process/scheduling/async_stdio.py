@@ -155,7 +155,8 @@ class WriteQueue:
             return
         self._unattended -= len(text.data)
         if self._dropped and self._unattended < MAX_UNATTENDED // 2:
-            note = f"Mesh: dropped {self._dropped} reports because stderr was not being read\n"
+            note = f"Mesh: dropped {self._dropped} reports because stderr was not being read"
+            note = ERROR.format(note) + "\n"
             self._dropped = 0
             self.texts.append(PendingWrite(note.encode(), 0, None))
             self._unattended += len(note)

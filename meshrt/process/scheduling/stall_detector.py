@@ -13,7 +13,7 @@ from __future__ import annotations
 from time import monotonic
 from types import CodeType, FrameType
 
-from meshrt.system.stdio import write_error
+from meshrt import log
 from meshrt.values.preemption_marks import FOREIGN, PREEMPTIBLE_IN_CALLBACK
 
 # The duration in seconds after which a call counts as a stall.
@@ -51,10 +51,11 @@ def note_python_code(frame: FrameType | None, since: float) -> bool:
     if _last - _held[1] > _STALL_THRESHOLD and call.f_code not in _reported:
         _reported.add(call.f_code)
         caller = call.f_back or call
-        write_error(
+        log.report(
+            "warning",
+            "mesh.runtime",
             f"Mesh: {caller.f_code.co_filename}:{caller.f_lineno}: `{call.f_code.co_name}` "
-            "is blocking all processes; remove `:here` to run it in a thread\n",
-            report=True,
+            "is blocking all processes; remove `:here` to run it in a thread",
         )
     return True
 

@@ -15,11 +15,11 @@ from typing import Any, Final
 import httpx2
 import trio
 
+from meshrt import log
 from meshrt.process import Process, scheduler, spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.suspending import call
-from meshrt.system.stdio import write_error
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.client.body import BodyReader
@@ -172,7 +172,7 @@ def _run(
     if on_done is not None:
         yield from call(me, on_done, stream.outcome)
     elif stream.failure:
-        write_error(f"[mesh-rt] Http.stream failed: {stream.failure}\n", report=True)
+        log.report("error", "mesh.http", f"Http.stream failed: {stream.failure}", prefix=log.PREFIX)
 
 
 def cancel(handle: int) -> None:

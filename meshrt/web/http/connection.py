@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
+from meshrt import log
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import SHUTDOWN
@@ -21,7 +22,6 @@ from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.sockets.connection import CHUNK, STALLED, Connection
 from meshrt.sockets.reactor import NEVER, READ
-from meshrt.system.stdio import write_error
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.body_parser import Body, Chunked, FixedLengthBody
 from meshrt.web.http.request_parser import BODY, CHUNKED, HttpError, Request
@@ -302,7 +302,7 @@ class HttpConnection(Connection):
 
     def respond_wrong(self, request: Request, wrong: WrongResponse) -> None:
         """Log an invalid response from the program, and send status 500 instead."""
-        write_error(f"[mesh-rt] invalid HTTP response: {wrong}\n", report=True)
+        log.report("error", "mesh.http", f"invalid HTTP response: {wrong}", prefix=log.PREFIX)
         self.send(render(plain(500), request))
 
     def sent(self, me: Process) -> Generator[Any, Any, None]:

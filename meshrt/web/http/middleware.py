@@ -76,6 +76,7 @@ def access_log(
             "info",
             request.named,
             f'{{"from":{address},"ms":{ms:.1f},"status":{status}}}',
+            logger="mesh.http",
         )
 
     request.on_status = write

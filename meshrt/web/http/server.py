@@ -8,11 +8,11 @@ from contextlib import ExitStack
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from meshrt import log
 from meshrt.process.cluster_functions import DECLARED, offering
 from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.listener import announce
 from meshrt.sockets.reactor import current_reactor
-from meshrt.system.stdio import write_error
 from meshrt.web.http.connection import HttpConnection, Server
 from meshrt.web.http.request_parser import RequestParser
 from meshrt.web.http.routes import Router, Routes
@@ -38,7 +38,9 @@ def serve(
     connected = partial(HttpConnection, server)
     listener = announce(kind, "[::]", server.reactor, port, connected, tls, address)
     for route in router.idle():
-        write_error(f"[mesh-rt] HTTP route that never matches: {route}\n", report=True)
+        log.report(
+            "warning", "mesh.http", f"HTTP route that never matches: {route}", prefix=log.PREFIX
+        )
     scheduler.hold("HTTP server")
     listening = ExitStack()
     listening.callback(listener.close)

@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 
 import trio
 
+from meshrt import log
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.parking import parkable
-from meshrt.system.stdio import write_error
 from meshrt.web.websocket.frames import CloseFrame
 
 if TYPE_CHECKING:
@@ -86,9 +86,11 @@ class Peer(Protocol):
 
 def report_slow_peer(number: int) -> None:
     """Log that a connection was dropped because its peer is too slow."""
-    write_error(
-        f"[mesh-rt] WebSocket connection {number} dropped: the peer is not reading\n",
-        report=True,
+    log.report(
+        "warning",
+        "mesh.http",
+        f"WebSocket connection {number} dropped: the peer is not reading",
+        prefix=log.PREFIX,
     )
 
 

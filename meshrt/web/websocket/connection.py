@@ -11,6 +11,7 @@ from collections.abc import Callable, Generator
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
+from meshrt import log
 from meshrt.crash_report import report
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
@@ -21,7 +22,6 @@ from meshrt.process.core.suspending import Suspending, call
 from meshrt.sockets.connection import CHUNK, Connection
 from meshrt.sockets.reactor import READ
 from meshrt.sockets.tls import EncryptedSocket
-from meshrt.system.stdio import write_error
 from meshrt.values import Map
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.request_parser import NOWHERE, Head, HttpError, RequestParser
@@ -93,7 +93,7 @@ def parameters(function: Callable[..., Any]) -> int:
 
 def report_rejection(reason: str) -> None:
     """Report a rejected handshake on standard error."""
-    write_error(f"[mesh-rt] WS upgrade failed: {reason}\n", report=True)
+    log.report("warning", "mesh.http", f"WS upgrade failed: {reason}", prefix=log.PREFIX)
 
 
 class Server:

@@ -55,7 +55,7 @@ def main(me):
 def test_drops_are_logged_once_a_second(program: Program, monkeypatch: pytest.MonkeyPatch) -> None:
     lines: list[str] = []
     monkeypatch.setattr(bounded_mailbox, "monotonic", iter([5.0, 5.9, 6.0, 6.5]).__next__)
-    monkeypatch.setattr(log, "write", lambda _level, text: lines.append(text))
+    monkeypatch.setattr(log, "write", lambda _level, text, logger: lines.append(text))
     program("""
 def main(me):
     Process_.limit(me, 1)

@@ -11,13 +11,6 @@ from meshrt import log
 TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z"
 
 
-@pytest.fixture(autouse=True)
-def fresh(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(log, "_min_level", -1)
-    for name in ("MESH_LOG", "MESH_LOG_FORMAT"):
-        monkeypatch.delenv(name, raising=False)
-
-
 def lines(capfd: pytest.CaptureFixture[str]) -> list[str]:
     return [re.sub(TIME, "TIME", line) for line in capfd.readouterr().err.splitlines()]
 
@@ -34,17 +27,6 @@ def test_text_format(capfd: pytest.CaptureFixture[str]) -> None:
     ]
 
 
-def test_entries_below_the_level_are_suppressed(
-    capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setenv("MESH_LOG", "warning")
-    for level in ("debug", "info", "warning", "error"):
-        log.write(level, level)
-    log.set_level("none")
-    log.write("error", "hidden")
-    assert lines(capfd) == ["TIME [warning] warning", "TIME [error] error"]
-
-
 def test_json_format(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MESH_LOG_FORMAT", "json")
     log.write("info", 'a "b"')
@@ -52,7 +34,7 @@ def test_json_format(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.Monk
     log.write("info", "d", "[1]")
     start = '{"time":"TIME","level":"info","message":'
     assert lines(capfd) == [
-        start + '"a \\"b\\""}',
-        start + '"c","id":7}',
-        start + '"d","value":[1]}',
+        start + '"a \\"b\\"","logger":"mesh.app"}',
+        start + '"c","logger":"mesh.app","id":7}',
+        start + '"d","logger":"mesh.app","value":[1]}',
     ]

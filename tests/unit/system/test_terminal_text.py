@@ -8,7 +8,6 @@ import pytest
 from meshrt import crash_report, log
 from meshrt.repl.pretty import shown
 from meshrt.std.io import inspect_labelled
-from meshrt.system.stdio import write_error
 from meshrt.system.terminal import escape_controls, escape_lines, safe_line
 from meshrt.testing.diff import difference
 from meshrt.values.panic import Panic
@@ -45,7 +44,7 @@ def test_truncating_inside_a_password_does_not_reveal_it() -> None:
 
 
 def test_runtime_report_is_one_line_without_passwords(capsys: Capture) -> None:
-    write_error(f"{HOSTILE} http://ann:secret@host\n", report=True)
+    log.report("error", "mesh.runtime", f"{HOSTILE} http://ann:secret@host")
     assert capsys.readouterr().err == f"{ESCAPED} http://***@host\n"
 
 
@@ -70,14 +69,14 @@ def test_log_entry_is_one_line(
     log_format: str, capsys: Capture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("MESH_LOG_FORMAT", log_format)
-    monkeypatch.setattr(log, "_min_level", 0)
     fields = {HOSTILE: HOSTILE, "a": "\x9b", "b": [HOSTILE], "c=1 d": 2}
     log.write("info", HOSTILE, json.dumps(fields, ensure_ascii=False, indent="\t"))
     line = capsys.readouterr().err.removesuffix("\n")
     assert line.isprintable()
     if log_format == "json":
         entry = json.loads(line)
-        assert entry == {"time": entry["time"], "level": "info", "message": HOSTILE, **fields}
+        own = {"time": entry["time"], "level": "info", "logger": "mesh.app"}
+        assert entry == {**own, "message": HOSTILE, **fields}
     else:
         assert f'[info] {ESCAPED} "{ESCAPED}"="{ESCAPED}"' in line
         assert '"c=1 d"=2' in line
@@ -88,10 +87,9 @@ def test_field_cannot_replace_the_level_of_a_json_log_entry(
     key: str, capsys: Capture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("MESH_LOG_FORMAT", "json")
-    monkeypatch.setattr(log, "_min_level", 0)
     log.write("info", "received", f'{{"{key}":"error","id":7}}')
     entry = json.loads(capsys.readouterr().err)
-    assert (entry["level"], entry["fields.level"], entry["id"]) == ("info", "error", 7)
+    assert (entry["level"], entry["level_"], entry["id"]) == ("info", "error", 7)
 
 
 def test_inspect_escapes_the_label_and_the_value(capsys: Capture) -> None:

@@ -30,7 +30,7 @@ class Site:
             monkeypatch.setattr(reactor, name, Mock())
         monkeypatch.setattr(listener, "connection_limit", lambda: self.limit)
         self.log = Mock()
-        monkeypatch.setattr(listener, "write_error", self.log)
+        monkeypatch.setattr(listener.log, "report", self.log)
         hub = Reactor()
 
         def connected(stream: socket.socket) -> None:
@@ -63,7 +63,7 @@ def test_waiting_client_is_accepted_as_soon_as_a_connection_closes(site: Site) -
     site.accepted[0].close()
     site.accept(3)
     site.log.assert_called_once()
-    assert "connection limit of 3 reached" in site.log.call_args.args[0]
+    assert "connection limit of 3 reached" in site.log.call_args.args[2]
 
 
 def test_raised_limit_applies_to_a_running_server(site: Site) -> None:

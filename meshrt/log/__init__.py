@@ -1,0 +1,113 @@
+"""Logging. Every line of `Log` and of the runtime is a record of Python's `logging`.
+
+    formats  the text format and the JSON format
+    handler  the handler for standard error, and the configuration of `logging`
+
+Lines are formatted here and not in the handler, because a process cannot be preempted inside
+`logging`, and a line can be long. Programs without processes import this package on first use.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any, Final
+
+from meshrt.json.numerals import Numeral
+from meshrt.json.parse import parse
+from meshrt.log.formats import json_line, text_line, without_reserved_names
+from meshrt.log.handler import (
+    CONTEXT,
+    HANDLER,
+    configure,
+    context,
+    get_logger,
+    is_enabled,
+    set_level,
+)
+from meshrt.system.log_settings import LEVELS, is_json
+from meshrt.system.terminal import safe_line
+
+__all__ = ["CONTEXT", "PREFIX", "configure", "report", "report_exit", "set_level", "write"]
+
+__mesh_preemptible__ = True
+
+PREFIX: Final = "[mesh-rt] "
+"""The prefix of the reports of servers and clients in the text format."""
+
+
+def write(level: str, text: str, fields: str = "{}", logger: str = "mesh.app") -> None:
+    """Log `text` with a timestamp, if `logger` accepts `level`.
+
+    `level` is `debug`, `info`, `warning` or `error`. `fields` is the text of a JSON object. Any
+    other JSON value becomes the field `value`.
+    """
+    if not is_enabled(get_logger(logger), LEVELS[level]):
+        return
+    tree = {} if fields == "{}" else parse(fields)
+    own = tree if isinstance(tree, dict) else {"value": tree}
+    members = context() | without_reserved_names(own)
+    line = json_line(level, logger, text, members) if is_json() else text_line(level, text, own)
+    _emit(level, logger, text, members, line)
+
+
+def report(
+    level: str,
+    logger: str,
+    text: str,
+    *,
+    prefix: str = "",
+    details: Sequence[str] = (),
+    fields: Mapping[str, Any] | None = None,
+) -> None:
+    """Log a message of the runtime that has no timestamp in the text format.
+
+    The text format shows `prefix` and `text`, and then the lines in `details`. The JSON format
+    shows `text` and `fields`, whose values are strings, integers or lists of strings. They replace
+    context fields of the same name. All strings may be untrusted: they pass through `safe_line`.
+    """
+    if not is_enabled(get_logger(logger), LEVELS[level]):
+        return
+    text = safe_line(text)
+    members = context() | {name: _safe(value) for name, value in (fields or {}).items()}
+    if is_json():
+        line = json_line(level, logger, text, members)
+    else:
+        line = "\n".join([prefix + text, *map(safe_line, details)])
+    _emit(level, logger, text, members, line)
+
+
+def report_exit(message: object) -> None:
+    """Log the argument of Python's `sys.exit("…")`, which may have several lines."""
+    first, *rest = str(message).split("\n")
+    report("error", "mesh.crash", str(message) if is_json() else first, details=rest)
+
+
+def _safe(value: Any) -> Any:
+    if isinstance(value, list):
+        return [*map(safe_line, value)]
+    return safe_line(value) if isinstance(value, str) else value
+
+
+def _emit(level: str, name: str, text: str, fields: dict[str, Any], line: str) -> None:
+    logger = get_logger(name)
+    file, number = fields.get("file", ""), fields.get("line", 0)
+    record = logger.makeRecord(name, LEVELS[level], file, number, text, (), None)
+    record.fields = _with_floats(fields)
+    record.mesh_line = line
+    if not logger.hasHandlers():
+        HANDLER.handle(record)
+        return
+    try:
+        logger.handle(record)
+    except Exception:
+        # A faulty handler of the host must not lose the record or crash the code that reports.
+        HANDLER.handle(record)
+
+
+def _with_floats(value: Any) -> Any:
+    """Convert a JSON document to the plain Python values that other handlers expect."""
+    if isinstance(value, dict):
+        return {name: _with_floats(each) for name, each in value.items()}
+    if isinstance(value, list):
+        return [_with_floats(each) for each in value]
+    return float(value) if isinstance(value, Numeral) else value

@@ -1,0 +1,30 @@
+"""The fields `pid` and `process` of log records."""
+
+from __future__ import annotations
+
+from threading import get_ident
+from typing import Final
+
+from meshrt import log
+from meshrt.observe.process_info import definition
+from meshrt.process.core.process import Process
+from meshrt.process.core.run_state import RunLocal
+from meshrt.process.core.scheduler import scheduler
+
+# The process that logged last and its name, because finding a name can take a walk of the stack.
+_last: Final[RunLocal[tuple[Process, str]]] = RunLocal()
+
+
+def install() -> None:
+    """Add the running process to each log record."""
+    log.CONTEXT["process"] = _running_process
+
+
+def _running_process() -> dict[str, str]:
+    process = scheduler.running
+    if not isinstance(process, Process) or get_ident() != scheduler.thread:
+        return {}
+    if _last.value is None or _last.value[0] is not process or not _last.value[1]:
+        _last.value = process, definition(process)[1]
+    name = "main" if process is scheduler.main else _last.value[1]
+    return {"pid": str(process), "process": name} if name else {"pid": str(process)}
