@@ -116,7 +116,7 @@ def start_logging() -> bool:
     return valid
 
 
-def start(entry: str, *, uses_processes: bool, halt: bool = False) -> int:
+def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool = True) -> int:
     """Import the module `entry`, run its `main`, and return the exit status.
 
     The status is 1 if `main` panics or returns `Err`, which is also reported. It is 130 after
@@ -124,7 +124,7 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False) -> int:
     code propagates.
 
     With `halt`, a running node does not prevent the exit: the program stops once `main` has
-    returned and all actors are idle.
+    returned and all actors are idle. Without `admin`, the program ignores `MESH_ADMIN`.
     """
     if not start_logging():
         return 1
@@ -137,7 +137,7 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False) -> int:
         if uses_processes:
             from meshrt.process import run
 
-            return run(main, halt=halt)
+            return run(main, halt=halt, admin=admin)
         result = main()
         if result is not None:
             from meshrt.crash_report import check_end

@@ -32,6 +32,7 @@ SUMMARIES: Final = {
     "Float": "64-bit floating-point numbers (IEEE 754)",
     "Global": "cluster-wide process names",
     "Group": "typed process groups: publish and subscribe across nodes",
+    "Health": "readiness checks",
     "Hex": "hexadecimal encoding",
     "Html": "HTML escaping",
     "HTTP": "the HTTP server: routes, responses and middleware. The client is `Http`",

@@ -20,6 +20,7 @@ from meshrt.entities.settings import Settings
 from meshrt.entities.store.opening import configured_store, memory_store
 from meshrt.entities.turn import Behaviour, defer_effect
 from meshrt.loader import EVALUATING_LETS
+from meshrt.observe import health
 from meshrt.process.core.commit_hook import defer_until_commit
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.run_state import RunLocal
@@ -144,6 +145,19 @@ def _is_busy() -> bool:
     return driver is not None and driver.is_busy
 
 
+def _reaches_store() -> bool:
+    """Return whether this member has committed within its lease, or does not need the store.
+
+    The writer's last error would miss a store that hangs, and would report each brief conflict.
+    """
+    driver = _driver.value
+    if driver is None:
+        return not TYPES or entity_hooks.is_testing
+    silence = time.monotonic() - driver.writer.confirmed_at
+    return driver.is_stopped or silence < driver.host.settings.lease
+
+
+health.BUILT_IN["entity_store"] = _reaches_store
 entity_hooks.program_started = _start_later
 entity_hooks.node_started = _start
 entity_hooks.node_stopping = _leave

@@ -2,6 +2,12 @@
 
 process_info   the data of `Process.info`
 overview       the data of `meshc observe`
+metrics        the registry; `runtime_metrics` declares those of the runtime
+collection     scrapes, and the switch for measurements that cost time
+log_context    the process and the node of a log record
+health         readiness and its checks
+prometheus     the export of metrics
+extra          the loading of optional packages
 cpu_sampler    the CPU share of each process, by sampling
 interception   the replacement of `Process.send` for the next two modules
 message_trace  message tracing, and the recent messages of a process

@@ -61,11 +61,11 @@ __all__ = [
 ]
 
 
-def run(main: Callable[..., Any], *, halt: bool = False) -> int:
+def run(main: Callable[..., Any], *, halt: bool = False, admin: bool = False) -> int:
     """Run `main(process)` as process 1 until the program stops, and return the exit status.
 
     See `meshrt.process.lifecycle.run`.
     """
     from meshrt.process import lifecycle
 
-    return lifecycle.run(main, halt=halt)
+    return lifecycle.run(main, halt=halt, admin=admin)

@@ -72,8 +72,9 @@ _CLOSED_OUTPUT: Final = 1
 class _Program:
     """One run of a program."""
 
-    def __init__(self, main: Callable[..., Any], halt: bool) -> None:
+    def __init__(self, main: Callable[..., Any], halt: bool, admin: bool) -> None:
         self.main = main
+        self.admin = admin
         self.process: Process | None = None
         self.halt = halt
         self.status = 0
@@ -100,6 +101,9 @@ class _Program:
             async with trio.open_nursery() as around:
                 around.start_soon(dispatch)
                 async with trio.open_nursery() as scheduler.nursery:
+                    if self.admin and (address := os.environ.get("MESH_ADMIN")):
+                        # This is loaded by name, because it belongs to a higher layer.
+                        import_module("meshrt.web.http.admin").open_port(address)
                     scheduler.main = self.process = spawn(self.main)
                     entity_hooks.program_started()
                     await self.ended.wait()
@@ -143,6 +147,7 @@ class _Program:
             # A signal determines the exit status, even if the program finishes before the signal's
             # callback runs.
             self.status = self.signalled or status
+            scheduler.draining = True
             self.ended.set()
 
     def on_request(self, request: BaseException) -> None:
@@ -243,14 +248,14 @@ async def _call(hook: Callable[[], Awaitable[object]]) -> None:
         report(failure)
 
 
-def run(main: Callable[..., Any], *, halt: bool = False) -> int:
+def run(main: Callable[..., Any], *, halt: bool = False, admin: bool = False) -> int:
     """Run `main(process)` as process 1 until the program stops, and return the exit status.
 
     `main` is an ordinary function or a generator function. The status is 0 on success, 1 if `main`
     crashed, 130 after SIGINT and 143 after SIGTERM. With `halt`, holds do not keep the program
-    alive.
+    alive. With `admin`, the run opens the admin port if `MESH_ADMIN` is set.
     """
-    program = _Program(main, halt)
+    program = _Program(main, halt, admin)
     _reset()
     log.configure()
     for module, variables in _PLUGINS.items():

@@ -88,7 +88,8 @@ class Listener:
     """A listening socket that calls `connected(socket)` for each accepted connection.
 
     With `tls`, the call happens after the TLS handshake. While the reactor has as many sockets as
-    `connection_limit` allows, new connections wait in the accept queue.
+    `connection_limit` allows, new connections wait in the accept queue. `extra_connections` raises
+    that limit for this listener.
     """
 
     def __init__(
@@ -99,6 +100,7 @@ class Listener:
         tls: Renewable[ssl.SSLContext] | None = None,
     ) -> None:
         self.due = NEVER
+        self.extra_connections = 0
         self._reactor = reactor
         self._stream = stream
         self._connected = connected
@@ -147,7 +149,7 @@ class Listener:
     def _is_full(self) -> bool:
         """Return whether the connection limit is reached, and log a warning if so."""
         # An operator may have raised the limit of the running program.
-        self._limit = connection_limit()
+        self._limit = connection_limit() + self.extra_connections
         if len(self._sockets) < self._limit:
             return False
         if monotonic() >= self._next_warning:

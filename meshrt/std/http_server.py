@@ -258,6 +258,21 @@ def log(router: Router) -> Router:
     return router.with_middleware(Suspending(access_log))
 
 
+@mesh("HTTP.admin", "(Router) -> Router", process=True)
+def admin(router: Router) -> Router:
+    """Add the routes `/metrics` (for Prometheus), `/healthz` and `/readyz` (see `Health.check`).
+
+    The routes have no authentication, apart from the router's middleware. The environment variable
+    `MESH_ADMIN` serves them on a separate port instead. If the Python package `prometheus_client`
+    is missing, the program exits with status 1.
+
+    Example: (if Env.args() == ["serve"] do HTTP.serve(HTTP.admin(HTTP.router()), 8080) end) == ()
+    """
+    from meshrt.web.http.admin import with_admin_routes
+
+    return with_admin_routes(router, "HTTP.admin")
+
+
 @mesh("HTTP.with_header", "(Response, String, String) -> Response", process=True)
 def with_header(response: Response, name: str, value: str) -> Response:
     """Return the response with an additional header.

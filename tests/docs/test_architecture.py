@@ -45,10 +45,10 @@ def test_path_exists(path: str) -> None:
 
 COMPILER = ("meshc/ranges", "meshc/types/constraints", "meshc/types/resolution")
 NODE = ("meshrt/node", "meshrt/node/wire", "meshrt/node/state")
-PROCESS = [f"meshrt/process/{name}" for name in ("behaviours", "core", "observe", "scheduling")]
+PROCESS = [f"meshrt/process/{name}" for name in ("behaviours", "core", "scheduling")]
 
 
-@pytest.mark.parametrize("folder", [*COMPILER, *NODE, "meshrt/process", *PROCESS])
+@pytest.mark.parametrize("folder", [*COMPILER, *NODE, "meshrt/process", *PROCESS, "meshrt/observe"])
 def test_package_docstring_lists_every_module(folder: str) -> None:
     text = import_module(folder.replace("/", ".")).__doc__ or ""
     files = {path.stem for path in (ROOT / folder).glob("*.py")} - {"__init__"}

@@ -232,7 +232,9 @@ class Runner:
             sys.argv = [file]
             install(program.codes)
             with self.measured():
-                status = start(ENTRY_MODULE, uses_processes=program.uses_processes, halt=True)
+                status = start(
+                    ENTRY_MODULE, uses_processes=program.uses_processes, halt=True, admin=False
+                )
             if not SETTINGS.begun:
                 # A file without a test passes if its own `main` does.
                 if options.update and not (options.listing or status):

@@ -124,6 +124,7 @@ class Scheduler:
         starting: The number of processes whose Trio task has not started yet.
         operations: The number of pending Trio operations of processes.
         at_breakpoint: The number of processes at a breakpoint.
+        draining: Whether the shutdown has begun. Servers first finish their requests.
         stopping: Whether the program has started to stop its supervision trees and services.
         thread: The identifier of the thread that runs processes.
         token: The token of Trio's loop while it runs.
@@ -137,6 +138,7 @@ class Scheduler:
         "_wait_checks",
         "at_breakpoint",
         "background",
+        "draining",
         "ending",
         "hooks",
         "idle",
@@ -188,7 +190,7 @@ class Scheduler:
         self.starting = 0
         self.at_breakpoint = 0
         self.operations = 0
-        self.stopping = self.ending = False
+        self.draining = self.stopping = self.ending = False
         self._holds: dict[str, int] = {}
         self._last_hooks: list[Callable[[], Awaitable[object]]] = []
         self._shutdown_hooks: list[Callable[[], Awaitable[object]]] = []
@@ -217,6 +219,10 @@ class Scheduler:
         if held > 1:
             self._holds[reason] = held - 1
         self.wake()
+
+    def holds(self, reason: str) -> bool:
+        """Return whether a `hold(reason)` exists."""
+        return reason in self._holds
 
     @property
     def held(self) -> bool:

@@ -12,5 +12,6 @@ middleware                   compression and the access log
 routes                       the router
 connection                   a client connection and the process that serves it
 server                       the listener
+admin                        the admin port, with metrics and probes
 test_client                  in-process requests for tests
 """

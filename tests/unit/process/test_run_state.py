@@ -18,7 +18,10 @@ Program = Callable[..., Any]
 ROOT = Path(meshrt.__file__).parent
 
 # The packages above the process core. The others cannot import `run_state`.
-PACKAGES = ("process", "node", "continuity", "multicore", "sockets", "web", "sql", "python", "repl")
+PACKAGES = (
+    *("process", "observe", "node", "continuity", "multicore"),
+    *("sockets", "web", "sql", "python", "repl"),
+)
 
 PROCESS_WIDE = {
     # Caches, and tables that are filled on import.
@@ -26,6 +29,8 @@ PROCESS_WIDE = {
     "multicore.portable_functions": {"_known"},
     "multicore.serialization": {"_read", "_written"},
     "node.wire.messages": {"MESSAGES"},
+    "observe.health": {"BUILT_IN"},
+    "observe.metrics": {"REGISTRY"},
     "observe.process_info": {"_NAMES"},
     "web.http.routes": {"_NO_PARAMETERS"},
     # `restart_numbers` resets the counter.

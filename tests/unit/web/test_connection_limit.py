@@ -58,6 +58,12 @@ def site(monkeypatch: pytest.MonkeyPatch) -> Iterator[Site]:
         yield Site(stack, monkeypatch)
 
 
+def test_extra_connections_are_accepted_beyond_the_limit(site: Site) -> None:
+    site.limit = 2
+    site.listener.extra_connections = 2
+    site.accept(3)
+
+
 def test_waiting_client_is_accepted_as_soon_as_a_connection_closes(site: Site) -> None:
     site.accept(2)
     site.accepted[0].close()

@@ -1,0 +1,105 @@
+"""Readiness: the phase of the program, and the checks that `/readyz` runs.
+
+Checks run only when a client asks. All clients share one run of a check and its cached result, so
+the request rate does not determine the load on a database.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from math import inf
+from time import monotonic
+from typing import Any, Final
+
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import KILLED
+from meshrt.process.core.run_state import per_run
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
+from meshrt.process.core.suspending import call
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+# The timeout of a check, and the lifetime of its result, in seconds.
+_TIMEOUT: Final = 1.0
+_LIFETIME: Final = 1.0
+
+BUILT_IN: Final[dict[str, Callable[[], bool]]] = {}
+"""The checks of higher layers, by name. They run outside of a process, so they must not wait."""
+
+
+class Check:
+    """A check of the program, and its latest result.
+
+    Attributes:
+        expires: The monotonic time until which `passed` is valid.
+        waiters: The processes that wait for the current run, or None if the check is not running.
+    """
+
+    def __init__(self, function: Callable[..., Any]) -> None:
+        self.function = function
+        self.passed = False
+        self.expires = -inf
+        self.waiters: list[Process] | None = None
+
+    def refresh(self) -> None:
+        """Start the check in a new process, unless it is running or its result is still valid."""
+        if self.waiters is not None or monotonic() < self.expires:
+            return
+        waiters = self.waiters = []
+        results: list[bool] = []
+        process = spawn(_health_check, self.function, results)
+
+        def finish(_cause: object) -> None:
+            # The process may exit long after the timeout, for example from a long Python call.
+            if self.waiters is waiters:
+                self.waiters, self.passed = None, any(results)
+                self.expires = monotonic() + _LIFETIME
+                scheduler.timers.cancel(timer)
+                process.interrupt(KILLED)
+                for waiter in waiters:
+                    waiter.answer(self, None)
+
+        timer = scheduler.timers.start(monotonic() + _TIMEOUT, finish)
+        process.at_exit(finish)
+
+
+@preemptible_in_callback
+def _health_check(
+    me: Process, function: Callable[..., Any], results: list[bool]
+) -> Generator[Any, Any, None]:
+    results.append((yield from call(me, function)))
+
+
+CHECKS: Final[dict[str, Check]] = per_run({})
+"""The checks of `Health.check`, by name. Each replaces a built-in check of the same name."""
+
+
+def readiness(me: Process) -> Generator[Any, Any, tuple[str, list[str]]]:
+    """Return the status of the program, and the sorted names of the checks that fail.
+
+    The status is `starting`, `ready`, `failing` or `stopping`. The checks run concurrently, so `me`
+    waits for at most one timeout. They do not run while the program is starting or stopping.
+    """
+    if phase := _phase():
+        return phase, []
+    checks = dict(CHECKS)
+    for check in checks.values():
+        check.refresh()
+    for check in checks.values():
+        if check.waiters is not None:
+            check.waiters.append(me)
+            me.awaiting = check
+            yield
+    results = {name: passes() for name, passes in BUILT_IN.items()}
+    results |= {name: check.passed for name, check in checks.items()}
+    failing = sorted(name for name, passed in results.items() if not passed)
+    # A shutdown may have begun while the checks ran.
+    return _phase() or ("failing" if failing else "ready"), failing
+
+
+def _phase() -> str:
+    """Return `starting` or `stopping`, or "" between the two."""
+    if scheduler.draining:
+        return "stopping"
+    is_serving = scheduler.holds("HTTP server") or scheduler.holds("WebSocket server")
+    return "starting" if scheduler.main and scheduler.main.maybe_alive and not is_serving else ""

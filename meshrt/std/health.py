@@ -1,0 +1,26 @@
+"""`Health`: readiness checks for load balancers and orchestrators."""
+
+from __future__ import annotations
+
+from meshrt.library import mesh
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from typing import Any
+
+
+@mesh("Health.check", "(String, () -> Bool) -> ()", process=True)
+def check(name: str, function: Callable[..., Any]) -> None:
+    """Add a check to `/readyz`, or replace the check that has this name.
+
+    `/readyz` responds with 503 and lists `name` if `function` returns false, panics or takes longer
+    than 1 second, in which case it is killed. The checks run concurrently, each in a new process,
+    and only when a client requests `/readyz`. A result is cached for 1 second. The environment
+    variable `MESH_ADMIN` or `HTTP.admin` enables the route.
+
+    Example: Health.check("uploads", fn -> File.exists("/") end) == ()
+    """
+    from meshrt.observe.health import CHECKS, Check
+
+    CHECKS[name] = Check(function)
