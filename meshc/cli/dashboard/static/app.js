@@ -1,0 +1,149 @@
+// The entry point of the dashboard: polling, navigation and rendering.
+
+import {drawCharts} from "./charts.js"
+import {charts, crashes, entities, overview, totalCrashes} from "./cluster_views.js"
+import {empty, html, update} from "./dom.js"
+import {clock, compact} from "./format.js"
+import {order, processes, supervisors} from "./node_views.js"
+import {link, route, selectedNode, state, viewLink} from "./state.js"
+
+const VIEWS = {overview, charts, processes, supervisors, entities, crashes}
+const POLL_MS = 1000
+const HISTORY_SECONDS = 600
+const COLORS = 8
+
+const main = document.querySelector("main")
+const currentView = () => Object.hasOwn(VIEWS, route().view) ? route().view : "overview"
+const capitalize = word => word[0].toUpperCase() + word.slice(1)
+
+async function get(path, timeoutMs) {
+  const response = await fetch(`api/${path}`, {
+    headers: {Authorization: `Bearer ${encodeURIComponent(route().token ?? "")}`},
+    signal: AbortSignal.timeout(timeoutMs),
+  })
+  if (response.ok) return response.json()
+  const {error} = await response.json().catch(() => ({error: response.statusText}))
+  throw Object.assign(new Error(error), {status: response.status})
+}
+
+/** Merge a reply, which has only the new samples, into the state. */
+function merge({time, nodes}) {
+  const shortName = node => node.name.split("@")[0]
+  const sameName = Map.groupBy(nodes, shortName)
+  const known = new Map(state.nodes.map(node => [node.name, node]))
+  state.time = time
+  state.nodes = nodes.sort((a, b) => a.name.localeCompare(b.name, "en", {numeric: true})).map((node, at) => {
+    const old = known.get(node.name), elapsed = node.last_seen - old?.last_seen
+    const peers = node.peers.map(peer => {
+      const before = old?.peers.find(({name}) => name === peer.name)
+      const rate = before && elapsed > 0 ? (peer.sent_bytes - before.sent_bytes) / elapsed : before?.rate
+      return {...peer, rate: Math.max(0, rate ?? 0)}
+    })
+    return {
+      ...node,
+      peers,
+      label: sameName.get(shortName(node)).length > 1 ? node.name : shortName(node),
+      color: `color${at % COLORS}`,
+      samples: [...old?.samples ?? [], ...node.samples].filter(sample => sample.time > time - HISTORY_SECONDS),
+    }
+  })
+}
+
+let polling = false
+
+async function poll() {
+  setTimeout(poll, POLL_MS)
+  if (polling) return
+  polling = true
+  try {
+    merge(await get(`cluster?since=${state.time}`, 10_000))
+    state.connection = "live"
+  } catch (error) {
+    state.connection = error.status === 401 ? "unauthorized" : "disconnected"
+  }
+  polling = false
+  // Measuring memory is expensive for the node, so only the user repeats it.
+  query(order() === "memory" ? null : "listing")
+  render()
+}
+
+/** Send the queries of the current view that have not been sent yet, and the one named `repeat`. */
+function query(repeat) {
+  if (state.connection !== "live") return
+  const node = selectedNode()
+  const wanted = node && ["processes", "supervisors"].includes(currentView())
+  // A pid means another process on another node, so the default node must not change later.
+  if (wanted && !route().node) history.replaceState(null, "", link({node: node.name}))
+  const {process} = route()
+  const paths = {
+    listing: wanted && `processes?${new URLSearchParams({node: node.name, by: order()})}`,
+    details: wanted && process && `process?${new URLSearchParams({node: node.name, process})}`,
+  }
+  for (const [name, path] of Object.entries(paths)) {
+    if (state[name].path !== path) state[name] = {path}
+    const reply = state[name]
+    if (!path || node.state !== "up" || reply.pending || (reply.sent && name !== repeat)) continue
+    reply.pending = reply.sent = true
+    get(path, 120_000)
+      .then(data => ({data, error: null}), error => ({error: error.message}))
+      .then(result => { Object.assign(reply, result, {pending: false}); render() })
+  }
+}
+
+function content() {
+  if (state.connection === "unauthorized") {
+    return empty(route().token ? "Wrong access token" : "Missing access token",
+      "Open the whole address that ", html("code", "meshc observe --web"),
+      " printed, including the part after #. The token changes each time the command starts.")
+  }
+  if (state.nodes.length) return VIEWS[currentView()]()
+  return empty("Connecting…", "Waiting for the first reply from the cluster.")
+}
+
+function render() {
+  const {connection} = state, view = currentView(), crashCount = totalCrashes()
+  document.body.className = connection
+  document.title = `${capitalize(view)} · Mesh dashboard`
+  update(document.querySelector("nav"), Object.keys(VIEWS).map(name =>
+    html("a", {href: viewLink(name), "aria-current": name === view && "page"}, capitalize(name),
+      name === "crashes" && crashCount > 0 && html("span.badge.down", compact(crashCount)))))
+  update(document.querySelector("#status"), capitalize(connection))
+  update(document.querySelector("#alert"), connection === "disconnected" && html("p",
+    html("b", "The dashboard cannot reach meshc observe. "), "Check that the command is still running. ",
+    state.time > 0 && `The data below is from ${clock(state.time)}.`))
+  const diagramWidth = () => main.querySelector(".diagram")?.clientWidth
+  const before = diagramWidth()
+  const draw = () => update(main, html("div.stack", {"data-key": view}, content()))
+  draw()
+  if (diagramWidth() !== before) draw()
+  drawCharts()
+}
+
+addEventListener("hashchange", ({oldURL}) => {
+  const before = new URLSearchParams(new URL(oldURL).hash.slice(1))
+  if (before.get("view") !== (route().view ?? null)) state.filter = ""
+  query()
+  render()
+  if (before.get("process") !== route().process) main.querySelector("aside")?.focus()
+})
+addEventListener("resize", render)
+matchMedia("(prefers-color-scheme: dark)").addEventListener("change", render)
+addEventListener("keydown", ({key}) => {
+  if (key === "Escape" && route().process) location.hash = link({process: null})
+})
+main.addEventListener("input", ({target}) => {
+  state.filter = target.value
+  render()
+})
+main.addEventListener("submit", event => {
+  event.preventDefault()
+  if (state.filter.trim()) location.hash = link({process: state.filter.trim()})
+})
+main.addEventListener("click", ({target}) => {
+  if (!target.dataset.reload) return
+  query(target.dataset.reload)
+  render()
+})
+
+render()
+poll()

@@ -1,0 +1,150 @@
+// The views of the whole cluster: overview, charts, entities and crashes.
+
+import {chart} from "./charts.js"
+import {card, dot, empty, html, svg, table} from "./dom.js"
+import {FIGURES, latest, overall, programFigures, steadyGrowth, sum} from "./figures.js"
+import {bytes, clock, duration, number, plural, seconds} from "./format.js"
+import {link, route, state, viewLink} from "./state.js"
+import {connections, topology} from "./topology.js"
+
+const ALWAYS_SHOWN = [FIGURES.cpu, FIGURES.memory, FIGURES.lag, FIGURES.processes, FIGURES.mailbox, FIGURES.crashes]
+
+const processesLink = (node, by) => viewLink("processes", {node: node.name, by})
+const nodeName = node => html("a.plain", {href: processesLink(node), title: node.name}, dot(node), node.label)
+// The runtime reports zeros for the parts that a program does not use, such as HTTP.
+const hasData = figure => state.nodes.some(({samples}) => samples.some((_, at) => figure.read(samples, at)))
+const crashCount = crashes => sum(crashes.map(crash => crash.count ?? 1))
+export const totalCrashes = () => sum(state.nodes.map(node =>
+  Math.max(node.samples.at(-1)?.values.mesh_crashes_total ?? 0, crashCount(node.crashes))))
+
+export function overview() {
+  const {nodes, time} = state
+  const up = nodes.filter(node => node.state === "up").length
+  const web = hasData(FIGURES.requests)
+  const tile = (title, value, classes = "") => html(`div.${classes}`, html("dt", title), html("dd", value))
+  const figureTile = figure => tile(figure.title, figure.format(overall(figure, nodes)))
+  // The first render has no card to measure, and `app.js` renders again when the layout changes.
+  const width = document.querySelector(".diagram")?.clientWidth || 600
+  return [
+    html("dl.card.tiles",
+      tile("Nodes up", [`${up}`, html("small", ` of ${nodes.length}`)], nodes.some(node => node.state === "down") ? "bad" : ""),
+      (web ? [FIGURES.requests, FIGURES.latency] : [FIGURES.cpu, FIGURES.lag]).map(figureTile),
+      [FIGURES.processes, hasData(FIGURES.entities) ? FIGURES.entities : FIGURES.mailbox, FIGURES.memory].map(figureTile)),
+    html("div.notices", notices()),
+    html("div.overview",
+      card("Topology", "Rings show CPU usage, lines show traffic",
+        html("div.diagram", topology(nodes, time, width, processesLink))),
+      html("div.stack", [web ? FIGURES.requests : FIGURES.cpu, FIGURES.mailbox, FIGURES.memory]
+        .map(figure => chart(figure, nodes, time, 60)))),
+    card("Nodes", "", nodeTable()),
+    nodes.length > 1 && html("details.card", html("summary", html("h2", "Connections")), connectionTable()),
+  ]
+}
+
+function notices() {
+  const notice = (level, href, title, text) =>
+    html(`a.notice.${level}`, {href, "data-key": title}, html("b", title), html("span", text))
+  const each = make => state.nodes.map(make)
+  const [recent] = crashGroups().filter(([last]) => state.time - last.time < 600)
+  return [
+    each(node => node.state === "down" && notice("bad", processesLink(node), `${node.label} is down`,
+      node.last_seen ? `Last seen ${duration(state.time - node.last_seen)} ago` : node.error)),
+    recent && notice("warning", viewLink("crashes"), `Crash on ${recent[0].node.label}`,
+      `${shortPath(recent[0].position)}, ${duration(state.time - recent[0].time)} ago`),
+    each(node => steadyGrowth(FIGURES.mailbox, node) >= 50 && notice("warning", processesLink(node, "mailbox"),
+      `Growing mailbox on ${node.label}`, plural(latest(FIGURES.mailbox, node), "message"))),
+    each(node => steadyGrowth(FIGURES.memory, node) >= 2e7 && notice("warning", processesLink(node, "memory"),
+      `Growing memory on ${node.label}`, bytes(latest(FIGURES.memory, node)))),
+  ]
+}
+
+function nodeTable() {
+  const column = (title, figure, classes = "") =>
+    [title, node => figure.format(latest(figure, node)), `number.${classes}`]
+  return table([
+    ["Node", nodeName],
+    ["Address", node => node.name.split("@").at(-1), "muted.wide"],
+    ["Status", node => html(`span.badge.${node.state}`, {title: node.error}, node.state)],
+    ["Uptime", node => duration(node.state === "up" ? node.uptime : null), "number.wide"],
+    column("CPU", FIGURES.cpu),
+    column("Memory", FIGURES.memory),
+    column("Processes", FIGURES.processes, "wide"),
+    column("Longest mailbox", FIGURES.mailbox, "wide"),
+    column("Lag, p95", FIGURES.lag, "wide"),
+    column("Requests", FIGURES.requests, "wide"),
+  ], state.nodes, node => node.name)
+}
+
+const connectionTable = () => table([
+  ["Node", ({a}) => nodeName(a)],
+  ["Peer", ({b}) => nodeName(b)],
+  ["Status", ({state}) => html(`span.badge.${state}`, state)],
+  ["Round trip", ({roundTrip}) => seconds(roundTrip), "number"],
+  ["Traffic per second", ({traffic}) => bytes(traffic), "number"],
+  ["Queued", ({queued}) => bytes(queued), "number"],
+], connections(state.nodes), ({a, b}) => `${a.name} ${b.name}`)
+
+export function charts() {
+  const {nodes, time} = state
+  const minutes = ["1", "5", "10"].find(choice => choice === route().minutes) ?? "1"
+  const shown = nodes.filter(node => node.name === route().only)
+  const grid = figures => html("div.grid", figures.map(figure =>
+    chart(figure, shown.length ? shown : nodes, time, 60 * minutes)))
+  const choice = (changes, current, ...label) => html("a", {href: link(changes), "aria-current": current}, label)
+  const own = programFigures(nodes)
+  return [
+    html("div.toolbar",
+      html("div.choices", choice({only: null}, !shown.length, "All nodes"),
+        nodes.map(node => choice({only: node.name}, shown.includes(node), dot(node), node.label))),
+      html("div.choices", ["1", "5", "10"].map(each => choice({minutes: each}, each === minutes, `${each} min`)))),
+    grid(Object.values(FIGURES).filter(figure => ALWAYS_SHOWN.includes(figure) || hasData(figure))),
+    own.length > 0 && [html("h2.section", "Metrics of the program"), grid(own)],
+  ]
+}
+
+export function entities() {
+  const rows = state.nodes.filter(node => node.state === "up")
+    .flatMap(node => node.entities.map(entity => ({...entity, node})))
+  if (!rows.length) return empty("No entities", "No running node has a service marked ", html("code", "@entity"), ".")
+  const types = [...Map.groupBy(rows, row => row.type)].map(([type, owners]) => {
+    const total = field => sum(owners.map(owner => owner[field]))
+    const bars = owners.map(({node, shards}, at) => svg(`rect.${node.color}`,
+      {x: sum(owners.slice(0, at).map(owner => owner.shards)), width: Math.max(0, shards - 0.7), height: 1}))
+    return card(type.replace(/^Main\./, ""), `${number(total("active"))} active, ${total("shards")} of 256 shards owned`,
+      svg("svg.shards", {viewBox: "0 0 256 1", preserveAspectRatio: "none", "aria-hidden": "true"}, bars),
+      table([
+        ["Node", owner => nodeName(owner.node)],
+        ["Shards", owner => number(owner.shards), "number"],
+        ["Active", owner => number(owner.active), "number"],
+      ], owners, owner => owner.node.name))
+  })
+  return html("div.grid", types,
+    [FIGURES.entities, FIGURES.commits].filter(hasData).map(figure => chart(figure, state.nodes, state.time, 60)))
+}
+
+export const shortPath = path => path.split("/").at(-1)
+
+/** Return the crashes of all nodes, grouped by position. Groups and crashes are newest first. */
+function crashGroups() {
+  const all = state.nodes.flatMap(node => node.crashes.map(crash => ({...crash, node})))
+  return [...Map.groupBy(all.sort((a, b) => b.time - a.time), crash => crash.position).values()]
+}
+
+export function crashes() {
+  const groups = crashGroups()
+  if (!groups.length) return empty("No crashes", "When a process panics on any node, its report appears here.")
+  return groups.map((group, at) => html("details.card.crash", {"data-key": group[0].position, open: at === 0},
+    html("summary",
+      html("h2", group[0].summary.replace(/^Mesh panic at .*?:\d+: /, "")),
+      html("code", {title: group[0].position}, shortPath(group[0].position)),
+      html("span.badge.down", plural(crashCount(group), "crash", "crashes")),
+      html("span.where", [...new Set(group.map(crash => crash.node))].map(node => html("span", dot(node), node.label)),
+        html("span.muted", `${duration(state.time - group[0].time)} ago`))),
+    html("pre", group[0].text),
+    table([
+      ["Time", crash => clock(crash.time)],
+      ["Node", crash => nodeName(crash.node)],
+      ["Report", crash => html("details", html("summary", crash.process || crash.summary), html("pre", crash.text)), "fill"],
+    ], group.slice(0, 10), crash => `${crash.node.name} ${crash.time}`),
+    group.length > 10 && html("p.muted", `These are the latest 10 of ${group.length} reports.`)))
+}

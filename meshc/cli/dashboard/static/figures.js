@@ -1,0 +1,95 @@
+// Figures that are derived from a node's samples. `read(samples, index)` returns a number or null.
+
+import {bytes, compact, percent, rate, seconds} from "./format.js"
+
+// Rates and percentiles cover this many samples, which keeps the lines calm.
+const WINDOW = 5
+
+const gauge = name => (samples, at) => samples[at].values[name] ?? null
+
+const perSecond = total => (samples, at) => {
+  const first = samples[Math.max(0, at - WINDOW)], last = samples[at]
+  const increase = (total(last) ?? NaN) - (total(first) ?? 0)
+  // A counter decreases only when its node restarts.
+  return increase >= 0 && first !== last ? increase / (last.time - first.time) : null
+}
+
+const counter = name => perSecond(sample => sample.values[name])
+
+// Interpolates within a bucket, as `histogram_quantile` of Prometheus does.
+const percentile95 = name => (samples, at) => {
+  const first = samples[Math.max(0, at - WINDOW)].histograms[name], last = samples[at].histograms[name]
+  const rank = 0.95 * (last?.count - (first?.count ?? 0))
+  if (!(rank > 0)) return null
+  let lower = 0, below = 0
+  for (const [index, [upper, total]] of last.buckets.entries()) {
+    const count = total - (first?.buckets[index]?.[1] ?? 0)
+    if (count >= rank) return lower + (upper - lower) * (rank - below) / (count - below)
+    lower = upper
+    below = count
+  }
+  return lower
+}
+
+export const sum = values => values.reduce((total, value) => total + value, 0)
+const max = values => Math.max(...values)
+const figure = (title, format, read, combine = sum) => ({title, format, read, combine})
+
+const HTTP = "http_server_request_duration_seconds"
+
+export const FIGURES = {
+  cpu: figure("CPU", percent, counter("process_cpu_seconds_total"), max),
+  memory: figure("Memory", bytes, gauge("process_resident_memory_bytes")),
+  lag: figure("Scheduler lag, p95", seconds, percentile95("mesh_scheduler_lag_seconds"), max),
+  processes: figure("Processes", compact, gauge("mesh_processes")),
+  mailbox: figure("Longest mailbox", compact, gauge("mesh_mailbox_longest"), max),
+  crashes: figure("Crashes", rate, counter("mesh_crashes_total")),
+  requests: figure("HTTP requests", rate, perSecond(sample => sample.histograms[HTTP]?.count)),
+  latency: figure("HTTP latency, p95", seconds, percentile95(HTTP), max),
+  traffic: figure("Traffic to peers", value => `${bytes(value)}/s`, counter("mesh_peer_sent_bytes_total")),
+  entities: figure("Active entities", compact, gauge("mesh_entities_active")),
+  commits: figure("Entity commit latency, p95", seconds, percentile95("mesh_entity_commit_duration_seconds"), max),
+  connections: figure("Database connections", compact, gauge("db_client_connections")),
+  waiting: figure("Waiting for a database connection", compact, gauge("db_client_connection_pending_requests")),
+}
+
+/** Return a figure for each metric that the program declares. */
+export function programFigures(nodes) {
+  const metrics = new Map(nodes.flatMap(node => node.metrics).map(metric => [metric.name, metric]))
+  return [...metrics.values()]
+    .filter(({name}) => !/^(mesh|process|http_server|db_client)_/.test(name))
+    .map(({name, kind, help}) => ({
+      help,
+      ...kind === "counter" ? figure(name, rate, counter(name))
+        : kind === "gauge" ? figure(name, compact, gauge(name))
+        : figure(`${name}, p95`, name.endsWith("_seconds") ? seconds : compact, percentile95(name), max),
+    }))
+}
+
+/** Return the current value on one node, or null if the node is down. */
+export const latest = (figure, {state, samples}) =>
+  state === "up" && samples.length ? figure.read(samples, samples.length - 1) : null
+
+/** Return the sum or the maximum of the current values on all nodes. */
+export function overall(figure, nodes) {
+  const values = nodes.map(node => latest(figure, node)).filter(value => value !== null)
+  return values.length ? figure.combine(values) : null
+}
+
+/** Return the value at each of `times`, or null where the node has no recent sample. */
+export function history(figure, {samples, state}, times) {
+  let at = -1
+  return times.map(time => {
+    while (samples[at + 1]?.time <= time) at++
+    const maxAge = state !== "up" && at === samples.length - 1 ? 1 : 3
+    return at >= 0 && time - samples[at].time < maxAge ? figure.read(samples, at) : null
+  })
+}
+
+/** Return the increase over the last 30 samples if the figure rose in each third of them, or 0. */
+export function steadyGrowth(figure, {samples, state}) {
+  const last = samples.length - 1, step = Math.min(10, Math.floor(last / 3))
+  if (state !== "up" || step < 2) return 0
+  const values = [3, 2, 1, 0].map(back => figure.read(samples, last - back * step))
+  return values.every((value, at) => !at || value > values[at - 1]) ? values[3] - values[0] : 0
+}

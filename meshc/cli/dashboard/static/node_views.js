@@ -1,0 +1,104 @@
+// The views of one node: processes and supervision trees.
+
+import {shortPath} from "./cluster_views.js"
+import {card, dot, empty, html, table} from "./dom.js"
+import {bytes, number, percent, plural} from "./format.js"
+import {link, route, selectedNode, state, viewLink} from "./state.js"
+
+export const order = () => ["time", "restarts", "memory"].find(by => by === route().by) ?? "mailbox"
+
+const processLink = pid => html("a.pid", {href: link({process: pid}), "aria-current": pid === route().process}, pid)
+const position = ({file, line}) => file && html("span", {title: file}, `${shortPath(file)}:${line}`)
+
+/** Lay out a view: the node picker, then `content(data)` once the node has replied, and the details. */
+function nodeView(tools, content) {
+  const node = selectedNode(), {data, error} = state.listing
+  const picker = html("div.choices", state.nodes.map(each => html("a",
+    {href: viewLink(route().view, {node: each.name}), "aria-current": each === node, title: each.name},
+    dot(each), each.label)))
+  const body = node.state === "down" ? empty(`${node.label} is down`, node.error)
+    : error ? empty("The query failed", error)
+    : data ? content(data)
+    : empty(order() === "memory" ? "Measuring memory…" : "Loading…", `Waiting for ${node.name}.`)
+  return [html("div.toolbar", picker, tools),
+    html(`div.${route().process ? "split" : ""}`, html("div.stack", body), route().process && details())]
+}
+
+export function processes() {
+  const by = order(), measured = by === "memory"
+  const tools = html("form", {role: "search"},
+    html("input", {type: "search", value: state.filter, placeholder: "Filter, pid or name",
+      "aria-label": "Filter the processes, or enter a pid or name to open it"}),
+    measured ? html("button.button", {type: "button", "data-reload": "listing"}, state.listing.pending ? "Measuring…" : "Measure again")
+      : html("a.button", {href: link({by: "memory"})}, "Measure memory"))
+  const sortable = (title, key, cell) => [html("a.plain", {href: link({by: key})}, title), cell,
+    measured && key !== by ? "number.wide" : "number", key === by && "descending"]
+  return nodeView(tools, data => {
+    const filter = state.filter.trim().toLowerCase()
+    const rows = data.processes.filter(({pid, names, definition, status, file}) =>
+      [pid, ...names, definition, status, file].join(" ").toLowerCase().includes(filter))
+    const note = `${rows.length} of ${number(data.total)} shown, ${measured ? "sizes are approximate" : `${number(data.runnable)} runnable`}`
+    return card("Processes", note, table([
+      ["Pid", ({pid}) => processLink(pid)],
+      ["Process", ({definition, names}) => [
+        definition ? html("b", definition.replace(/^Main\./, "")) : html("span.muted", "runtime"),
+        names.map(name => html("span.badge", name))], "wrap"],
+      ["Status", ({status}) => status, "muted.wide"],
+      sortable("Mailbox", "mailbox", ({mailbox}) => html(`span.${mailbox >= 100 ? "badge.one-sided" : ""}`, number(mailbox))),
+      sortable("CPU", "time", ({time}) => percent(time)),
+      sortable("Restarts", "restarts", ({restarts}) => number(restarts)),
+      ...measured ? [
+        ["State size", ({memory}) => bytes(memory?.state), "number"],
+        sortable("With mailbox", "memory", ({memory}) => bytes(memory?.state + memory?.mailbox)),
+      ] : [],
+      ["Location", position, "muted.wide"],
+    ], rows, ({pid}) => pid),
+    !rows.length && html("p.muted", "No listed process matches. Press Enter to look up a pid or a name on the node."))
+  })
+}
+
+function details() {
+  const {data, error, pending} = state.details
+  const field = (name, value) => value && [html("dt", name), html("dd", value)]
+  const pids = list => list && list.split(", ").map(pid => [processLink(pid), " "])
+  const content = ({process, memory, stack, messages}) => [
+    html("dl.fields",
+      field("Pid", process.pid), field("Names", process.names), field("Status", process.status),
+      field("Mailbox", process.mailbox && plural(+process.mailbox, "message")),
+      field("Mailbox limit", process.limit !== "none" && process.limit),
+      field("Dropped", process.dropped !== "0" && process.dropped),
+      field("State size", memory && `about ${bytes(memory.state)}`),
+      field("Mailbox size", memory && `about ${bytes(memory.mailbox)}`),
+      field("Links", pids(process.links)), field("Monitors", pids(process.monitors)),
+      field("Monitored by", pids(process.watchers))),
+    html("h3", "Stack trace"),
+    stack.length ? html("ol.frames", stack.map(frame => html("li", html("b", frame.function), position(frame))))
+      : html("p.muted", "The process is not inside a Mesh function."),
+    html("h3", "Latest messages"),
+    messages?.length ? html("pre", messages.join("\n")) : html("p.muted", messages
+      ? "None yet. Recording has just started, so refresh in a moment."
+      : "Messages are shown only for a node that runs with MESH_REPL=allow."),
+  ]
+  return html("aside.card", {"aria-label": "Process details", tabindex: -1},
+    html("div.heading", html("h2", data?.process.function || route().process), html("span.actions",
+      html("button.button", {type: "button", "data-reload": "details"}, pending ? "Loading…" : "Refresh"),
+      html("a.button", {href: link({process: null})}, "Close"))),
+    error ? html("p", error) : data && content(data))
+}
+
+export const supervisors = () => nodeView(null, data => data.supervisors.length
+  ? data.supervisors.map(root => html("section.card.tree", {"data-key": root.pid}, branch(root)))
+  : empty("No supervisors", `${selectedNode().label} runs no supervisor.`))
+
+function branch(child) {
+  const row = [
+    html("b", child.name),
+    child.pid ? processLink(child.pid) : html("span.badge.down", "not running"),
+    child.restarts > 0 && html("span.badge.one-sided", plural(child.restarts, "restart")),
+    html("span.muted", [child.restart, child.strategy, child.limit && `at most ${child.limit}`].filter(Boolean).join(" · ")),
+  ]
+  if (!child.children) return html("div.leaf", row)
+  return html("details", {open: true}, html("summary", row), html("ul",
+    child.children.map(each => html("li", branch(each))),
+    child.left_out > 0 && html("li", html("div.leaf.muted", `${number(child.left_out)} more`))))
+}

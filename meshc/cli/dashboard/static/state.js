@@ -1,0 +1,23 @@
+// The state of the page. The URL fragment holds the token and all navigation.
+
+export const state = {
+  connection: "loading", // or "live", "disconnected", "unauthorized"
+  time: 0,
+  nodes: [],
+  filter: "",
+  // The replies to the queries of the current view: {path, data, error, sent, pending}.
+  listing: {},
+  details: {},
+}
+
+export const route = () => Object.fromEntries(new URLSearchParams(location.hash.slice(1)))
+
+/** Return the URL of the current view with some parameters changed. Null removes a parameter. */
+export const link = changes => "#" + new URLSearchParams(
+  Object.entries({...route(), ...changes}).filter(([, value]) => value != null))
+
+/** Return the URL of another view. */
+export const viewLink = (view, parameters) => link({view, process: null, by: null, ...parameters})
+
+export const selectedNode = () => state.nodes.find(node => node.name === route().node)
+  ?? state.nodes.find(node => node.state === "up") ?? state.nodes[0]
