@@ -111,6 +111,8 @@ def set_level(level: Atom) -> None:
     """Set the minimum level to log: `:debug`, `:info`, `:warning`, `:error` or `:none`.
 
     The initial level comes from the environment variable `MESH_LOG`, and defaults to `:info`.
+    The level also applies to the runtime's messages, except for crash reports and for the loggers
+    that `MESH_LOG` names.
 
     Example: Log.set_level(:info) == ()
     """
