@@ -241,7 +241,7 @@ def test_node_loss_effects_are_ordered(lab: Lab) -> None:
     lab.lose(peer)
     assert lab.cluster.nodes() == []
     assert lab.names() == {}
-    effects = [e for e in lab.take() if not isinstance(e, do.Report | do.Close)]
+    effects = [e for e in lab.take() if not isinstance(e, do.Report | do.Announce | do.Close)]
     assert effects == [
         do.SignalExit(1, PidTriple(PEER, 1, 51), NOCONNECTION, True),
         do.SignalExit(2, REMOTE, NOCONNECTION, True),
