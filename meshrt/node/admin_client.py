@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import secrets
+from contextlib import suppress
 from dataclasses import asdict
 from typing import Any
 
@@ -59,8 +60,10 @@ def query_subject(
     assert isinstance(reply, CallReply)
     if not reply.ok:
         raise AdminRequestError(f"{target}: {reply.text}")
-    found: dict[str, Any] = json.loads(reply.value)
-    return found
+    with suppress(ValueError, TypeError, RecursionError):
+        if isinstance(found := json.loads(reply.value), dict):
+            return found
+    raise AdminRequestError(f"{target} sent an invalid reply")
 
 
 async def request(
@@ -120,6 +123,8 @@ async def _ask(
         connection.send(query)
         await connection.run(collector)
         if collector.reply is not None:
+            if isinstance(collector.reply, CallReply) != isinstance(query, Call):
+                raise AdminRequestError(f"{name} sent an invalid reply")
             return collector.reply
         raise AdminRequestError(f"{name} closed the connection without a reply: {collector.lost}")
     raise AdminRequestError(f"no response from {name} within {timeout:g} s")

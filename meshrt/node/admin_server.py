@@ -45,16 +45,8 @@ ValueError becomes an error reply.
 """
 
 
-async def _overview(_tool: str, arguments: tuple[Any, ...]) -> str:
-    from meshrt.observe.overview import overview
-
-    return await overview(*arguments)
-
-
-SESSION_HANDLERS: Final[dict[str, Callable[[str, tuple[Any, ...]], Awaitable[Any]]]] = {
-    "processes": _overview
-}
-"""The other query handlers, which may return any serializable value.
+SESSION_HANDLERS: Final[dict[str, Callable[[str, tuple[Any, ...]], Awaitable[Any]]]] = {}
+"""The handlers that `MESH_REPL=allow` adds, which may return any serializable value.
 
 A handler takes the tool's name and the query's arguments. A ValueError becomes an error reply.
 """
@@ -63,7 +55,9 @@ _NOT_ALLOWED = "permission denied: the node must be started with MESH_REPL=allow
 
 SUBJECTS: Final = frozenset({"continuity", "diagnostics"})
 
-_ALL_SUBJECTS: Final = frozenset({"repl", "messages", *SESSION_HANDLERS, *SUBJECTS})
+_OBSERVE_SUBJECTS: Final = frozenset({"processes", "process", "snapshot"})
+
+_ALL_SUBJECTS: Final = frozenset({"repl", "messages", *_OBSERVE_SUBJECTS, *SUBJECTS})
 
 
 class Host(Protocol):
@@ -154,7 +148,7 @@ class AdminServer:
             self._host.flush()
         elif asks and isinstance(message, Call) and message.name in _ALL_SUBJECTS:
             self._asked.add(connection)
-            scheduler.nursery.start_soon(_handle_query, connection, message)
+            scheduler.nursery.start_soon(_handle_query, self._host.cluster, connection, message)
         else:
             connection.abort("invalid admin query")
 
@@ -167,15 +161,20 @@ class AdminServer:
         self._asked.discard(connection)
 
 
-async def _handle_query(connection: Connection, call: Call) -> None:
+async def _handle_query(cluster: Cluster, connection: Connection, call: Call) -> None:
     try:
-        connection.send(CallReply(call.request, True, await _answer(connection, call), ""))
+        answer = await _answer(cluster, connection, call)
+        connection.send(CallReply(call.request, True, answer, ""))
     except ValueError as error:
         connection.send(CallReply(call.request, False, None, str(error)))
     connection.close("answered")
 
 
-async def _answer(connection: Connection, call: Call) -> Any:
+async def _answer(cluster: Cluster, connection: Connection, call: Call) -> Any:
+    if call.name in _OBSERVE_SUBJECTS:
+        from meshrt.node.observe_queries import answer
+
+        return await answer(cluster, call.name, call.args, "messages" in SESSION_HANDLERS)
     if call.name in SUBJECTS:
         match call.args:
             case (str(key), int(limit)) if call.name in QUERY_HANDLERS:

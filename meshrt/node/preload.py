@@ -25,7 +25,7 @@ _ALWAYS: Final = (
     "meshrt.node.wire.ca_certificates",
     "meshrt.node.wire.dialling",
     "meshrt.process.core.trio_call",
-    "meshrt.observe.overview",
+    "meshrt.node.observe_queries",
     # Values, which peers can send even if this program never creates them.
     "decimal",
     "meshrt.calendar.precise_instant",

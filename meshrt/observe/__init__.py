@@ -8,6 +8,7 @@ log_context    the process and the node of a log record
 health         readiness and its checks
 prometheus     the export of metrics
 extra          the loading of optional packages
+memory         the approximate size of a process's state and mailbox
 cpu_sampler    the CPU share of each process, by sampling
 interception   the replacement of `Process.send` for the next two modules
 message_trace  message tracing, and the recent messages of a process

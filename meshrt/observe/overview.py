@@ -1,13 +1,12 @@
 """The process overview of `meshc observe`.
 
-It lists the top processes by mailbox length, CPU usage or restart count, the supervision trees, and
-statistics for each definition. Processes are scanned in batches, so that a program with very many
-of them stays responsive.
+It lists the top processes by mailbox length, CPU usage, restart count or memory, the supervision
+trees, and statistics for each definition. Processes are scanned in batches, so that a program with
+very many of them stays responsive.
 """
 
 from __future__ import annotations
 
-import json
 from collections.abc import AsyncIterator, Callable, Iterator
 from heapq import nlargest
 from typing import Any, Final
@@ -15,38 +14,30 @@ from typing import Any, Final
 from trio.lowlevel import checkpoint
 
 from meshrt.observe.cpu_sampler import shares
+from meshrt.observe.memory import Meter
 from meshrt.observe.process_info import definition, position, status
 from meshrt.process.behaviours.restart_policy import Child
 from meshrt.process.behaviours.supervisor import SupervisorState, supervisor_state
 from meshrt.process.core.pid import Pid
-from meshrt.process.core.process import NAMES, PROCESSES, Process
+from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.scheduler import QUEUE, scheduler
 
-ORDERS: Final = ("mailbox", "time", "restarts")
+ORDERS: Final = ("mailbox", "time", "restarts", "memory")
 
 # The number of processes that are scanned between two Trio checkpoints.
 _BATCH_SIZE: Final = 2000
 
 
-async def overview(*arguments: Any) -> str:
-    """Handle a query from `meshc observe` and return the result as JSON.
-
-    The arguments `(order, limit)` select `processes`, and `("definitions", n)` with any integer
-    selects `definitions`. Raises ValueError for any other query.
-    """
-    match arguments:
-        case ("definitions", int()):
-            return json.dumps(await definitions())
-        case (str(order), int(limit)) if order in ORDERS and limit > 0:
-            return json.dumps(await processes(order, limit))
-    raise ValueError("invalid query from meshc observe")
-
-
-async def processes(order: str, limit: int) -> dict[str, Any]:
+async def processes(
+    order: str, limit: int, names: Callable[[Process], list[str]]
+) -> dict[str, Any]:
     """Return the top `limit` processes by `order`, and up to `limit` children per supervisor.
 
-    `time` is a fraction of a CPU core, or None if it has not been measured yet.
+    `time` is a fraction of a CPU core, or None if it has not been measured yet. `memory` is None
+    unless it is the order. `unmeasured` counts the newest processes, for whose memory there was no
+    time. `names` returns the names of a process.
     """
+    sizes, unmeasured = await _sizes() if order == "memory" else ({}, 0)
     used = shares()
     supervisors = _supervisors()
     restarts = dict(_restarts(supervisors))
@@ -54,6 +45,7 @@ async def processes(order: str, limit: int) -> dict[str, Any]:
         "mailbox": lambda process: process.unread,
         "time": lambda process: used.get(process, 0.0) if used else 0.0,
         "restarts": lambda process: restarts.get(process, 0),
+        "memory": lambda process: sum(sizes[process].values()) if process in sizes else 0,
     }
     first: list[Process] = []
     async for batch in _batches():
@@ -64,12 +56,13 @@ async def processes(order: str, limit: int) -> dict[str, Any]:
         listed.append(
             {
                 "pid": str(process),
-                "names": NAMES.of(process),
+                "names": names(process),
                 "definition": _qualified(process),
                 "status": status(process),
                 "mailbox": process.unread,
                 "time": used.get(process, 0.0) if used is not None else None,
                 "restarts": restarts.get(process, 0),
+                "memory": sizes.get(process),
                 "file": file,
                 "line": line,
             }
@@ -77,6 +70,7 @@ async def processes(order: str, limit: int) -> dict[str, Any]:
     return {
         "total": len(PROCESSES),
         "runnable": len(QUEUE) + len(scheduler.background),
+        "unmeasured": unmeasured,
         "processes": listed,
         "supervisors": _trees(supervisors, limit),
     }
@@ -96,6 +90,18 @@ async def definitions() -> dict[str, dict[str, int]]:
             known["mailbox"] = max(known["mailbox"], process.unread)
             known["restarts"] += restarts.get(process, 0)
     return found
+
+
+async def _sizes() -> tuple[dict[Process, dict[str, int]], int]:
+    """Measure the processes, oldest first. Return their sizes, and the number that are left."""
+    meter = Meter()
+    everyone = list(PROCESSES.values())
+    sizes = {}
+    for process in everyone:
+        if meter.is_expired:
+            break
+        sizes[process] = await meter.measure(process)
+    return sizes, len(everyone) - len(sizes)
 
 
 async def _batches() -> AsyncIterator[list[Process]]:

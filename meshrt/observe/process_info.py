@@ -92,6 +92,36 @@ def position(process: Process) -> tuple[str, str, int]:
     return title(whole.f_code, whole.f_lineno), frame.f_code.co_filename, frame.f_lineno
 
 
+def frames(process: Process) -> list[FrameType]:
+    """Return the Mesh frames of a process that is not running, innermost first."""
+    if process.start is not None or not process.alive:
+        return []
+    frame = process.left_at
+    if frame is None:
+        return [*_waiting(process)][::-1]
+    found = []
+    while frame := _innermost(frame):
+        found.append(frame)
+        frame = frame.f_back
+    return found
+
+
+def stack(process: Process, limit: int) -> list[dict[str, Any]]:
+    """Return the `function`, `file` and `line` of the innermost `limit` calls of a process."""
+    found = []
+    line = 0
+    for frame in frames(process):
+        # A part of a function has the line, and its caller has the name.
+        code, line = frame.f_code, line or frame.f_lineno
+        if not is_part(code):
+            name = title(code, frame.f_lineno)
+            found.append({"function": name, "file": code.co_filename, "line": line})
+            line = 0
+            if len(found) == limit:
+                break
+    return found
+
+
 def _of_service(process: Process) -> tuple[str, str, int]:
     role = process.role
     if not isinstance(role, Server) or not role.service.handlers:

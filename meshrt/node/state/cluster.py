@@ -353,6 +353,10 @@ class Cluster:
         entry = self._names.table.whereis(name)
         return entry.pid if entry is not None else None
 
+    def names_of(self, number: int) -> list[str]:
+        """Return the global names of the local process `number`."""
+        return self._names.table.names_of(number)
+
     def some_names(self, limit: int) -> tuple[list[tuple[str, PidTriple]], int]:
         """Return up to `limit` sorted (name, pid) pairs, and the total number of global names."""
         return self._names.table.some(limit), len(self._names.table)

@@ -1,0 +1,90 @@
+"""The admin queries of `meshc observe` and its dashboard. Each reply is JSON.
+
+The cluster protocol reference lists the queries and their replies.
+"""
+
+from __future__ import annotations
+
+import json
+import mmap
+import re
+import time
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any, Final
+
+from meshrt.observe.collection import collect, enable_timing
+from meshrt.observe.memory import Meter
+from meshrt.observe.metrics import Metric
+from meshrt.observe.overview import ORDERS, definitions, processes
+from meshrt.observe.process_info import information, stack
+from meshrt.process.core.process import NAMES, PROCESSES, Process
+
+if TYPE_CHECKING:
+    from meshrt.node.state.cluster import Cluster
+
+# HTTP timing stops this many seconds after the last snapshot.
+_TIMING_SECONDS: Final = 10
+
+_PID: Final = re.compile(r"<0\.([0-9]{1,19})>|([0-9]{1,19})")
+
+
+async def answer(
+    cluster: Cluster, subject: str, arguments: tuple[Any, ...], shows_values: bool
+) -> str:
+    """Return the reply to a query. Raises ValueError if it is invalid or names no live process.
+
+    `shows_values` says whether the node may reveal the values in messages and crash reports.
+    """
+
+    def names(process: Process) -> list[str]:
+        return list(dict.fromkeys([*NAMES.of(process), *cluster.names_of(process.number)]))
+
+    match subject, *arguments:
+        case "processes", "definitions", int():
+            return json.dumps(await definitions())
+        case "processes", str(order), int(limit) if order in ORDERS and limit > 0:
+            return json.dumps(await processes(order, limit, names))
+        case "snapshot", str(), int():
+            return json.dumps(await _snapshot(shows_values))
+        case "process", str(wanted), int(depth) if depth > 0:
+            process = _find(cluster, wanted)
+            if isinstance(process, str):
+                return json.dumps({"home": process})
+            found = {
+                "process": dict(information(process), names=", ".join(names(process))),
+                "stack": stack(process, depth),
+                "memory": await Meter().measure(process),
+            }
+            return json.dumps({**found, "shows_messages": shows_values})
+    raise ValueError("invalid query from meshc observe")
+
+
+def _find(cluster: Cluster, wanted: str) -> Process | str:
+    """Return the process with this name or pid, or the name of its node if that is another one."""
+    process = NAMES.find(wanted)
+    if process is None and (pid := cluster.whereis(wanted)):
+        if pid.node != cluster.name:
+            return pid.node
+        process = PROCESSES.get(pid.number)
+    if process is None and (number := _PID.fullmatch(wanted)):
+        process = PROCESSES.get(int(number[1] or number[2]))
+    if process is None or not process.alive:
+        raise ValueError(f"no such process {wanted}")
+    return process
+
+
+async def _snapshot(shows_values: bool) -> dict[str, Any]:
+    enable_timing(_TIMING_SECONDS)
+    return {"metrics": await collect() + _os_metrics(), "crashes": []}
+
+
+def _os_metrics() -> list[dict[str, Any]]:
+    """Return the two metrics for which a Prometheus scrape relies on `prometheus_client`."""
+    cpu = Metric("counter", "process_cpu_seconds_total", "CPU time of the OS process.")
+    cpu.set((), time.process_time())
+    # Only Linux has the file, and a node can be out of file descriptors.
+    with suppress(OSError), open("/proc/self/statm", "rb") as file:
+        memory = Metric("gauge", "process_resident_memory_bytes", "Memory of the OS process.")
+        memory.set((), int(file.read().split()[1]) * mmap.PAGESIZE)
+        return [cpu.snapshot(), memory.snapshot()]
+    return [cpu.snapshot()]
