@@ -66,9 +66,7 @@ def show_replies(
     timeout = max(options.timeout_ms, 1) / 1000
     first = True
     if every is not None:
-        # An interrupt can be lost while Trio starts or shuts down. Nothing needs cleanup, so exit
-        # immediately on the first one.
-        signal.signal(signal.SIGINT, lambda number, _frame: os._exit(128 + number))
+        exit_on_interrupt()
     while True:
         try:
             text = ask(cookie(), timeout)
@@ -84,6 +82,12 @@ def show_replies(
             return 0
         first = False
         time.sleep(every)
+
+
+def exit_on_interrupt() -> None:
+    """Make Ctrl-C exit immediately with status 130, for a command that needs no cleanup."""
+    # A KeyboardInterrupt can be lost while Trio starts or shuts down.
+    signal.signal(signal.SIGINT, lambda number, _frame: os._exit(128 + number))
 
 
 def json_text(answer: object, *, indent: int | None = None, sort_keys: bool = False) -> str:

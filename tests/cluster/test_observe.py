@@ -183,7 +183,9 @@ def test_errors_are_reported_in_one_line(tmp_path: Path) -> None:
         program = Program(path)
         program.expect("up 6")
         done = observe(node, "clerk")
-        assert "started with MESH_REPL=allow" in done.stderr and done.stderr.count("\n") == 1
+        assert "started with MESH_REPL=allow" in done.stdout and '"one"' not in done.stdout
+        done = observe(node, "absent")
+        assert done.stderr == f"meshc observe: {node}: no such process absent\n"
         assert done.returncode == 1
         assert "Mesh observe" not in program.end(signal.SIGTERM)[2]
 

@@ -1,4 +1,4 @@
-"""`meshc observe`: show a node's processes and supervision tree, or a process's recent messages."""
+"""`meshc observe`: show a node's processes and supervision tree, or the details of one process."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from meshc.cli.node_client import json_text, show_replies, table
-from meshrt.node.admin_client import query_subject
+from meshc.cli.observe_client import query_process, query_processes
 from meshrt.node.wire.peer_log import printable
 
 _REFRESH_SECONDS = 1.0
@@ -22,7 +22,8 @@ _MIN_PROCESSES = 5
 
 def observe(options: argparse.Namespace) -> int:
     """Run the command and return the exit status. On a terminal, refresh until interrupted."""
-    live = sys.stdout.isatty() and not options.once and not options.json
+    # Measuring the memory of all processes is too expensive to repeat every second.
+    live = sys.stdout.isatty() and not (options.once or options.json or options.by == "memory")
 
     def ask(cookie: str, timeout: float) -> str:
         found = _query(options, cookie, timeout, wait_for_sample=not live)
@@ -41,23 +42,31 @@ def observe(options: argparse.Namespace) -> int:
 def _query(
     options: argparse.Namespace, cookie: str, timeout: float, *, wait_for_sample: bool
 ) -> dict[str, Any]:
-    subject, key = ("messages", options.process) if options.process else ("processes", options.by)
+    if options.process:
+        return query_process(options.process, options.target, cookie, timeout)
 
-    def ask() -> dict[str, Any]:
-        return query_subject(subject, key, options.limit, options.target, cookie, timeout)
+    def ask(order: str) -> dict[str, Any]:
+        return query_processes(order, options.limit, options.target, cookie, timeout)
 
-    found = ask()
-    if wait_for_sample and any(process["time"] is None for process in found.get("processes", ())):
+    found = ask("mailbox" if options.by == "memory" else options.by)
+    if wait_for_sample and any(process["time"] is None for process in found["processes"]):
         # The first request only starts the CPU sampler.
         time.sleep(_REFRESH_SECONDS)
-        found = ask()
-    return found
+        return ask(options.by)
+    return ask("memory") if options.by == "memory" else found
 
 
 def overview_lines(found: dict[str, Any], target: str) -> list[str]:
     """Format the process table and the supervision trees, separated by an empty line."""
     lines = [f"{target}: {found['total']} processes, {found['runnable']} runnable"]
-    lines += table([_COLUMNS, *map(_row, found["processes"])])
+    if found.get("unmeasured"):
+        lines[0] += f" (no time to measure the newest {found['unmeasured']})"
+    rows = [_COLUMNS, *map(_row, found["processes"])]
+    sizes = [process.get("memory") for process in found["processes"]]
+    if any(sizes):
+        cells = [("state size", "mailbox size"), *map(_sizes, sizes)]
+        rows = [(*row[:-1], *more, row[-1]) for row, more in zip(rows, cells, strict=True)]
+    lines += table(rows)
     trees = [line for root in found["supervisors"] for line in _tree(root)]
     return [*lines, "", *trees] if trees else lines
 
@@ -75,6 +84,17 @@ def _row(process: dict[str, Any]) -> tuple[str, ...]:
         str(process["restarts"]),
         f"{process['file']}:{process['line']}" if process["file"] else "",
     )
+
+
+def _sizes(memory: dict[str, int] | None) -> tuple[str, str]:
+    return (_size(memory["state"]), _size(memory["mailbox"])) if memory else ("-", "-")
+
+
+def _size(count: int) -> str:
+    for unit, factor in (("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 << 10)):
+        if count >= factor:
+            return f"{count / factor:.1f} {unit}"
+    return f"{count} B"
 
 
 def _tree(supervisor: dict[str, Any]) -> Iterator[str]:
@@ -106,7 +126,14 @@ def _rules(supervisor: dict[str, Any]) -> str:
 def process_lines(found: dict[str, Any]) -> list[str]:
     """Format the details and recent messages of one process."""
     known = [(name, value) for name, value in found["process"].items() if value]
+    state, mailbox = _sizes(found["memory"])
+    known = [("node", found["node"]), *known, ("state size", state), ("mailbox size", mailbox)]
     lines = table([(f"{name}:", value) for name, value in known])
+    if found["stack"]:
+        lines.append("stack:")
+        lines += [f"  in {at['function']} at {at['file']}:{at['line']}" for at in found["stack"]]
+    if found["messages"] is None:
+        return [*lines, "last messages: hidden; the node must be started with MESH_REPL=allow"]
     return [*lines, "last messages:", *(f"  {text}" for text in found["messages"] or ["(none)"])]
 
 

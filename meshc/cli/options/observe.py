@@ -8,8 +8,9 @@ from meshc.cli.parser import Parser, add_cookie, add_timeout, whole_number
 
 HELP = "monitor the processes of a running node"
 DESCRIPTION = (
-    "Show the processes and the supervision tree of a running node, or the recent messages of one "
-    "process. On a terminal, the view refreshes every second until you press Ctrl-C."
+    "Show the processes and the supervision tree of a running node, or the stack, memory and "
+    "recent messages of one process. On a terminal, the view refreshes every second until you "
+    "press Ctrl-C. With --web, serve a dashboard of the whole cluster."
 )
 
 
@@ -20,29 +21,46 @@ def add_options(parser: Parser) -> None:
         "process",
         metavar="PROCESS",
         nargs="?",
-        help="name or pid of a process to show with its recent messages; the node must run with "
-        "MESH_REPL=allow",
+        help="pid, local name or global name of a process to show; its recent messages need a "
+        "node that runs with MESH_REPL=allow",
     )
     parser.add_argument(
         "--by",
-        choices=["mailbox", "time", "restarts"],
-        default="mailbox",
-        help="sort processes by mailbox length (default), CPU time or restart count",
+        choices=["mailbox", "time", "restarts", "memory"],
+        help="sort processes by mailbox length (default), CPU time, restart count or memory",
     )
     parser.add_argument(
         "--limit",
         type=whole_number("a positive integer"),
-        default=20,
         metavar="N",
         help="show at most N processes, and N children per supervisor (default: 20)",
     )
+    parser.set_defaults(usage_error=parser.error)
     add_cookie(parser)
     add_timeout(parser)
     parser.add_argument("--once", action="store_true", help="print once instead of refreshing")
     parser.add_argument("--json", action="store_true", help="print once, as JSON")
+    parser.add_argument("--web", action="store_true", help="serve a dashboard on 127.0.0.1")
+    parser.add_argument(
+        "--port",
+        type=whole_number("a port from 1 to 65535", 65535),
+        metavar="N",
+        help="port of the dashboard (default: any free port)",
+    )
 
 
 def execute(options: argparse.Namespace) -> int:
+    if options.web:
+        if options.process or options.by or options.limit or options.once or options.json:
+            options.usage_error(
+                "--web cannot be combined with PROCESS, --by, --limit, --once or --json"
+            )
+        from meshc.cli.dashboard.server import serve
+
+        return serve(options)
+    if options.port:
+        options.usage_error("--port needs --web")
+    options.by, options.limit = options.by or "mailbox", options.limit or 20
     from meshc.cli.commands.observe import observe
 
     return observe(options)

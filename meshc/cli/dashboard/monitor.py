@@ -1,0 +1,207 @@
+"""The cluster monitor: node discovery, polling and history.
+
+Each node has its own thread, so a hung node delays neither the other nodes nor the page.
+"""
+
+from __future__ import annotations
+
+import json
+import threading
+import time
+from collections import deque
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import Any
+
+from meshc.cli.observe_client import query_snapshot
+from meshrt.node.admin_client import AdminRequestError, query_status
+
+INTERVAL = 1.0
+"""The seconds between two polls of a node."""
+
+HISTORY = 600.0
+"""The seconds for which samples, and nodes that have left, are kept."""
+
+PATIENCE = 2.0
+"""The seconds after which an unanswered query marks its node as down."""
+
+IDLE_TIMEOUT = 5.0
+"""The seconds after the page's last request at which polling pauses."""
+
+# These limits bound the threads and the memory that a faulty node can make the tool use.
+MAX_NODES = 256
+MAX_SAMPLE_BYTES = 128 << 10
+
+_ENTITY_COLUMNS = {"mesh_entity_shards": "shards", "mesh_entities_active": "active"}
+
+
+@dataclass
+class Node:
+    """The record of one node. `asked_at` and `listed_at` are monotonic times.
+
+    Attributes:
+        address: The name under which the tool reaches the node.
+        listed_at: The last time at which the node answered, or a peer listed it.
+        asked_at: The start of the pending query, or None.
+        latest: The data of the latest replies.
+    """
+
+    address: str
+    listed_at: float
+    asked_at: float | None = None
+    error: str = ""
+    latest: dict[str, Any] = field(default_factory=dict)
+    samples: deque[dict[str, Any]] = field(default_factory=deque)
+
+
+class Monitor:
+    """The state of a cluster, as the nodes report it. Any thread may call its methods.
+
+    Args:
+        cookie: Returns the current cookie.
+        timeout: The timeout of a query in seconds.
+    """
+
+    def __init__(self, cookie: Callable[[], str], timeout: float) -> None:
+        self._cookie = cookie
+        self._timeout = timeout
+        self._nodes: dict[str, Node] = {}
+        self._target = ""
+        self._viewed_at = -IDLE_TIMEOUT
+        self._changed = threading.Condition()
+
+    def start(self, target: str) -> None:
+        """Start with the node `target`. Raises `AdminRequestError` if it does not answer."""
+        self._target = self.ask(query_status, target)["name"]
+        with self._changed:
+            self._discover(self._target, target)
+
+    def ask(self, query: Callable[..., dict[str, Any]], *arguments: object) -> dict[str, Any]:
+        """Return the result of `query(*arguments, cookie, timeout)`."""
+        with self._changed:
+            cookie = self._cookie()
+        return query(*arguments, cookie, self._timeout)
+
+    def address_of(self, name: str) -> str | None:
+        """Return the address of a discovered node, or None for any other name."""
+        node = self._nodes.get(name)
+        return None if node is None else node.address
+
+    def view(self, since: float) -> dict[str, Any]:
+        """Return all nodes with their samples after the Unix time `since`, and keep polling."""
+        with self._changed:
+            self._viewed_at = time.monotonic()
+            self._changed.notify_all()
+            now = time.time()
+            since = max(since, now - HISTORY)
+            nodes = [_described(name, node, since) for name, node in self._nodes.items()]
+        return {"time": now, "target": self._target, "nodes": nodes}
+
+    def _discover(self, name: str, address: str) -> None:
+        if name in self._nodes:
+            self._nodes[name].listed_at = time.monotonic()
+        elif len(self._nodes) < MAX_NODES:
+            self._nodes[name] = Node(address, time.monotonic())
+            threading.Thread(target=self._follow, args=(name,), daemon=True).start()
+        else:
+            raise AdminRequestError(f"the dashboard cannot show more than {MAX_NODES} nodes")
+
+    def _follow(self, name: str) -> None:
+        node = self._nodes[name]
+        while True:
+            with self._changed:
+                self._changed.wait_for(lambda: time.monotonic() < self._viewed_at + IDLE_TIMEOUT)
+            started_at = time.monotonic()
+            try:
+                self._poll(node)
+            except (AdminRequestError, OSError) as error:
+                with self._changed:
+                    node.error, node.asked_at = str(error), None
+                    if name != self._target and started_at > node.listed_at + HISTORY:
+                        del self._nodes[name]
+                        return
+            time.sleep(max(0.0, started_at + INTERVAL - time.monotonic()))
+
+    def _poll(self, node: Node) -> None:
+        node.asked_at = time.monotonic()
+        status = self.ask(query_status, node.address)
+        with self._changed:
+            node.asked_at = node.listed_at = time.monotonic()
+            peers = [_peer(session) for session in status["sessions"]]
+            node.latest |= {"uptime": status["uptime_ms"] / 1000, "peers": peers}
+            for peer in peers:
+                self._discover(peer["name"], peer["name"])
+        snapshot = self.ask(query_snapshot, node.address)
+        sample = summarize(snapshot["metrics"])
+        if len(json.dumps(sample)) > MAX_SAMPLE_BYTES:
+            raise AdminRequestError(f"{node.address} has too many metrics for the dashboard")
+        with self._changed:
+            now = time.time()
+            node.error, node.asked_at = "", None
+            node.latest |= {
+                **snapshot,
+                "entities": _entities(snapshot["metrics"]),
+                "last_seen": now,
+            }
+            node.samples.append({"time": now, **sample})
+            while node.samples[0]["time"] < now - HISTORY:
+                node.samples.popleft()
+
+
+def summarize(metrics: list[dict[str, Any]]) -> dict[str, Any]:
+    """Combine the series of each metric into one of the `values` or one of the `histograms`."""
+    values, histograms = {}, {}
+    for metric in metrics:
+        name, series = metric["name"], metric["series"]
+        numbers = [each["value"] for each in series if each["value"] is not None]
+        if metric["kind"] != "histogram":
+            values[name] = max(numbers, default=0) if name.endswith("_longest") else sum(numbers)
+            continue
+        histograms[name] = {
+            "count": sum(numbers),
+            "sum": sum(each["sum"] or 0 for each in series),
+            "buckets": [
+                (bound, sum(each["counts"][at] for each in series))
+                for at, bound in enumerate(metric["buckets"])
+            ],
+        }
+    return {"values": values, "histograms": histograms}
+
+
+def _entities(metrics: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """Return the number of shards and of active entities of each entity type."""
+    found: dict[str, dict[str, Any]] = {}
+    for metric in metrics:
+        if column := _ENTITY_COLUMNS.get(metric["name"]):
+            for series in metric["series"]:
+                name = series["labels"].get("entity", "")
+                row = found.setdefault(name, {"type": name, "shards": 0, "active": 0})
+                row[column] += series["value"] or 0
+    return list(found.values())
+
+
+def _peer(session: dict[str, Any]) -> dict[str, Any]:
+    fields = ("name", "state", "sent_bytes", "received_bytes", "queued_bytes")
+    microseconds = session["round_trip_us"]
+    round_trip = None if microseconds is None else microseconds / 1e6
+    return {"round_trip": round_trip, **{name: session[name] for name in fields}}
+
+
+def _described(name: str, node: Node, since: float) -> dict[str, Any]:
+    error, asked_at = node.error, node.asked_at
+    if not error and asked_at is not None and time.monotonic() > asked_at + PATIENCE:
+        error = f"no response from {name} within {PATIENCE:g} s"
+    state = "down" if error else "up" if "last_seen" in node.latest else "connecting"
+    return {
+        "name": name,
+        "state": state,
+        "error": error,
+        "last_seen": None,
+        "uptime": 0,
+        "peers": [],
+        "metrics": [],
+        "entities": [],
+        "crashes": [],
+        **node.latest,
+        "samples": [sample for sample in node.samples if sample["time"] > since],
+    }

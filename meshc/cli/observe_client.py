@@ -1,0 +1,132 @@
+"""The queries of `meshc observe`, and the validation of the replies, which are untrusted.
+
+A shape describes valid JSON: `str`, `int` or `bool` for a scalar, `float` for any number, a list
+with the shape of its elements, a dict with the shapes of its fields (or `{str: shape}` for any
+keys), `(shape,)` for a value that may be null or missing, or a function that converts the value.
+"""
+
+from __future__ import annotations
+
+from types import FunctionType
+from typing import Any
+
+from meshrt.node.admin_client import AdminRequestError, query_subject
+from meshrt.system.terminal import hide_passwords
+
+_STACK_DEPTH = 100
+# This bound excludes NaN and the infinities, which are not JSON, and keeps sums finite.
+_MAX_NUMBER = 1e300
+
+_MEMORY = {"state": int, "mailbox": int}
+_RULES: dict[str, Any] = {"strategy": str, "limit": str, "left_out": int}
+_CHILD = {"name": str, "pid": (str,), "restart": str, "restarts": int}
+_RULES["children"] = [_CHILD]
+_ROW = {
+    "pid": str,
+    "names": [str],
+    "definition": str,
+    "status": str,
+    "mailbox": int,
+    "time": (float,),
+    "restarts": int,
+    "memory": (_MEMORY,),
+    "file": str,
+    "line": int,
+}
+_PROCESSES = {
+    "total": int,
+    "runnable": int,
+    "unmeasured": (int,),
+    "processes": [_ROW],
+    "supervisors": [{"name": str, "pid": str, **_RULES}],
+}
+_PROCESS = {
+    "process": {str: str},
+    "stack": [{"function": str, "file": str, "line": int}],
+    "memory": _MEMORY,
+    "shows_messages": bool,
+}
+_METRIC = {"name": str, "kind": str, "help": str, "labels": [str], "buckets": [float]}
+_HISTOGRAM = {"counts": [float], "sum": (float,)}
+_CRASH = {"time": float, "position": str, "process": str, "summary": str, "text": str, "count": int}
+
+
+def query_processes(
+    order: str, limit: int, target: str, cookie: str, timeout: float
+) -> dict[str, Any]:
+    """Return the top `limit` processes of the node `target` by `order`, and its supervision trees.
+
+    The timeout is in seconds. Raises `AdminRequestError`, as do the other queries.
+    """
+    reply = query_subject("processes", order, limit, target, cookie, timeout)
+    return _validated(reply, _PROCESSES, target)
+
+
+def query_process(wanted: str, target: str, cookie: str, timeout: float) -> dict[str, Any]:
+    """Return the details of the process with the pid, local name or global name `wanted`.
+
+    A global name can lead to another `node`. `messages` is None unless that node shows them.
+    """
+    reply = query_subject("process", wanted, _STACK_DEPTH, target, cookie, timeout)
+    if isinstance(home := reply.get("home"), str):
+        target, reply = home, query_subject("process", wanted, _STACK_DEPTH, home, cookie, timeout)
+    found = {"node": target, **_validated(reply, _PROCESS, target), "messages": None}
+    if found.pop("shows_messages"):
+        pid = found["process"].get("pid", wanted)
+        reply = query_subject("messages", pid, 1, target, cookie, timeout)
+        found |= _validated(reply, {"messages": [str]}, target)
+    return found
+
+
+def query_snapshot(target: str, cookie: str, timeout: float) -> dict[str, Any]:
+    """Return the `metrics` and the `crashes` of the node `target`.
+
+    Each series has `labels` by name, and a `value`, which is None if it is not finite. That of a
+    histogram is its count, next to its `sum` and the cumulative `counts` of its buckets.
+    """
+    reply = query_subject("snapshot", "", 1, target, cookie, timeout)
+    return _validated(reply, {"metrics": [_metric], "crashes": [_CRASH]}, target)
+
+
+def _metric(family: Any) -> dict[str, Any]:
+    metric = _conformed(family, _METRIC)
+    names, series = metric.pop("labels"), []
+    for labels, value in family["series"]:
+        if metric["kind"] == "histogram":
+            found = _conformed(value, _HISTOGRAM)
+            found["value"] = found["counts"].pop(len(metric["buckets"]))
+        else:
+            found = {"value": _conformed(value, (float,))}
+        series.append({"labels": dict(zip(names, _conformed(labels, [str]), strict=True)), **found})
+    return {**metric, "series": series}
+
+
+def _validated(reply: object, shape: object, target: str) -> dict[str, Any]:
+    try:
+        found: dict[str, Any] = _conformed(reply, shape)
+    except (ValueError, TypeError, LookupError, RecursionError):
+        raise AdminRequestError(f"{target} sent an invalid reply") from None
+    return found
+
+
+def _conformed(value: Any, shape: Any) -> Any:
+    """Return `value` without unknown fields and URL passwords, or raise ValueError."""
+    match shape, value:
+        case (FunctionType(), _):
+            return shape(value)
+        case (tuple(), float()) if not abs(value) < _MAX_NUMBER:
+            return None
+        case (tuple(), _):
+            return None if value is None else _conformed(value, shape[0])
+        case (list(), list()):
+            return [_conformed(each, shape[0]) for each in value]
+        case (dict(), dict()) if str in shape:
+            return {key: _conformed(each, shape[str]) for key, each in value.items()}
+        case (dict(), dict()):
+            fields = shape | _RULES if shape is _CHILD and "children" in value else shape
+            return {key: _conformed(value.get(key), each) for key, each in fields.items()}
+        case (_, str()) if shape is str:
+            return hide_passwords(value)
+        case (_, int() | float()) if shape in (type(value), float) and abs(value) < _MAX_NUMBER:
+            return value
+    raise ValueError

@@ -1,0 +1,183 @@
+"""The dashboard's server: its access rules, its monitor and its distrust of nodes."""
+
+from __future__ import annotations
+
+import json
+import socket
+import threading
+import time
+from collections.abc import Callable, Iterator
+from http.client import HTTPResponse
+from typing import Any
+
+import pytest
+
+from meshc.cli import observe_client
+from meshc.cli.dashboard import monitor
+from meshc.cli.dashboard.monitor import Monitor, summarize
+from meshc.cli.dashboard.server import Server
+from meshrt.node.admin_client import AdminRequestError
+
+HOST = "Host: 127.0.0.1:9"
+
+
+@pytest.fixture(scope="module")
+def server() -> Iterator[Server]:
+    with Server(Monitor(lambda: "cookie", 60), 0) as server:
+        server.files["/index.html"] = "text/html", b"page"
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        yield server
+        server.shutdown()
+
+
+def status_of(server: Server, request: str, *headers: str) -> int:
+    """Send a request, check the security headers of the response, and return its status."""
+    text = "\r\n".join([f"{request} HTTP/1.1", *headers, "", ""]).replace("TOKEN", server.token)
+    with socket.create_connection(("127.0.0.1", server.server_address[1])) as connection:
+        connection.sendall(text.encode())
+        with HTTPResponse(connection) as response:
+            response.begin()
+    policy = response.headers["Content-Security-Policy"]
+    assert policy == "default-src 'self'; frame-ancestors 'none'"
+    assert response.headers["X-Content-Type-Options"] == "nosniff"
+    assert response.headers["Cache-Control"] == "no-store"
+    assert "Set-Cookie" not in response.headers
+    return response.status
+
+
+def test_server_listens_on_loopback_with_a_256_bit_token(server: Server) -> None:
+    assert server.server_address[0] == "127.0.0.1"
+    assert len(server.token) * 6 >= 256
+
+
+@pytest.mark.parametrize("path", ["/api/cluster", "/api/processes", "/api/process"])
+@pytest.mark.parametrize("header", ["X: TOKEN", "Authorization: Bearer é", "Authorization: TOKEN"])
+def test_data_needs_the_token(server: Server, path: str, header: str) -> None:
+    assert status_of(server, f"GET {path}?token=TOKEN", HOST, header) == 401
+
+
+@pytest.mark.parametrize(
+    ("headers", "status"),
+    [
+        ([HOST], 200),
+        (["Host: localhost"], 200),
+        ([HOST, "Origin: http://127.0.0.1:9"], 200),
+        ([], 421),
+        (["Host: evil.example"], 421),
+        (["Host: localhost.evil.example"], 421),
+        (["Host: 127.0.0.1:9@evil.example"], 421),
+        ([HOST, "Host: evil.example"], 421),
+        ([HOST, "Origin: http://evil.example"], 403),
+        ([HOST, "Origin: http://127.0.0.1:8"], 403),
+        ([HOST, "Origin: null"], 403),
+    ],
+)
+def test_host_and_origin_must_be_local(server: Server, headers: list[str], status: int) -> None:
+    for path in ("/", "/api/cluster"):
+        assert status_of(server, f"GET {path}", "Authorization: Bearer TOKEN", *headers) == status
+
+
+@pytest.mark.parametrize(
+    "method", ["HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE", "CONNECT", "get", "X"]
+)
+def test_only_get_is_allowed(server: Server, method: str) -> None:
+    assert status_of(server, f"{method} /api/cluster", HOST, "Authorization: Bearer TOKEN") == 405
+
+
+@pytest.mark.parametrize(
+    ("path", "status"),
+    [
+        ("/../server.py", 404),
+        ("/api/processes?node=evil@127.0.0.1:1", 404),
+        ("/api/process?node=evil@127.0.0.1:1&process=1", 404),
+        ("/api/cluster?since=nan", 400),
+        ("/a b", 400),
+    ],
+)
+def test_browser_cannot_name_a_file_or_an_address(server: Server, path: str, status: int) -> None:
+    assert status_of(server, f"GET {path}", HOST, "Authorization: Bearer TOKEN") == status
+
+
+def snapshot_of(monkeypatch: pytest.MonkeyPatch, *metrics: object) -> dict[str, Any]:
+    reply = {"metrics": list(metrics), "crashes": []}
+    monkeypatch.setattr(observe_client, "query_subject", lambda *_: reply)
+    return observe_client.query_snapshot("a@h:1", "cookie", 1)
+
+
+def family(name: str, kind: str, *values: object) -> dict[str, Any]:
+    series = [[[str(at)], value] for at, value in enumerate(values)]
+    return {
+        "name": name,
+        "kind": kind,
+        "help": "",
+        "labels": ["k"],
+        "buckets": [0.5],
+        "series": series,
+    }
+
+
+def test_series_are_combined_without_infinite_values(monkeypatch: pytest.MonkeyPatch) -> None:
+    snapshot = snapshot_of(
+        monkeypatch,
+        family("a", "gauge", 1, 2.5, float("nan"), float("inf")),
+        family("b_longest", "gauge", 3, 4),
+        family("c", "histogram", {"counts": [1, 2], "sum": 3}, {"counts": [4, 4], "sum": 1}),
+    )
+    json.dumps(snapshot, allow_nan=False)
+    assert summarize(snapshot["metrics"]) == {
+        "values": {"a": 3.5, "b_longest": 4},
+        "histograms": {"c": {"count": 6, "sum": 4, "buckets": [(0.5, 5)]}},
+    }
+
+
+@pytest.mark.parametrize(
+    "metric",
+    [
+        None,
+        {"name": "a"},
+        family("a", "gauge", "1"),
+        family("a", "gauge", 10**400),
+        family("a", "histogram", {"counts": [1], "sum": 0}),
+        family("a", "gauge", 1) | {"labels": []},
+        family("a", "gauge") | {"series": 7},
+    ],
+)
+def test_malformed_reply_is_an_error(monkeypatch: pytest.MonkeyPatch, metric: object) -> None:
+    with pytest.raises(AdminRequestError, match="a@h:1 sent an invalid reply"):
+        snapshot_of(monkeypatch, metric)
+
+
+def test_hung_node_is_marked_and_delays_no_other_node(monkeypatch: pytest.MonkeyPatch) -> None:
+    released = threading.Event()
+    session = dict.fromkeys(("sent_bytes", "received_bytes", "queued_bytes", "round_trip_us"), 0)
+
+    def status(target: str, *_: object) -> dict[str, Any]:
+        if target == "hung":
+            released.wait()
+        sessions = [{**session, "name": "hung", "state": "up"}]
+        return {"name": target, "uptime_ms": 0, "sessions": sessions}
+
+    def view_when(condition: Callable[..., bool]) -> Any:
+        deadline = time.monotonic() + 60
+        while not condition(*(view := watcher.view(0))["nodes"]):
+            assert time.monotonic() < deadline, view
+            time.sleep(0.005)
+        return view
+
+    watcher = Monitor(lambda: "cookie", 60)
+    monkeypatch.setattr(watcher, "ask", lambda query, target: answers[query](target))
+    answers: dict[object, Any] = {
+        monitor.query_status: status,  # type: ignore[attr-defined]
+        observe_client.query_snapshot: lambda _: {"metrics": [], "crashes": []},
+    }
+    monkeypatch.setattr(monitor, "INTERVAL", 0.01)
+    monkeypatch.setattr(monitor, "PATIENCE", 0.02)
+    watcher.start("good")
+    view = view_when(lambda good, *rest: len(good["samples"]) > 2 and rest[0]["state"] == "down")
+    assert view["nodes"][1]["error"].startswith("no response from hung")
+    released.set()
+    view = view_when(lambda _good, hung: hung["state"] == "up")
+    newer = watcher.view(view["time"])["nodes"][0]["samples"]
+    assert all(sample["time"] > view["time"] for sample in newer)
+    # Pause the threads.
+    watcher._viewed_at = -monitor.IDLE_TIMEOUT
