@@ -4,8 +4,8 @@ The position is that of the innermost frame of compiled Mesh code, which is reco
 in its globals. Deeper frames of the standard library and the runtime are skipped, so the line is
 that of the call in the Mesh program.
 
-With the environment variable `MESH_CRASH=full`, the report also contains a stack trace, innermost
-frame first, and the last message that the process received.
+Unless `MESH_CRASH=short`, further lines give the stack trace, innermost frame first, and the
+context from `meshrt.observe.crash_context`. Only the mode `full` shows the values in it.
 
 A process that exits with `Err(e)` also counts as crashed, because no caller could handle the error.
 The reported line is that of the `?`, or otherwise that of the process's entry function. For `main`,
@@ -16,9 +16,15 @@ from __future__ import annotations
 
 import os
 import sys
-from typing import TYPE_CHECKING, TypeVar
+import time
+from contextlib import suppress
+from importlib import import_module
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
 
+from meshrt.crash_history import CrashHistory
+from meshrt.system.crash_mode import MODES, crash_mode
 from meshrt.system.stdio import write_error
+from meshrt.system.terminal import safe_line
 from meshrt.values.builtin import Err
 from meshrt.values.collections.map import KeyNotFound
 from meshrt.values.panic import Panic
@@ -27,8 +33,8 @@ from meshrt.values.python_objects import is_from_key
 from meshrt.values.to_string import display
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-    from types import CodeType, FrameType
+    from collections.abc import Callable, Iterator
+    from types import CodeType, FrameType, TracebackType
 
 _T = TypeVar("_T")
 
@@ -38,7 +44,13 @@ EXAMINE: list[Callable[[BaseException], object]] = []
 # The number of innermost and outermost frames that are shown of a deep stack.
 _FIRST, _LAST = 20, 5
 
-# With MESH_CRASH=full, messages that start like this are followed by Python's traceback.
+# The number of characters of each line that the history keeps.
+_KEPT_LENGTH = 4000
+
+# This belongs to a higher layer, so it is loaded by name, at the first crash of a process.
+_CONTEXT = "meshrt.observe.crash_context"
+
+# If MESH_CRASH=full is set, messages that start like this are followed by Python's traceback.
 _INTERNAL = "internal error"
 _PYTHON = "exception in the Python module"
 _KEY = "hashing or comparing a Python object failed"
@@ -57,7 +69,7 @@ class UnhandledErr(Panic):
 
 
 class WorkerPanic(Panic):
-    """A panic in a worker OS process, with the position and any stack trace that it reported."""
+    """A panic in a worker OS process, with the position and the stack trace that it reported."""
 
     def __init__(self, message: str, position: tuple[str, int], details: list[str]) -> None:
         super().__init__(message)
@@ -65,14 +77,24 @@ class WorkerPanic(Panic):
         self.details = details
 
 
+class Context(NamedTuple):
+    """The description of a crashed process.
+
+    `process` includes the pid, the node and the `definition`, such as `service Till`. `waiting` is
+    the length of the mailbox.
+    """
+
+    process: str = ""
+    definition: str = ""
+    message: str = ""
+    state: str = ""
+    supervisor: str = ""
+    waiting: int = 0
+
+
 def export_panic(failure: BaseException) -> tuple[str, tuple[str, int], list[str]]:
     """Return the arguments for a `WorkerPanic` that represents `failure`."""
-    details = _details(failure, None) if _wants_details() else []
-    return message_of(failure), position_of(failure), details
-
-
-def _wants_details() -> bool:
-    return os.environ.get("MESH_CRASH") == "full"
+    return message_of(failure), position_of(failure), _stack_trace(failure)
 
 
 @preemptible_in_callback
@@ -90,22 +112,122 @@ def end_process(found: _T) -> _T:
 
 
 @preemptible_in_callback
-def report(failure: BaseException, mailbox: object = None, *, title: str = "Mesh panic") -> str:
-    """Report a failure on standard error, and return its unescaped message.
+def report(failure: BaseException, *, title: str = "Mesh panic", limited: bool = True) -> str:
+    """Report a failure of the running process, if any, and return its unescaped message.
 
-    `mailbox` belongs to the process that crashed. The report starts with `title`.
+    The report starts with `title`. It is subject to the rate limit if `limited` is set.
     """
     message = message_of(failure)
     file, line = position_of(failure)
-    text = f"{title} at {file}:{line}: {message}"
-    if isinstance(failure, UnhandledErr) and failure.of_main:
-        text = f"Error: {message}"
-    details = _details(failure, mailbox) if _wants_details() else []
-    for each in (text, *details):
-        write_error(each + "\n", report=True)
+    if not limited or HISTORY.admit(f"{file}:{line}"):
+        if isinstance(failure, UnhandledErr) and failure.of_main:
+            _write(f"Error: {message}", [], {})
+        else:
+            _report(failure, f"{title} at {file}:{line}: {message}", file, line)
     for examine in EXAMINE:
         examine(failure)
     return message
+
+
+@preemptible_in_callback
+def _report(failure: BaseException, summary: str, file: str, line: int) -> None:
+    mode = crash_mode()
+    stack = _stack_trace(failure)
+    named = shown = Context()
+    if HISTORY.call_later is not None:
+        # Even the import can fail, if no file descriptor is left. The crash is still reported.
+        with suppress(Exception):
+            named, shown = import_module(_CONTEXT).describe(failure, mode == "full")
+    cause = getattr(failure, "crash_site", "")
+    details = _details(shown, stack, cause)
+    text, full_text = (
+        "\n".join(safe_line(each)[:_KEPT_LENGTH] for each in (summary, *lines))
+        for lines in (_details(named, stack, cause), details)
+    )
+    kept = {"time": time.time(), "file": file, "line": line, "count": 1, "text": text}
+    kept |= {"full_text": full_text, "process": safe_line(named.process)}
+    HISTORY.add(f"{file}:{line}", kept | {"summary": text.partition("\n")[0]})
+    fields: dict[str, Any] = {"file": file, "line": line}
+    if mode == "short":
+        _write(summary, [], fields)
+        return
+    if (os.environ.get("MESH_CRASH") or mode) not in MODES:
+        details.append(f"  note: MESH_CRASH must be one of {', '.join(MODES)}")
+    fields |= {"stack": [each.strip() for each in stack], "caused_by": cause}
+    fields |= {"last_message": shown.message, "state": shown.state, "supervisor": shown.supervisor}
+    _write(summary, details, fields | {"process": shown.definition})
+
+
+def _details(context: Context, stack: list[str], cause: str) -> list[str]:
+    """Return the lines that follow the first line of a report."""
+
+    def labelled(label: str, text: str) -> list[str]:
+        return [f"  {label}: {text}"] if text else []
+
+    return [
+        *labelled("process", context.process),
+        *stack,
+        *labelled("caused by", cause and f"crash at {cause}"),
+        *labelled("message", context.message),
+        *labelled("state", context.state),
+        *labelled("supervisor", context.supervisor),
+        *labelled("mailbox", f"{context.waiting:,} waiting" if context.waiting else ""),
+    ]
+
+
+def _write(summary: str, details: list[str], fields: dict[str, Any]) -> None:
+    try:
+        from meshrt import log
+    except (ImportError, OSError):
+        # A program without processes loads the module now, and may have no descriptor left.
+        write_error("".join(f"{safe_line(each)}\n" for each in (summary, *details)))
+    else:
+        known = {name: value for name, value in fields.items() if value}
+        log.report("error", "mesh.crash", summary, details=details, fields=known)
+
+
+def _report_suppressed(position: str, count: int) -> None:
+    _write(f"… and {count:,} more {'crash' if count == 1 else 'crashes'} at {position}", [], {})
+
+
+HISTORY: Final = CrashHistory(_report_suppressed)
+"""The history of the current run. `meshrt.process.lifecycle` starts and clears it."""
+
+
+def recent_reports() -> list[dict[str, Any]]:
+    """Return the last 100 reports of this run, oldest first, with escaped and redacted text.
+
+    Each has `time` (Unix seconds), `file`, `line`, `process`, `summary` (the first line), `text`
+    (message and state by name only), `full_text` (with their values in the mode `full`) and `count`
+    (one more than the number of later reports at this position that were suppressed).
+    """
+    return [each.copy() for each in HISTORY.reports]
+
+
+def node_name() -> str:
+    """Return the name of this node, or "" if it has not started."""
+    from meshrt.log import CONTEXT
+
+    return str(CONTEXT.get("node", dict)().get("node", ""))
+
+
+def crash_site(failure: BaseException) -> str:
+    """Return `FILE:LINE on NODE` for the original crash, which may precede a failed call.
+
+    The node is omitted if none has started.
+    """
+    site: str = getattr(failure, "crash_site", "")
+    if site:
+        return site
+    file, line = position_of(failure)
+    node = node_name()
+    return f"{file}:{line} on {node}" if node else f"{file}:{line}"
+
+
+def report_failed_call(function: str, site: str) -> None:
+    """Name the `crash_site` behind an `Err` of `Node.call`, whose text has no position."""
+    if crash_mode() != "short" and HISTORY.admit(site):
+        _write(f"Mesh warning: the call of {function} failed: crash at {site}", [], {})
 
 
 def message_of(failure: BaseException) -> str:
@@ -231,29 +353,23 @@ def _has_untyped_values(frame: FrameType) -> bool:
     )
 
 
-@preemptible_in_callback
-def _details(failure: BaseException, mailbox: object) -> list[str]:
-    """Return the lines of the stack trace and the last message, or Python's traceback for a bug."""
+def _stack_trace(failure: BaseException) -> list[str]:
+    """Return the lines of the stack trace, with Python's traceback if `MESH_CRASH=full` is set."""
     if isinstance(failure, WorkerPanic):
         return failure.details
-    if message_of(failure).startswith((_INTERNAL, _PYTHON, _KEY)):
-        return _traceback_lines(failure)
-    lines = [f"  in {name} at {file}:{line}" for name, file, line in _stack(failure)]
-    left_out = len(lines) - _FIRST - _LAST
+    stack = _stack(failure)
+    left_out = len(stack) - _FIRST - _LAST
     if left_out > 0:
-        lines[_FIRST : _FIRST + left_out] = [f"  … {left_out} more"]
-    if failure.__cause__ is not None:
-        # Show the Python exception that caused the panic.
-        lines += _traceback_lines(failure.__cause__)
-    # Mailboxes record the last message only if the program started with MESH_CRASH=full.
-    if hasattr(mailbox, "last"):
-        from meshrt.values.to_string import inspect
-
-        try:
-            lines.append(f"  last message: {inspect(mailbox.last)}")
-        except Exception:
-            # The program's own formatting code for this value panicked.
-            lines.append("  last message: (it has no text form)")
+        del stack[_FIRST:-_LAST]
+    lines = [f"  in {title(code, at)} at {code.co_filename}:{line}" for code, at, line in stack]
+    if left_out > 0:
+        lines.insert(_FIRST, f"  … {left_out} more")
+    if os.environ.get("MESH_CRASH") == "full":
+        is_unexpected = message_of(failure).startswith((_INTERNAL, _PYTHON, _KEY))
+        exception = failure if is_unexpected else failure.__cause__
+        if exception is not None:
+            with suppress(Exception):
+                lines += _traceback_lines(exception)
     return lines
 
 
@@ -265,18 +381,33 @@ def _traceback_lines(failure: BaseException) -> list[str]:
     return [f"  {line}" for line in text.split("\n")]
 
 
-def _stack(failure: BaseException) -> list[tuple[str, str, int]]:
-    """Return the function, file and line of each Mesh frame, innermost first."""
-    found = []
+def traceback_steps(failure: BaseException) -> Iterator[TracebackType]:
+    """Yield the entries of the traceback, outermost first."""
     step = failure.__traceback__
     while step is not None:
+        yield step
+        step = step.tb_next
+
+
+def mesh_steps(failure: BaseException) -> list[TracebackType]:
+    """Return the traceback entries of the functions that the program defines, outermost first."""
+    return [
+        step
+        for step in traceback_steps(failure)
+        if "__mesh__" in step.tb_frame.f_globals and not is_part(step.tb_frame.f_code)
+    ]
+
+
+def _stack(failure: BaseException) -> list[tuple[CodeType, int, int]]:
+    """Return the code, its own line and the line to show for each Mesh frame, innermost first."""
+    found = []
+    for step in traceback_steps(failure):
         code = step.tb_frame.f_code
         if "__mesh__" in step.tb_frame.f_globals and code not in FOREIGN:
             if not is_part(code):
-                found.append((title(code, step.tb_lineno), code.co_filename, step.tb_lineno))
-            elif found and code.co_filename == found[-1][1]:
+                found.append((code, step.tb_lineno, step.tb_lineno))
+            elif found and code.co_filename == found[-1][0].co_filename:
                 found[-1] = (*found[-1][:2], step.tb_lineno)
-        step = step.tb_next
     found.reverse()
     return found
 

@@ -29,6 +29,9 @@ os.environ["MESH_LOG"] = "mesh.supervisor=warning,mesh.node=warning"
 logging.getLogger("mesh").addHandler(HANDLER)
 logging.getLogger("mesh").setLevel(logging.INFO)
 
+# Most tests compare only the first line of a crash report. The others change this variable.
+os.environ["MESH_CRASH"] = "short"
+
 # These files belong to projects that the tests run, and some of them fail on purpose.
 collect_ignore_glob = ["*.test.mpl"]
 

@@ -139,6 +139,18 @@ class ModuleContext:
     (`meshc.syntax.coverage_branches`).
     """
 
+    actors: list[tuple[int, int, str, tuple[tuple[str, str], ...]]] = field(default_factory=list)
+    """The lines, name and parameters (Mesh name, Python name) of each actor, for crash reports."""
+    receives: list[tuple[int, int, str]] = field(default_factory=list)
+    """The first line, last line and message variable of each `receive`, for crash reports."""
+    loop_variables: list[tuple[str, ...]] = field(default_factory=list)
+    """The function, name and form of each actor variable that the optimizer has taken apart."""
+
+    def lines(self, span: Span) -> tuple[int, int]:
+        """Return the first and the last line of `span`."""
+        position = self.typed.source.position
+        return position(span.start)[0], position(span.end - 1)[0]
+
     def is_enabled(self, optimization: Optimization) -> bool:
         """Return whether an optimization is enabled."""
         return optimization in self.enabled

@@ -88,21 +88,28 @@ def _rewrite(
     stored = stored_names(loop)
     variables = [arg.arg for arg in function.args.args if arg.arg in stored]
     body = loop.body
+    # The crash report of an actor shows its parameters, so it must know their representations.
+    is_actor = any(first <= loop.lineno <= last for first, last, *_ in f.module.actors)
+    forms = f.module.loop_variables if is_actor else []
     for name in variables:
         representation = _choose(f, name, body, classes)
         if representation is None:
             continue
+        representation.is_reported = is_actor
         try:
             body = representation.block(body)
         except _Escapes:
             continue
+        forms.append((function.name, name, *representation.form()))
         prologue += representation.open()
         variables += representation.new_variables()
     for name in variables:
         try:
-            return [*prologue, *_Traversal(f, name).loop(body)]
+            traversal = _Traversal(f, name).loop(body)
         except _Escapes:
             continue
+        forms.append((function.name, name, "consumed"))
+        return [*prologue, *traversal]
     return [*prologue, replace(loop, body=body)]
 
 
@@ -129,8 +136,10 @@ def _choose(
 class _Representation:
     """An alternative representation of the variable `name` during a loop.
 
-    Subclasses define the conversions.
+    Subclasses define the conversions. `is_reported` is set if crash reports show the variable.
     """
+
+    is_reported = False
 
     def __init__(self, f: Lowerer, name: str) -> None:
         self.f = f
@@ -144,6 +153,14 @@ class _Representation:
     def close(self) -> ast.expr:
         """Return an expression that rebuilds the value. It is evaluated at most once."""
         raise NotImplementedError
+
+    def form(self) -> tuple[str, ...]:
+        """Return the description from which `meshrt.observe.crash_context` rebuilds the value."""
+        raise NotImplementedError
+
+    def after_close(self) -> Statements:
+        """Return the statements that keep a crash report from rebuilding the value twice."""
+        return []
 
     def update(self, value: ast.expr) -> Statements:
         """Translate `name = value`. Raises `_Escapes`."""
@@ -170,6 +187,7 @@ class _Representation:
         if self.name in live_before(leaving):
             before = self.py.move_to(leaving[0])
             out.append(self.py.assign(self.name, self.close()))
+            out += self.after_close() if self.is_reported else []
             self.py.back(before)
         return [*out, *leaving] or [self.py.pass_()] * bool(body)
 
@@ -214,6 +232,9 @@ class _Fields(_Representation):
     def close(self) -> ast.expr:
         return self.py.call(self._cls, [*map(self.py.name, self._variables.values())])
 
+    def form(self) -> tuple[str, ...]:
+        return "fields", self._cls, *self._variables.values()
+
     def update(self, value: ast.expr) -> Statements:
         if not (isinstance(value, ast.Call) and is_name(value.func, self._cls)):
             raise _Escapes
@@ -245,6 +266,12 @@ class _AddedItems(_Representation):
         py = self.py
         return py.operation(py.name(self.name), _CLOSING[self._operation], [py.name(self._added)])
 
+    def form(self) -> tuple[str, ...]:
+        return "added", _CLOSING[self._operation].removesuffix("_in_place"), self._added
+
+    def after_close(self) -> Statements:
+        return [self.py.assign(self._added, self.py.constant(None))]
+
     def update(self, value: ast.expr) -> Statements:
         match value:
             case ast.Call(Operation(items, self._operation), [item]) if is_name(items, self.name):
@@ -266,6 +293,9 @@ class _Dict(_Representation):
     def close(self) -> ast.expr:
         cls = self.f.runtime(f"meshrt.values.collections.{self._kind.lower()}", self._kind)
         return self.py.operation(self.py.name(cls), "closed", [self.py.name(self.name)])
+
+    def form(self) -> tuple[str, ...]:
+        return "dict", self._kind
 
     def update(self, value: ast.expr) -> Statements:
         match value:

@@ -12,8 +12,17 @@ from typing import Any, Final
 
 from meshrt.entities.membership import Membership
 from meshrt.entities.placement import shard_of
-from meshrt.entities.protocol import OK, OVERLOADED, REDIRECTED, UNAVAILABLE, UNKNOWN, Request
+from meshrt.entities.protocol import (
+    OK,
+    OVERLOADED,
+    REDIRECTED,
+    SITE_SEPARATOR,
+    UNAVAILABLE,
+    UNKNOWN,
+    Request,
+)
 from meshrt.entities.store.interface import Address
+from meshrt.process.behaviours.call_failure import with_crash_site
 
 RETRY_WINDOW: Final = 300.0
 """The seconds after an unanswered attempt during which the call may be sent again.
@@ -145,7 +154,9 @@ class Client:
             self.is_waiting = True
         elif REDIRECTED < status <= OVERLOADED:
             call.route = None
-            self.fail(call, status, (data or b"").decode(errors="replace"))
+            text, _, site = (data or b"").partition(SITE_SEPARATOR)
+            reason = with_crash_site(text.decode(errors="replace"), site.decode(errors="replace"))
+            self.fail(call, status, reason)
 
     def expire(self, now: float, cause: str) -> None:
         """Fail the calls whose time is up. `cause` is the store's current error, or ""."""

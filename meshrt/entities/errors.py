@@ -35,6 +35,7 @@ class EntityCallFailed(CallPanic):
 
     def __init__(self, target: str, status: int, text: str) -> None:
         variant = _WITH_TEXT.get(status)
-        self.error = _WITHOUT_TEXT[status] if variant is None else variant(text)
+        self.error = _WITHOUT_TEXT[status] if variant is None else variant(str(text))
+        self.crash_site = getattr(text, "crash_site", "")
         target = target.removeprefix("Main.")
         super().__init__(f"entity call failed: {target} {_SUMMARIES[status]}: {text}")

@@ -96,14 +96,16 @@ class Host:
             self._post(node, request)
 
     def _answer(self, turn: Turn) -> None:
-        request = turn.request
+        request, data = turn.request, turn.data
+        if turn.crash_site and turn.status == protocol.PANICKED:
+            data += protocol.SITE_SEPARATOR + turn.crash_site.encode(errors="replace")
         if turn.message is not None:
             self.inbox.done(turn.message)
         elif turn.origin is not None:
-            self._reply(turn.origin, request, turn.status, turn.data)
+            self._reply(turn.origin, request, turn.status, data)
         else:
-            data = None if turn.has_value else turn.data
-            self.client.answered(request.number, request.attempt, turn.status, data, turn.value)
+            sent = None if turn.has_value else data
+            self.client.answered(request.number, request.attempt, turn.status, sent, turn.value)
 
     def _reply(self, node: str, request: Request, status: int, data: bytes) -> None:
         # The caller may have seen a newer view than this member.

@@ -61,6 +61,10 @@ class Request(NamedTuple):
     timeout: float = float("inf")
 
 
+SITE_SEPARATOR: Final = b"\xff"
+"""The byte between the text of a panic and its position and node. It never occurs in UTF-8."""
+
+
 class Reply(NamedTuple):
     """The answer to an attempt. `data` is the serialized reply, or the UTF-8 text of a failure."""
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Generator, Mapping
 from typing import Any, Final, NamedTuple
 
+from meshrt.crash_report import crash_site
 from meshrt.entities.protocol import MAX_NAME, MAX_REPLY, MAX_STATE, OK, PANICKED, Request
 from meshrt.entities.serialization import UnknownFields, UnreadableState, encode_state, encode_term
 from meshrt.entities.store.interface import Key, Message, decode_key
@@ -115,6 +116,7 @@ class Turn:
         size: The bytes that count towards the owner's limit of uncommitted data.
         before, after: The entity's state.
         status, data: The outcome, as in a `Reply`.
+        crash_site: The position and node of the handler's panic, or "".
         value: The reply as a value, if `has_value` is set.
         casts: The messages to store, except for named timers.
         cast_bytes: The size of the casts and timers.
@@ -127,7 +129,7 @@ class Turn:
     __slots__ = (
         *("after", "arguments", "before", "behaviour", "casts", "changes_row", "data", "deadline"),
         *("deletes", "effects", "handler", "has_value", "keeps_reply", "message", "origin"),
-        *("cast_bytes", "request", "size", "status", "timers", "value"),
+        *("cast_bytes", "crash_site", "request", "size", "status", "timers", "value"),
     )
 
     handler: Handler
@@ -150,7 +152,7 @@ class Turn:
         self.size = len(request.data) + _OVERHEAD
         self.before = self.after = ABSENT
         self.status, self.cast_bytes = OK, 0
-        self.data = b""
+        self.data, self.crash_site = b"", ""
         self.value: Any = None
         self.casts: tuple[Cast, ...] | list[Cast] = ()
         self.timers: dict[bytes, Cast | None] | None = None
@@ -171,21 +173,34 @@ class Turn:
     def run_brief(self) -> None:
         """Run a brief turn without a process. Raises the handler's exception."""
         state = self.before
-        self._complete(state, self.handler.function(None, state.value, *self.arguments or ()))
+        try:
+            self._complete(state, self.handler.function(None, state.value, *self.arguments or ()))
+        except Exception as failure:
+            self._note_crash(failure, state)
+            raise
 
     @preemptible_in_callback
     def run(self, me: Any) -> Generator[Any, Any, None]:
         """Run the turn in the process `me`. Raises the handler's exception."""
         state, behaviour = self.before, self.behaviour
-        if state is ABSENT:
-            key = () if behaviour.key_type is None else (self.key,)
-            state = State(behaviour.init(me, *key), False)
-        elif state.upgrade is not None:
-            state = State(state.upgrade(me, state.value), True)
-        result = self.handler.function(me, state.value, *self.arguments or ())
-        if self.handler.suspends:
-            result = yield from result
+        try:
+            if state is ABSENT:
+                key = () if behaviour.key_type is None else (self.key,)
+                state = State(behaviour.init(me, *key), False)
+            elif state.upgrade is not None:
+                state = State(state.upgrade(me, state.value), True)
+            result = self.handler.function(me, state.value, *self.arguments or ())
+            if self.handler.suspends:
+                result = yield from result
+        except Exception as failure:
+            self._note_crash(failure, state)
+            raise
         self._complete(state, result)
+
+    def _note_crash(self, failure: Any, state: State) -> None:
+        """Give the crash report this turn and its state, and keep the position for the caller."""
+        failure.mesh_turn = self, [] if state is ABSENT else [state.value]
+        self.crash_site = crash_site(failure)
 
     def _complete(self, state: State, result: Any) -> None:
         if self.handler.replies:

@@ -13,6 +13,7 @@ from typing import Any
 
 import trio
 
+from meshrt.crash_report import report_failed_call
 from meshrt.node.bootstrap import BadEnvironment, describe_bind, plan
 from meshrt.node.driver import ALREADY_STARTED, CANNOT_BIND, STARTED, Node
 from meshrt.node.remote_pid import pid_to_triple
@@ -200,7 +201,11 @@ def call(
             return Err(NOCONNECTION.text)
         seconds = max(0.0, end - _now())
     reply: CallReply = yield from node.call_function(me, session, function, args, seconds)
-    return Ok(reply.value) if reply.ok else Err(reply.text)
+    if reply.ok:
+        return Ok(reply.value)
+    if session is not None and isinstance(reply.value, str):
+        report_failed_call(function[0].removeprefix("Main."), reply.value[:1000])
+    return Err(reply.text)
 
 
 def _reach(

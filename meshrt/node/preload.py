@@ -36,6 +36,7 @@ _ALWAYS: Final = (
     "meshrt.values.hashing",
     # Logging and crash reports. `traceback` imports the other three on first use.
     "meshrt.log",
+    "meshrt.observe.crash_context",
     "meshrt.system.redaction",
     "traceback",
     "ast",

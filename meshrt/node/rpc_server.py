@@ -17,7 +17,7 @@ from meshrt.node.remote_pid import text_to_wire
 from meshrt.node.state.effects import StartProcess
 from meshrt.node.state.spawns import find_function
 from meshrt.node.wire.messages import Call, CallReply, PidTriple, Request
-from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.service import accept
 from meshrt.process.core.process import Process, local
@@ -143,8 +143,9 @@ class _Caller:
             self.fail(f"refused: {why}")
 
     def fail(self, text: str) -> None:
-        """Reply with the error `text`."""
-        reply = CallReply(self._request, False, None, text_to_wire(text))
+        """Reply with the error `text`, and with its crash site if it has one."""
+        site = text_to_wire(getattr(text, "crash_site", "")) or None
+        reply = CallReply(self._request, False, site, text_to_wire(str(text)))
         self._host.handle_call(self._connection, reply, self.number)
 
 
@@ -171,7 +172,7 @@ class _CallTask(_Caller, CallWorker):
         assert reason is not None
         process.role = None
         word = "panic" if reason.kind == "error" else "exit"
-        self.fail(f"{word}: {reason.text}")
+        self.fail(with_crash_site(f"{word}: {reason.text}", reason.crash_site))
 
 
 @preemptible_in_callback

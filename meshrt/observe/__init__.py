@@ -12,5 +12,7 @@ memory         the approximate size of a process's state and mailbox
 cpu_sampler    the CPU share of each process, by sampling
 interception   the replacement of `Process.send` for the next two modules
 message_trace  message tracing, and the recent messages of a process
-mailbox_watch  `MESH_CRASH=full` and `MESH_MAILBOX_WARN`
+mailbox_watch  `MESH_MAILBOX_WARN`
+crash_context  the process, message and state of a crash report
+value_preview  bounded text for the values in a crash report
 """

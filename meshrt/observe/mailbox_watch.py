@@ -1,10 +1,7 @@
-"""Optional mailbox diagnostics, enabled by environment variables.
+"""Mailbox size warnings.
 
-With `MESH_CRASH=full`, each mailbox records the last message that its process received, for use in
-crash reports. With `MESH_MAILBOX_WARN=n`, a warning is logged once for each process whose mailbox
-reaches `n` messages.
-
-Both replace `Process.send` for the duration of the run, so they cost nothing when disabled.
+With `MESH_MAILBOX_WARN=n`, a warning is logged once for each process whose mailbox reaches `n`
+messages. This replaces `Process.send` for the duration of the run, so it is free when disabled.
 """
 
 from __future__ import annotations
@@ -26,19 +23,13 @@ _limit: Final[RunLocal[int]] = RunLocal()
 
 
 class WatchedMailbox(deque[Any]):
-    """A mailbox that records the most recently received message in `last`, initially unset."""
+    """A mailbox that records whether its size has been reported."""
 
-    __slots__ = ("last", "warned")
-
-    last: Any
+    __slots__ = ("warned",)
 
     def __init__(self) -> None:
         super().__init__()
         self.warned = False
-
-    def popleft(self) -> Any:
-        self.last = message = super().popleft()
-        return message
 
 
 def _send(self: Process, message: object) -> None:
@@ -49,7 +40,7 @@ def _send(self: Process, message: object) -> None:
         mailbox = self.mailbox = WatchedMailbox()
     if self.waiting:
         self.waiting = False
-        self.out = mailbox.last = message
+        self.out = message
         ready(self)
         return
     mailbox.append(message)
@@ -69,8 +60,8 @@ def _warn(process: Process) -> None:
 
 
 def install() -> None:
-    """Enable the diagnostics that the environment selects, for the rest of the run."""
+    """Enable the warnings, if the limit is valid, for the rest of the run."""
     limit = os.environ.get("MESH_MAILBOX_WARN", "")
     _limit.value = int(limit) if limit.isdecimal() and int(limit) > 0 else None
-    if _limit.value is not None or os.environ.get("MESH_CRASH") == "full":
+    if _limit.value is not None:
         replace_delivery(_send)

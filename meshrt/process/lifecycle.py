@@ -24,6 +24,7 @@ import threading
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager, suppress
 from importlib import import_module
+from time import monotonic
 from types import FrameType
 from typing import Any, Final
 
@@ -31,7 +32,7 @@ import trio
 from trio.lowlevel import TrioToken, current_trio_token, reschedule
 
 from meshrt import log
-from meshrt.crash_report import report
+from meshrt.crash_report import HISTORY, report
 from meshrt.process.behaviours.job import Job
 from meshrt.process.behaviours.shutdown_order import shutdown_order
 from meshrt.process.behaviours.stopping import shut_down
@@ -39,7 +40,7 @@ from meshrt.process.core.carrier import TERMINATE_SECONDS, assign_carrier
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import NULL_PID, PROCESSES, Process
 from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
-from meshrt.process.core.run_state import clear_run_state
+from meshrt.process.core.run_state import clear_run_state, per_run
 from meshrt.process.core.scheduler import Hooks, scheduler
 from meshrt.process.core.spawning import STOP_DEADLINES, restart_numbers, spawn
 from meshrt.process.core.trio_call import exit_of
@@ -56,7 +57,7 @@ _DEPTH: Final = 150_000
 # higher layers, so they are loaded by name, like plugins. Each has a function `install()`.
 _PLUGINS: Final = {
     "meshrt.observe.log_context": ("MESH_LOG_FORMAT",),
-    "meshrt.observe.mailbox_watch": ("MESH_CRASH", "MESH_MAILBOX_WARN"),
+    "meshrt.observe.mailbox_watch": ("MESH_MAILBOX_WARN",),
 }
 
 # The timeout of the `before_shutdown` hooks. It is shorter than the grace period of an init system.
@@ -258,6 +259,7 @@ def run(main: Callable[..., Any], *, halt: bool = False, admin: bool = False) ->
     program = _Program(main, halt, admin)
     _reset()
     log.configure()
+    per_run(HISTORY).call_later = _call_later
     for module, variables in _PLUGINS.items():
         if any(variable in os.environ for variable in variables):
             import_module(module).install()
@@ -296,6 +298,12 @@ def _interpreter_settings() -> Iterator[None]:
             sys.setrecursionlimit(depth)
         if gc.get_threshold() == own_thresholds:
             gc.set_threshold(*thresholds)
+
+
+def _call_later(seconds: float, action: Callable[[], None]) -> None:
+    """Call `action` after `seconds`, unless the program has exited by then."""
+    scheduler.timers.start(monotonic() + seconds, lambda _timer: action())
+    scheduler.wake()
 
 
 def _reset() -> None:

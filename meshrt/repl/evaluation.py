@@ -132,7 +132,7 @@ class Evaluator:
         except KeyboardInterrupt:
             return Outcome("signal")
         except Exception as failure:
-            return Outcome("panic", report(failure))
+            return Outcome("panic", report(failure, limited=False))
 
     @preemptible_in_callback
     def _evaluate(self, me: Process, job: Job) -> Generator[Any, Any, Any]:

@@ -22,9 +22,13 @@ class Panic(Exception):
 
 
 class CallPanic(Panic):
-    """The panic of a process whose call failed. `error` is a `CallError` or an `EntityError`."""
+    """The panic of a process whose call failed. `error` is a `CallError` or an `EntityError`.
+
+    `crash_site` is the position and node of the crash that failed the call, or is empty.
+    """
 
     error: Any
+    crash_site = ""
 
 
 class StartupFailure(SystemExit):

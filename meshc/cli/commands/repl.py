@@ -38,6 +38,7 @@ from meshrt.repl.evaluation import Evaluator, Job, Outcome
 from meshrt.repl.process_queries import answer
 from meshrt.repl.tracing import Tracer
 from meshrt.std import load as load_library
+from meshrt.system.crash_mode import show_values_by_default
 from meshrt.system.stdio import OUTPUT, write_out
 
 
@@ -98,6 +99,7 @@ def repl(options: argparse.Namespace) -> int:
         )
     except (ProjectError, NoCookie) as error:
         return reporter.failure(str(error))
+    show_values_by_default()
     install({})
     here = LocalEvaluator()
     lines = lines_for(lambda before: complete(shell.session, before))

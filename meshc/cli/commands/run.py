@@ -58,6 +58,7 @@ def run(
 def start_program(program: Program, path: str, program_arguments: list[str], halt: bool) -> int:
     """Start a compiled program in this process."""
     from meshrt.loader import finish, install, start
+    from meshrt.system.crash_mode import show_values_by_default
 
     if "debugpy" in sys.modules:
         # Either `--debug` imported debugpy, or an editor started meshc under it.
@@ -65,6 +66,7 @@ def start_program(program: Program, path: str, program_arguments: list[str], hal
 
         go_on_under_debugpy()
     sys.argv = [path, *program_arguments]
+    show_values_by_default()
     install(program.codes)
     for around in AROUND:
         start = around(start)

@@ -190,6 +190,7 @@ class Runner:
         from meshrt.loader import install, start
         from meshrt.process.core.entity_hooks import entity_hooks
         from meshrt.std.test import SETTINGS
+        from meshrt.system.crash_mode import show_values_by_default
 
         def tell(*what: object) -> None:
             line = json.dumps(what).encode() + b"\n"
@@ -230,6 +231,7 @@ class Runner:
             SETTINGS.tested = tested
             SETTINGS.ended = partial(tell, "ended")
             sys.argv = [file]
+            show_values_by_default()
             install(program.codes)
             with self.measured():
                 status = start(

@@ -141,6 +141,11 @@ def actor(module: ModuleContext, definition: Actor) -> ast.stmt:
     if node.terminate is None and _follows_terminating(f, ref):
         forget = f.py.assign_attribute(f.py.name("me"), "on_terminate", f.py.constant(None))
         result.body.insert(0, forget)
+    parameters = tuple(
+        (param.pattern.name if isinstance(param.pattern, tree.PName) else arg.arg, arg.arg)
+        for param, arg in zip(node.params, result.args.args[1:], strict=True)
+    )
+    module.actors.append((*module.lines(node.span), node.name, parameters))
     add_dictionaries(f, result.args, taken)
     f.py.back(before)
     return result

@@ -20,6 +20,7 @@ def receive(f: Lowerer, node: tree.Receive, dest: Destination, out: Statements) 
     name = first.pattern.name if first and isinstance(first.pattern, tree.PName) else ""
     # Use the source name if possible, so that debuggers show it.
     message = f.temporary(name if len(node.arms) == 1 and name[:1].islower() else "message")
+    f.module.receives.append((*f.module.lines(node.span), message))
     subject = f.py.name(message)
     if first and first.guard is None and node.timeout is None:
         whole = match(f, first.pattern, subject, open_=True)

@@ -347,7 +347,10 @@ class Spawn(Message):
 
 @message(0x1A)
 class SpawnReply(Message):
-    """The reply to `Spawn`: the new process's `number` if `ok`, and otherwise the error `text`."""
+    """The reply to `Spawn`: the new process's `number` if `ok`, and otherwise the error `text`.
+
+    If a panic caused the error, `value` is a string with its position and node.
+    """
 
     request: U64
     ok: bool

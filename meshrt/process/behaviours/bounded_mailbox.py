@@ -9,7 +9,6 @@ counts towards the limit from then on, and `_BoundedSkipped` enforces the limit.
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterable
 from math import inf
 from time import monotonic
@@ -43,10 +42,8 @@ class BoundedMailbox(CustomMailbox):
 
     Attributes:
         dropped: The number of messages and casts that were dropped.
-        last, warned: The same as in `mailbox_watch.WatchedMailbox`.
+        warned: The same as in `mailbox_watch.WatchedMailbox`.
     """
-
-    last: Any
 
     def __init__(self, process: Process) -> None:
         previous = process.mailbox
@@ -55,9 +52,6 @@ class BoundedMailbox(CustomMailbox):
         self.limit: float = getattr(previous, "limit", inf)
         self.dropped: int = getattr(previous, "dropped", 0)
         self.warned: bool = getattr(previous, "warned", False)
-        if hasattr(previous, "last"):
-            self.last = previous.last
-        self._records_last = os.environ.get("MESH_CRASH") == "full"
         self._next_warning = -inf
         # Whether the message that `receive` is examining came from this queue.
         self._popped = False
@@ -77,8 +71,6 @@ class BoundedMailbox(CustomMailbox):
     def popleft(self) -> Any:
         message = super().popleft()
         self._popped = True
-        if self._records_last:
-            self.last = message
         return message
 
     def on_skip(self, skipped: Skipped) -> None:

@@ -29,6 +29,8 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 OVERLOADED: Final = "overloaded"
 """The reason of a call that a full mailbox rejected."""
 
+_MAX_SITE: Final = 4096
+
 _ERRORS: Final[dict[str, Variant]] = {
     "timeout": Timeout,
     "noproc": NoProcess,
@@ -36,6 +38,23 @@ _ERRORS: Final[dict[str, Variant]] = {
     OVERLOADED: Overloaded,
 }
 _KINDS: Final = (*_ERRORS, "exit")
+
+
+class CrashReason(str):
+    """The reason of a failed call, with the position and node of the crash that caused it."""
+
+    __slots__ = ("crash_site",)
+
+    crash_site: str
+
+
+def with_crash_site(reason: str, site: object) -> str:
+    """Attach `site` to `reason` if it is a valid crash site. It may come from another node."""
+    if not isinstance(site, str) or not 0 < len(site) <= _MAX_SITE:
+        return reason
+    located = CrashReason(reason)
+    located.crash_site = site
+    return located
 
 
 class CallFailed(CallPanic):
@@ -49,7 +68,8 @@ class CallFailed(CallPanic):
     def __init__(self, reason: str) -> None:
         kind, colon, text = reason.partition(": ")
         self.kind = kind if kind in _KINDS else "exit"
-        self.text = text if colon and kind in _KINDS else reason
+        self.text = text if colon and kind in _KINDS else str(reason)
+        self.crash_site = getattr(reason, "crash_site", "")
         self.error = Crashed(self.text) if self.kind == "exit" else _ERRORS[self.kind]
         self.by_shutdown = scheduler.stopping and self.text in ("noproc", "shutdown")
         super().__init__(f"service call failed: {self.text}")

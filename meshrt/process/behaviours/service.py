@@ -35,7 +35,7 @@ from itertools import count
 from time import monotonic
 from typing import Any, ClassVar, Final, Protocol
 
-from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import FAST_SEND, Process
 from meshrt.process.core.reason import NOPROC, NORMAL, ExitSignal, Reason
@@ -210,7 +210,7 @@ class Server:
         # Only a stop request causes a normal exit, so none of these calls has been handled.
         failure = NOPROC.text if reason is NORMAL else f"exit: {reason.text}"
         for request in requests:
-            request.fail(failure)
+            request.fail(with_crash_site(failure, reason.crash_site))
 
     def initialized(self, process: Process) -> None:
         """Install the service's `terminate` block, now that there is a state to pass to it."""
@@ -295,6 +295,8 @@ def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any
         server.expect(request)
         pid.send(request)
         if failure is not None:
+            # The crash report needs the request, which `serve` will not receive.
+            failure.mesh_request = request  # type: ignore[attr-defined]
             pid.fail(failure)
             del failure
         me.awaiting = request

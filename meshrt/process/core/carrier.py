@@ -34,7 +34,7 @@ import outcome
 import trio
 from trio.lowlevel import Abort, current_task, reschedule, wait_task_rescheduled
 
-from meshrt.crash_report import check_end, report
+from meshrt.crash_report import check_end, crash_site, report
 from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.reason import KILLED, NORMAL, PROGRAM_END, ExitSignal, error
 from meshrt.process.core.run_state import per_run
@@ -146,7 +146,8 @@ class Carrier:
                     # The process was about to be stopped too, and has no state to save.
                     reason = PROGRAM_END
                 else:
-                    reason = error(_reported(failure, process))
+                    text = report(failure, limited=process is not scheduler.main)
+                    reason = error(text, crash_site(failure))
             # Drop references to the old process's data before the carrier is pooled.
             self.step = process.step = self.done
             del entry, arguments
@@ -175,17 +176,6 @@ class Carrier:
     async def main(self) -> None:
         """Run the carrier. This is the entry point of the Trio task."""
         await self.run_processes()
-
-
-@preemptible_in_callback
-def _reported(failure: Exception, process: Process) -> str:
-    """Write the crash report of a process and return the panic message."""
-    try:
-        return report(failure, process.mailbox)
-    except ExitSignal:
-        # An exit signal arrived while user code was formatting the last message. The process has
-        # still crashed, so report that without the message.
-        return report(failure)
 
 
 def terminate(process: Process) -> Generator[Any, Any, None]:

@@ -16,18 +16,22 @@ KINDS: Final = ("normal", "error", "killed", "linked", "shutdown", "custom", "no
 
 
 class Reason:
-    """An exit reason. For a `linked` reason, `pid` is the Pid of the process that crashed."""
+    """An exit reason. For a `linked` reason, `pid` is the Pid of the process that crashed.
 
-    __slots__ = ("kind", "pid", "text")
+    `crash_site` locates the original panic for crash reports, or is empty. Programs never see it.
+    """
+
+    __slots__ = ("crash_site", "kind", "pid", "text")
 
     kind: Kind
     text: str
     pid: object
 
-    def __init__(self, kind: Kind, text: str, pid: object = None) -> None:
+    def __init__(self, kind: Kind, text: str, pid: object = None, crash_site: str = "") -> None:
         self.kind = kind
         self.text = text
         self.pid = pid
+        self.crash_site = crash_site
 
     @property
     def crashing(self) -> bool:
@@ -58,9 +62,9 @@ NOCONNECTION: Final = Reason("noconnection", "noconnection")
 NOPROC: Final = Reason("error", "noproc")
 
 
-def error(text: str) -> Reason:
+def error(text: str, crash_site: str = "") -> Reason:
     """Return the exit reason for a panic with the message `text`."""
-    return Reason("error", text)
+    return Reason("error", text, None, crash_site)
 
 
 def linked(pid: object, reason: Reason) -> Reason:
@@ -68,7 +72,7 @@ def linked(pid: object, reason: Reason) -> Reason:
 
     Only the original message is retained, so the reason does not grow along a chain of links.
     """
-    return Reason("linked", reason.text, pid)
+    return Reason("linked", reason.text, pid, reason.crash_site)
 
 
 def requested(text: str) -> Reason:

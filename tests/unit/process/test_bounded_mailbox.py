@@ -141,22 +141,6 @@ def main(me):
     assert ran.log == [1, 2, 3, 4]
 
 
-@pytest.mark.parametrize("limited", [True, False])
-def test_crash_report_has_the_last_message_of_a_batch(
-    program: Program, monkeypatch: pytest.MonkeyPatch, limited: bool
-) -> None:
-    monkeypatch.setenv("MESH_CRASH", "full")
-    ran = program(f"""
-def main(me):
-    if {limited}:
-        Process_.limit(me, 5)
-    me.send_all((41, 42))
-    yield from receive(me)
-    raise Panic("no")
-""")
-    assert "last message: 41" in ran.error
-
-
 def test_invalid_limit_and_remote_pid_panic(program: Program) -> None:
     ran = program("""
 def main(me):

@@ -1,4 +1,4 @@
-"""Crash reports (`MESH_CRASH=full`) and mailbox size warnings (`MESH_MAILBOX_WARN`)."""
+"""Crash reports and mailbox size warnings (`MESH_MAILBOX_WARN`)."""
 
 from __future__ import annotations
 
@@ -6,6 +6,9 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
+
+from meshrt import crash_history
+from meshrt.crash_report import recent_reports
 
 Program = Callable[..., Any]
 
@@ -15,9 +18,17 @@ def full(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MESH_CRASH", "full")
 
 
-def test_report_is_one_line_by_default(program: Program) -> None:
+def test_short_report_is_one_line(program: Program) -> None:
     ran = program("def main(me):\n    1 // 0")
     assert ran.error == "Mesh panic at program.mpl:2: division by zero\n"
+
+
+def test_invalid_mode_is_named_in_the_report(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_CRASH", "ful")
+    ran = program("def main(me):\n    1 // 0")
+    assert ran.error.endswith("  note: MESH_CRASH must be one of short, stack, full\n")
 
 
 def test_full_report_has_a_stack_trace(program: Program, full: None) -> None:
@@ -39,6 +50,7 @@ def main(me):
 """)
     assert ran.error.splitlines() == [
         "Mesh panic at program.mpl:3: division by zero",
+        "  process: <0.1>, main",
         "  in half at program.mpl:3",
         "  in closure at program.mpl:14",
         "  in main at program.mpl:15",
@@ -61,6 +73,7 @@ def main(me):
 """)
     assert ran.error.splitlines() == [
         "Mesh panic at program.mpl:3: division by zero",
+        "  process: <0.1>, main",
         "  in half at program.mpl:3",
         "  in each at program.mpl:7",
         "  in main at program.mpl:12",
@@ -76,57 +89,49 @@ def main(me):
     down(1000)
 """)
     lines = ran.error.splitlines()
-    assert len(lines) == 1 + 20 + 1 + 5
-    assert lines[21] == "  … 977 more"
+    assert len(lines) == 2 + 20 + 1 + 5
+    assert lines[22] == "  … 977 more"
     assert lines[-1] == "  in main at program.mpl:6"
 
 
-@pytest.mark.parametrize("late", [True, False])
-def test_report_shows_the_last_message(program: Program, full: None, late: bool) -> None:
-    ran = program(
-        """
-def actor(me):
-    yield from receive(me)
-    message = yield from receive(me)
-    raise Panic("bad " + message)
+CRASHES = """
+def fails(me):
+    1 // 0
 
-def main(me):
-    pid = spawn(actor)
-    if late:
-        yield from me.sleep(1)
-    pid.send("first")
-    if late:
-        yield from me.sleep(1)
-    pid.send("second")
-    pid.send("third")
-    ref = me.watch(pid)
-    yield from receive(me)
-""",
-        late=late,
-    )
-    assert ran.error.splitlines() == [
-        "Mesh panic at program.mpl:5: bad second",
-        "  in actor at program.mpl:5",
-        '  last message: "second"',
-    ]
+def crash(me, count):
+    for _ in range(count):
+        me.watch(spawn(fails))
+        yield from receive(me)
+"""
 
 
-def test_report_shows_the_message_matched_by_a_selective_receive(
-    program: Program, full: None
+def test_rate_limit_writes_ten_reports_and_a_count(
+    program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    ran = program("""
-def actor(me):
-    message = yield from select(me, lambda message: message > 1)
-    raise Panic("taken")
+    monkeypatch.setattr(crash_history, "_WINDOW", 3600.0)
+    main = "def main(me):\n    yield from crash(me, 5000)\n    log.extend(recent())"
+    ran = program(CRASHES + main, recent=recent_reports)
+    assert ran.error.splitlines() == [
+        *["Mesh panic at program.mpl:3: division by zero"] * 10,
+        "… and 4,990 more crashes at program.mpl:3",
+    ]
+    assert [each["count"] for each in ran.log] == [1] * 9 + [4991]
+    assert "  in fails at program.mpl:3" in ran.log[0]["text"]
+    assert recent_reports() == []
 
-def main(me):
-    pid = spawn(actor)
-    for n in (0, 1, 2, 3):
-        pid.send(n)
-    me.watch(pid)
-    yield from receive(me)
-""")
-    assert ran.error.splitlines()[-1] == "  last message: 2"
+
+def test_rate_limit_restarts_after_its_window_and_history_keeps_100_reports() -> None:
+    summaries: list[tuple[str, int]] = []
+    timers: list[Callable[[], None]] = []
+    history = crash_history.CrashHistory(lambda *summary: summaries.append(summary))
+    history.call_later = lambda _seconds, action: timers.append(action)
+    for window in range(11):
+        for _ in range(12):
+            if history.admit("a:1"):
+                history.add("a:1", {"count": 1, "window": window})
+        timers.pop()()
+    assert summaries == [("a:1", 2)] * 11
+    assert (len(history.reports), history.reports[0]["window"]) == (100, 1)
 
 
 @pytest.mark.parametrize("before", [0, 2])
@@ -156,27 +161,48 @@ def main(me):
     except Panic:
         pass
 """)
-    assert "  last message: Main.Till.share(0)" in ran.error.splitlines()
+    assert "  message: Till.share(0), from <0.1>" in ran.error.splitlines()
 
 
-def test_report_survives_a_panic_while_formatting_the_message(program: Program, full: None) -> None:
-    ran = program("""
-class Strange:
+@pytest.mark.parametrize(
+    ("state", "shown"),
+    [
+        ("List.adopt([Counted()] * 1_000_000)", "[" + "x, " * 333 + "…"),
+        ("Map(dict.fromkeys(range(100_000), Counted()))", "%{0 => x, 1 => x, "),
+        ("'a' * 1_000_000", '"' + "a" * 999 + "…"),
+        ("(1, Broken())", "(cannot be displayed)"),
+    ],
+    ids=["list", "map", "string", "panic"],
+)
+def test_state_is_cut_while_it_is_written_and_cannot_fail_the_report(
+    program: Program, full: None, state: str, shown: str
+) -> None:
+    ran = program(f"""
+from meshrt.process.behaviours.service import Service
+from meshrt.values.collections.list import List
+from meshrt.values.collections.map import Map
+
+class Counted:
+    def mesh_display(self):
+        log.append("displayed")
+        return "x"
+
+class Broken:
     def mesh_display(self):
         raise Panic("no text")
 
-def actor(me):
-    yield from receive(me)
-    raise Panic("taken")
+Store = Service("Main.Store")
+fail = Store.cast("fail", lambda me, state: 1 // 0)
 
 def main(me):
-    pid = spawn(actor)
-    pid.send(Strange())
+    pid = Store.start({state})
     me.watch(pid)
-    yield from receive(me)
+    fail(pid)
+    log.append((yield from receive(me))[3])
 """)
-    assert ran.error.splitlines()[0] == "Mesh panic at program.mpl:8: taken"
-    assert len(ran.error.splitlines()) == 3
+    assert (ran.status, ran.log[-1]) == (0, "division by zero")
+    assert len(ran.log) < 400
+    assert ran.error.splitlines()[-1].startswith(f"  state: {shown}")
 
 
 def test_internal_error_shows_the_python_traceback(program: Program, full: None) -> None:
@@ -255,8 +281,10 @@ def inspect(odd):
 implement("Main.Odd", "Debug", {"inspect": inspect})
 
 def fails(me):
-    yield from receive(me)
+    message = yield from receive(me)
     raise Panic("it fails")
+
+__mesh_receives__ = ((22, 22, "message"),)
 
 def main(me):
     pid = spawn(fails)
@@ -271,5 +299,7 @@ def main(me):
     assert (ran.status, ran.log) == (0, ["it fails"])
     assert ran.error.splitlines() == [
         "Mesh panic at program.mpl:23: it fails",
+        "  process: <0.2>, fails",
         "  in fails at program.mpl:23",
+        "  message: (cannot be displayed)",
     ]

@@ -52,13 +52,11 @@ def test_runtime_report_is_one_line_without_passwords(capsys: Capture) -> None:
 def test_full_crash_report_is_escaped_and_redacted(
     failure: type[Exception], capsys: Capture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    class Mailbox:
-        last = f"{HOSTILE} postgres://ann:secret@db"
-
+    text = f"{HOSTILE} postgres://ann:secret@db"
     monkeypatch.setenv("MESH_CRASH", "full")
-    error = failure(Mailbox.last)
-    error.__cause__ = ValueError(Mailbox.last)
-    assert Mailbox.last in crash_report.report(error, Mailbox)
+    error = failure(text)
+    error.__cause__ = ValueError(text)
+    assert text in crash_report.report(error)
     output = capsys.readouterr().err
     assert_harmless(output)
     assert "secret" not in output

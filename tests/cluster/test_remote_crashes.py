@@ -1,0 +1,48 @@
+"""A failed remote call names the position and the node of the original crash."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import pytest
+
+from tests.cluster.mesh_programs import Program
+
+SOURCE = """\
+fn share(n :: Int) -> Int = 100 / n
+service Till do
+  fn init() -> Int = 0
+  call Split(n :: Int) :: Int do |cash|
+    (cash, share(n))
+  end
+end
+fn indirect(n :: Int) -> Int = Till.split(Till.start(), n)
+fn open() = Till.start()
+fn main() do
+  Node.start("shop@127.0.0.1:0", "a-cookie-of-sufficient-length-123456")
+  case Env.find("OTHER") do
+    None -> println(Node.self())
+    Some(other) ->
+      println("${Node.call(other, indirect, 0)}")
+      let till = Node.call(other, open).unwrap()
+      println("${Service.attempt(fn -> Till.split(till, 0) end)}")
+      println("${Till.split(Node.call(other, open).unwrap(), 0)}")
+  end
+end
+"""
+
+
+@pytest.mark.slow
+def test_failed_calls_name_the_original_crash(program: Callable[..., Program]) -> None:
+    name = program("shop", SOURCE).first_line()
+    client = program("client", SOURCE, OTHER=name, MESH_CRASH="stack")
+    status, _, errors = client.end()
+    assert status == 1
+    assert client.output == [
+        "Err(panic: service call failed: division by zero)",
+        "Err(Crashed(division by zero))",
+    ], errors
+    lines = errors.splitlines()
+    for start in ("Mesh warning: the call of indirect failed: crash at ", "  caused by: crash at "):
+        (line,) = (each for each in lines if each.startswith(start))
+        assert line.endswith(f"shop.mpl:1 on {name}")

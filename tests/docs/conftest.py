@@ -1,0 +1,11 @@
+"""Settings for the tests of the documents."""
+
+from __future__ import annotations
+
+import pytest
+
+
+@pytest.fixture(autouse=True)
+def default_crash_reports(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Use the default `MESH_CRASH`, because the documents must show what a user sees."""
+    monkeypatch.delenv("MESH_CRASH", raising=False)
