@@ -268,6 +268,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
             unsendable="a database connection",
         ),
         LibraryType("PoolHandle", ("meshrt.sql.pool.Pool",), unsendable="a database connection"),
+        LibraryType("Metric", ("meshrt.observe.metrics.Metric",), unsendable="a metric"),
         LibraryType("Query", ("meshrt.sql.query.Query",), unsendable="a query"),
         LibraryType("Expr", ("meshrt.sql.expression.Expression",), unsendable="an SQL expression"),
         LibraryType("Changeset", ("meshrt.sql.changeset.Changeset",), unsendable="a changeset"),

@@ -48,6 +48,7 @@ SUMMARIES: Final = {
     "Log": "logging to standard error",
     "Map": "immutable maps, in insertion order",
     "Math": "mathematical functions and constants",
+    "Metric": "counters, gauges and histograms for Prometheus and the dashboard",
     "Migration": "database schema changes",
     "Name": "typed cluster-wide process names",
     "Node": "cluster membership, remote spawns and remote calls",

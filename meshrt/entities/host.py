@@ -21,6 +21,7 @@ from meshrt.entities.protocol import Item, Reply, Request
 from meshrt.entities.settings import Settings
 from meshrt.entities.store.interface import View
 from meshrt.entities.turn import Behaviour, Turn
+from meshrt.observe.runtime_metrics import ENTITY_SHARD_MOVES
 
 # A rebalancing member closes at most this many shards in each interval of this many seconds.
 _HANDOVER_SHARDS: Final = 32
@@ -201,6 +202,7 @@ class Host:
             if is_new and claim.name.startswith("shard:"):
                 owner.epochs[claim.name] = claim.epoch
                 self.held_since[claim.name] = now
+                ENTITY_SHARD_MOVES.add(("acquired",))
                 self.inbox.expect()
         self.rebalance(now)
         owner.drop_expired(now)
@@ -261,12 +263,14 @@ class Host:
         self.owner.committed(batch, now)
         self.owner.passivate(now, self.settings.max_entities)
         for name in batch.release:
-            self.held_since.pop(name, None)
+            if self.held_since.pop(name, None) is not None:
+                ENTITY_SHARD_MOVES.add(("released",))
         if batch.claim or batch.release:
             self.announce_claims()
 
     def fenced(self, text: str) -> None:
         """Discard all entities and unsent replies, because the member has lost its row."""
+        ENTITY_SHARD_MOVES.add(("lost",), len(self.held_since))
         abandoned = [*self.owner.abandoned, *self.owner.running]
         self._reset()
         self.owner.abandoned = abandoned

@@ -19,20 +19,21 @@ SHARDS: Final = 256
 
 
 @cache
-def _shards(type_name: str) -> tuple[str, ...]:
+def shards_of(type_name: str) -> tuple[str, ...]:
+    """Return the names of the claims of an entity type."""
     return tuple(f"shard:{type_name}:{number}" for number in range(SHARDS))
 
 
 def shard_of(type_name: str, key: bytes) -> str:
     """Return the name of the claim that covers an entity."""
-    return _shards(type_name)[crc32(key) % SHARDS]
+    return shards_of(type_name)[crc32(key) % SHARDS]
 
 
 @lru_cache(maxsize=1024)
 def _homes(type_name: str, nodes: tuple[str, ...]) -> tuple[str, ...]:
     if len(nodes) == 1:
         return nodes * SHARDS
-    return tuple(ranked(shard, nodes)[0] for shard in _shards(type_name))
+    return tuple(ranked(shard, nodes)[0] for shard in shards_of(type_name))
 
 
 def _placement(membership: Membership, leaving: bool) -> Iterator[tuple[str, str]]:
@@ -47,7 +48,7 @@ def _placement(membership: Membership, leaving: bool) -> Iterator[tuple[str, str
         staying = [member for member in hosts if not member.leaving]
         if staying or leaving:
             nodes = tuple(sorted(member.node for member in staying or hosts))
-            yield from zip(_shards(name), _homes(name, nodes), strict=True)
+            yield from zip(shards_of(name), _homes(name, nodes), strict=True)
 
 
 def shards_to_claim(membership: Membership) -> list[str]:

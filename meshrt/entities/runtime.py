@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import os
 import time
+from collections.abc import Iterator
 from contextlib import suppress
 from typing import Final
 
@@ -16,11 +17,13 @@ import trio
 
 from meshrt import log
 from meshrt.entities.driver import Driver, SystemClock
+from meshrt.entities.metrics import host_samples
 from meshrt.entities.settings import Settings
 from meshrt.entities.store.opening import configured_store, memory_store
 from meshrt.entities.turn import Behaviour, defer_effect
 from meshrt.loader import EVALUATING_LETS
 from meshrt.observe import health
+from meshrt.observe.runtime_metrics import Sample, collector
 from meshrt.process.core.commit_hook import defer_until_commit
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.run_state import RunLocal
@@ -138,6 +141,12 @@ def _reset_test() -> None:
         if driver := running_driver():
             driver.stop()
         _sandbox.clear()
+
+
+@collector
+def _samples() -> Iterator[Sample | None]:
+    if driver := running_driver():
+        yield from host_samples(driver.host)
 
 
 def _is_busy() -> bool:

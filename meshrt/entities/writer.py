@@ -17,9 +17,11 @@ from typing import Final, Protocol
 from meshrt.entities.batch import Batch
 from meshrt.entities.client import RETRY_WINDOW
 from meshrt.entities.host import Host
+from meshrt.entities.metrics import record_commit
 from meshrt.entities.protocol import REFUSED
 from meshrt.entities.store.interface import Commit, Purge, Store, StoreError, StoreFailure
 from meshrt.entities.store.tables import PURGE_LIMIT
+from meshrt.observe.runtime_metrics import ENTITY_FENCED
 
 # The shortest interval between two views, in seconds.
 _VIEW_INTERVAL: Final = 0.02
@@ -211,6 +213,7 @@ class Writer:
         else:
             is_member = await self._store.commit(commit)
         if not is_member:
+            ENTITY_FENCED.add()
             host.log("this node was evicted from the store, and joins again")
             self.discard("this node was evicted from the store")
             return
@@ -220,7 +223,10 @@ class Writer:
             self._viewed_at = -inf
         self._pending, self._row = None, row
         membership.me = membership.me._replace(seq=row.seq)
-        host.committed(batch, clock.now(), clock.wall())
+        now = clock.now()
+        if batch.turns:
+            record_commit(batch, now - began)
+        host.committed(batch, now, clock.wall())
         if host.is_closed and not (host.held_since or host.to_release):
             await self._store.evict(row.id, row.seq)
             host.announce_claims()

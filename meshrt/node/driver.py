@@ -27,6 +27,7 @@ from meshrt.node.admin_server import AdminServer
 from meshrt.node.bootstrap import SEED, bind_address, describe_bind
 from meshrt.node.discovery_task import discovery_task_from, outcome_of
 from meshrt.node.groups import SERVICE, Groups
+from meshrt.node.metrics import measure
 from meshrt.node.pending_requests import Requests
 from meshrt.node.preload import preload
 from meshrt.node.receiving import receive
@@ -81,6 +82,7 @@ class Node:
         # samples.
         epoch = max(time.time_ns() - int(trio.current_time() * 1e9) for _ in range(5))
         self.cluster = Cluster(Settings.from_environment(os.environ), self.watch_exit, epoch)
+        measure(self.cluster)
         self.find = PROCESSES.get
         self._attended: set[int] = set()
         # The processes that monitor all nodes.

@@ -25,7 +25,7 @@ from meshrt.node.state.calls import TIMEOUT
 from meshrt.node.state.effects import NOCONNECTION, NOPROC
 from meshrt.node.wire.messages import Call, CallReply, Request
 from meshrt.process.behaviours.call_failure import with_crash_site
-from meshrt.process.behaviours.service import timeout_message
+from meshrt.process.behaviours.service import record_timeout
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
@@ -197,7 +197,7 @@ class Requests:
             return reply.value, None
         # A local timeout has request number 0. An error from the peer has the real number.
         timed_out = reply.request == 0 and reply.text == TIMEOUT
-        text = timeout_message(handler, ms or 0) if timed_out else reply.text
+        text = record_timeout(handler, ms or 0) if timed_out else reply.text
         return None, with_crash_site(text, reply.value)
 
     def ask_all(

@@ -1,24 +1,33 @@
-"""Metrics collection: scrapes, and the switch for measurements that cost time.
-
-Rare events are always counted, and collectors read most other figures only during a scrape. HTTP
-timing and scheduler lag have a running cost, so they are measured only while timing is on.
-"""
+"""Metrics collection: one scrape of all metrics, and the figures of processes and the scheduler."""
 
 from __future__ import annotations
 
-from math import inf
-from time import thread_time
+from collections.abc import Iterator
+from time import monotonic, thread_time
 from typing import Any, Final
 
+from trio.lowlevel import checkpoint
+
 from meshrt.observe import runtime_metrics as metrics
-from meshrt.observe.metrics import REGISTRY
+from meshrt.observe.metrics import REGISTRY, Labels, Metric
+from meshrt.observe.runtime_metrics import COLLECTORS, Sample, batches, collector
+from meshrt.observe.timing import enable_timing
+from meshrt.process.behaviours import event_counts
+from meshrt.process.behaviours.definitions import qualified_definition
+from meshrt.process.core.process import PROCESSES
+from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import QUEUE, scheduler
+from meshrt.process.core.spawning import spawned_count
 
-# The interval between two measurements of the scheduler lag, in seconds.
-_PROBE_INTERVAL: Final = 0.1
+__all__ = ["collect", "enable_timing"]
 
-# The period over which the utilization is averaged, in seconds.
-_UTILIZATION_WINDOW: Final = 1.0
+# A census of more than this many processes is reused for this many seconds per process. That is
+# over 20 times its cost, so frequent scrapes take less than 5 % of a core.
+_SMALL_CENSUS: Final = 5000
+_CENSUS_LIFETIME: Final = 50e-6
+
+# The monotonic time at which the last census expires, and its samples.
+_census: Final[RunLocal[tuple[float, list[Sample]]]] = RunLocal()
 
 
 async def collect() -> list[dict[str, Any]]:
@@ -26,11 +35,60 @@ async def collect() -> list[dict[str, Any]]:
 
     Await this in the scheduler's thread. It lets processes run in between.
     """
-    metrics.RUNNABLE.set((), len(QUEUE) + len(scheduler.background))
-    metrics.TIMERS.set((), len(scheduler.timers))
-    metrics.SCHEDULER_CPU.set((), thread_time())
-    return [metric.snapshot() for metric in REGISTRY.values()]
+    collected: dict[Metric, dict[Labels, float]] = {}
+    for samples in list(COLLECTORS):
+        for sample in samples():
+            if sample is None:
+                await checkpoint()
+            else:
+                metric, labels, value = sample
+                series = collected.setdefault(metric, {})
+                series[labels] = series.get(labels, 0) + value
+    families = []
+    for metric in list(REGISTRY.values()):
+        families.append(metric.snapshot(collected.get(metric, {})))
+        if len(metric.series) > 100:
+            await checkpoint()
+    return families
 
 
-def enable_timing(seconds: float = inf) -> None:
-    """Measure HTTP requests and scheduler lag for at least `seconds`, or until the run ends."""
+@collector
+def _scheduler_samples() -> Iterator[Sample]:
+    yield metrics.RUNNABLE, (), len(QUEUE) + len(scheduler.background)
+    yield metrics.TIMERS, (), len(scheduler.timers)
+    yield metrics.SCHEDULER_CPU, (), thread_time()
+    yield metrics.SPAWNED, (), spawned_count()
+    for metric, counts in (
+        (metrics.CRASHES, event_counts.CRASHES),
+        (metrics.RESTARTS, event_counts.RESTARTS),
+        (metrics.CALL_TIMEOUTS, event_counts.CALL_TIMEOUTS),
+    ):
+        for name, count in counts.items():
+            yield metric, (name,), count
+
+
+@collector
+def _census_samples() -> Iterator[Sample | None]:
+    if _census.value is not None and monotonic() < _census.value[0]:
+        yield from _census.value[1]
+        return
+    processes = list(PROCESSES.values())
+    mailboxes: dict[str, list[int]] = {}
+    for batch in batches(processes):
+        yield None
+        for process in batch:
+            if process.alive:
+                mailboxes.setdefault(qualified_definition(process), []).append(process.unread)
+    samples: list[Sample] = []
+    for name, lengths in mailboxes.items():
+        samples += (
+            (metrics.PROCESSES, (name,), len(lengths)),
+            (metrics.MAILBOX_MESSAGES, (name,), sum(lengths)),
+            (metrics.MAILBOX_LONGEST, (name,), max(lengths)),
+            # Prometheus sees the first increase of a counter only if the series existed before it.
+            (metrics.CRASHES, (name,), 0),
+            (metrics.RESTARTS, (name,), 0),
+        )
+    if len(processes) > _SMALL_CENSUS:
+        _census.value = monotonic() + len(processes) * _CENSUS_LIFETIME, samples
+    yield from samples

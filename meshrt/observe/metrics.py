@@ -8,11 +8,13 @@ Source: https://prometheus.io/docs/concepts/data_model/
 
 from __future__ import annotations
 
+import re
 from bisect import bisect_left
-from itertools import accumulate
+from collections.abc import Mapping
+from itertools import accumulate, pairwise
+from math import inf
 from typing import Any, Final
 
-from meshrt import log
 from meshrt.values.panic import Panic
 
 Labels = tuple[str, ...]
@@ -22,6 +24,15 @@ MAX_SERIES: Final = 1000
 
 REGISTRY: Final[dict[str, Metric]] = {}
 """All metrics by name. A module declares them before a run starts, so they outlive the run."""
+
+# The runtime uses the first three, and `prometheus_client` the others.
+_RESERVED_PREFIXES: Final = ("mesh_", "http_server_", "db_client_", "process_", "python_")
+
+_SUFFIXES: Final = {
+    "counter": ("", "_total"),
+    "gauge": ("",),
+    "histogram": ("", "_bucket", "_sum", "_count"),
+}
 
 
 class Metric:
@@ -62,7 +73,7 @@ class Metric:
             self.series[self._admit(labels)] += amount
 
     def set(self, labels: Labels, value: float) -> None:
-        """Set a gauge, or a counter whose total is kept elsewhere."""
+        """Set a gauge."""
         self.series[labels if labels in self.series else self._admit(labels)] = value
 
     def observe(self, labels: Labels, value: float) -> None:
@@ -75,8 +86,8 @@ class Metric:
         """Raise `Panic` unless there is one value for each label."""
         if len(labels) != len(self.labels):
             raise Panic(
-                f"the metric `{self.name}` has the labels [{', '.join(self.labels)}], so it needs "
-                f"{len(self.labels)} label values, not {len(labels)}"
+                f"the metric `{self.name}` needs one value for each of its labels "
+                f"[{', '.join(self.labels)}], but got {len(labels)}"
             )
 
     def _admit(self, labels: Labels) -> Labels:
@@ -87,22 +98,34 @@ class Metric:
         if labels not in self.series:
             self.series[labels] = [0] * (len(self.buckets) + 2) if self.kind == "histogram" else 0
         if len(self.series) > MAX_SERIES and not self.has_overflowed:
+            # The compiler imports this module too, and should not pay for `logging`.
+            from meshrt import log
+
             self.has_overflowed = True
             log.write(
                 "warning",
                 f"the metric {self.name} has {MAX_SERIES} label sets; "
                 "new ones are recorded as _other",
+                logger="mesh.runtime",
             )
         return labels
 
-    def snapshot(self) -> dict[str, Any]:
-        """Return a copy of the metric as plain data.
+    def exported_names(self) -> list[str]:
+        """Return the names that the metric occupies in Prometheus."""
+        base = self.name.removesuffix("_total") if self.kind == "counter" else self.name
+        return [base + suffix for suffix in _SUFFIXES[self.kind]]
+
+    def snapshot(self, collected: Mapping[Labels, float]) -> dict[str, Any]:
+        """Return a copy of the metric as plain data, with the `collected` values added to it.
 
         The keys are `name`, `kind`, `help`, `labels` (names), `buckets` (bounds) and `series`, a
         list of `[label values, value]`. The value of a histogram is `{"counts": …, "sum": …}`. The
         counts are cumulative: one for each bound, and then the total.
         """
-        series = [[list(labels), value] for labels, value in self.series.items()]
+        values = self.series | {
+            labels: self.series.get(labels, 0) + value for labels, value in collected.items()
+        }
+        series: list[list[Any]] = [[list(labels), values[labels]] for labels in sorted(values)]
         if self.kind == "histogram":
             for entry in series:
                 entry[1] = {"counts": list(accumulate(entry[1][:-1])), "sum": entry[1][-1]}
@@ -118,3 +141,53 @@ class Metric:
     def mesh_display(self) -> str:
         """Return the display form."""
         return f"#Metric<{self.name}>"
+
+
+def name_error(name: str) -> str | None:
+    """Return the reason why a program cannot use `name` for a metric, or None."""
+    if not re.fullmatch(r"[a-zA-Z_:][a-zA-Z0-9_:]*", name):
+        return (
+            f"`{name}` is not a valid metric name: use ASCII letters, digits and `_`, "
+            "and do not start with a digit"
+        )
+    for prefix in _RESERVED_PREFIXES:
+        if name.startswith(prefix):
+            return f"the metric name `{name}` is reserved: the runtime uses the prefix `{prefix}`"
+    return None
+
+
+def declare(metric: Metric) -> Metric:
+    """Register a program's metric and return it, or return the equal one that is registered.
+
+    Raises `Panic` if the declaration is invalid or conflicts with another.
+    """
+    known = REGISTRY.get(metric.name)
+    if error := name_error(metric.name) or (known is None and _declaration_error(metric)):
+        raise Panic(error)
+    if known is None:
+        return REGISTRY.setdefault(metric.name, metric)
+    for part in ("kind", "labels", "buckets", "help"):
+        if getattr(known, part) != getattr(metric, part):
+            raise Panic(f"the declarations of the metric `{metric.name}` differ in their {part}")
+    return known
+
+
+def _declaration_error(metric: Metric) -> str | None:
+    subject = f"the metric `{metric.name}`"
+    is_histogram = metric.kind == "histogram"
+    for label in metric.labels:
+        if not re.fullmatch(r"[a-zA-Z_][a-zA-Z0-9_]*", label):
+            return f"{subject} has the invalid label `{label}`: use ASCII letters, digits and `_`"
+        if label.startswith("__") or (is_histogram and label == "le"):
+            return f"{subject} has the label `{label}`, which Prometheus reserves"
+        if metric.labels.count(label) > 1:
+            return f"{subject} has the label `{label}` twice"
+    bounds = (-inf, *metric.buckets, inf)
+    if is_histogram and not (metric.buckets and all(a < b for a, b in pairwise(bounds))):
+        return f"{subject} needs one or more finite bucket bounds, in increasing order"
+    names = metric.exported_names()
+    for other in REGISTRY.values():
+        for name in other.exported_names():
+            if name in names:
+                return f"{subject} conflicts with `{other.name}`: both use the name `{name}`"
+    return None

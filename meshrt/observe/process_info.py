@@ -5,10 +5,11 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterator
 from math import inf
-from types import CodeType, FrameType, GeneratorType
-from typing import Any, Final
+from types import FrameType
+from typing import Any
 
 from meshrt.crash_report import is_part, title
+from meshrt.process.behaviours.definitions import definition as definition
 from meshrt.process.behaviours.service import Server
 from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.pid import Pid
@@ -129,63 +130,6 @@ def _of_service(process: Process) -> tuple[str, str, int]:
     codes = [handler.function.__code__ for handler in role.service.handlers.values()]
     first = min(codes, key=lambda code: code.co_firstlineno)
     return title(first).rpartition(".")[0], first.co_filename, first.co_firstlineno
-
-
-def definition(process: Process) -> tuple[str, str]:
-    """Return the module and name of the actor, service, supervisor or function of a process.
-
-    Both are empty if the process runs no user code or has not started.
-    """
-    role = process.role
-    # Built-in services, such as the supervisor service, have no module.
-    if isinstance(role, Server) and "." in role.service.name:
-        module, _, name = role.service.name.rpartition(".")
-        return module, name
-    if process.start is not None:
-        return "", ""
-    if process is scheduler.running or process.left_at is not None:
-        return _outermost(process.left_at or sys._getframe())
-    steps = getattr(process.carrier.step, "__self__", None)
-    while isinstance(steps, GeneratorType):
-        known = _NAMES.get(id(steps.gi_code)) or _name_of(steps.gi_frame)
-        if known[0]:
-            return known[:2]
-        steps = steps.gi_yieldfrom
-    return "", ""
-
-
-_NAMES: Final[dict[int, tuple[str, str, CodeType]]] = {}
-"""A cache of module and function names, keyed by the `id` of the code object.
-
-Identity is needed because two modules can contain equal code objects. Without the cache, each
-process would have to materialize a frame object, which takes time and stays allocated.
-"""
-
-
-def _name_of(frame: FrameType | None) -> tuple[str, str, CodeType]:
-    """Return the module, function name and code of a frame. The names are empty for runtime
-    code.
-    """
-    assert frame is not None
-    code, module = frame.f_code, frame.f_globals.get("__mesh__", "")
-    if not module or is_part(code):
-        found = _NAMES[id(code)] = "", "", code
-    elif " " in code.co_qualname:
-        # Several functions were merged into one loop, so the name depends on the line.
-        found = module, title(code, frame.f_lineno), code
-    else:
-        found = _NAMES[id(code)] = module, title(code), code
-    return found
-
-
-def _outermost(frame: FrameType | None) -> tuple[str, str]:
-    found = "", ""
-    while frame is not None:
-        module, name, _ = _NAMES.get(id(frame.f_code)) or _name_of(frame)
-        if module:
-            found = module, name
-        frame = frame.f_back
-    return found
 
 
 def _innermost(frame: FrameType | None) -> FrameType | None:

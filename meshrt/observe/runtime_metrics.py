@@ -1,24 +1,67 @@
 """The declarations of the runtime's own metrics. docs/reference/metrics.md lists them.
 
 The layer that owns a figure either updates its metric when an event happens, or registers a
-collector that sets it at each scrape. HTTP and database names follow the OpenTelemetry semantic
+collector that reads it at each scrape. HTTP and database names follow the OpenTelemetry semantic
 conventions, in Prometheus spelling.
 """
 
 from __future__ import annotations
 
-from typing import Final
+from collections.abc import Callable, Iterator
+from typing import Final, TypeVar
 
-from meshrt.observe.metrics import REGISTRY, Metric
+from meshrt.observe.metrics import REGISTRY, Labels, Metric
 from meshrt.process.core.run_state import per_run
 
+T = TypeVar("T")
+
+Sample = tuple[Metric, Labels, float]
+Collector = Callable[[], Iterator[Sample | None]]
+
+COLLECTORS: Final[list[Collector]] = []
+"""The collectors of the modules that have been imported."""
+
+# The number of objects that a collector reads before it lets processes run.
+_BATCH_SIZE: Final = 1000
+
 _SECONDS: Final = (0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0)
+
+
+def collector(samples: Collector) -> Collector:
+    """Register a generator function that runs at each scrape.
+
+    It yields `(metric, label values, amount)` to add to a counter or gauge for this scrape only,
+    and None to let processes run.
+    """
+    COLLECTORS.append(samples)
+    return samples
+
+
+def batches(items: list[T]) -> Iterator[list[T]]:
+    """Split `items` into lists that a collector can read without delaying processes."""
+    return (items[at : at + _BATCH_SIZE] for at in range(0, len(items), _BATCH_SIZE))
+
+
+class _Values:
+    """The values of the runtime's metrics, which last for one run."""
+
+    def clear(self) -> None:
+        """Reset the metrics."""
+        for metric in DECLARED:
+            metric.clear()
+
+
+DECLARED: Final[list[Metric]] = []
+"""The runtime's metrics."""
+
+per_run(_Values())
 
 
 def _declare(
     kind: str, name: str, help: str, *labels: str, buckets: tuple[float, ...] = ()
 ) -> Metric:
-    metric = REGISTRY[name] = per_run(Metric(kind, name, help, labels, buckets))
+    metric = REGISTRY[name] = Metric(kind, name, help, labels, buckets)
+    DECLARED.append(metric)
     return metric
 
 
@@ -49,7 +92,7 @@ UTILIZATION = _gauge(
     "mesh_scheduler_utilization_ratio",
     "Share of a core that the scheduler used in the last second.",
 )
-LAG = _duration("mesh_scheduler_lag_seconds", "Delay before a process that is woken can run.")
+LAG = _duration("mesh_scheduler_lag_seconds", "Delay before a woken process runs.")
 
 PEERS = _gauge("mesh_cluster_peers", "Connected nodes.")
 GLOBAL_NAMES = _gauge("mesh_global_names", "Global names that this node knows.")
@@ -67,11 +110,11 @@ HTTP_DURATION = _duration(
     "http_response_status_code",
 )
 HTTP_ACTIVE = _gauge("http_server_active_requests", "HTTP requests in progress.")
-WEBSOCKETS = _gauge("mesh_websocket_connections", "Open WebSocket connections of servers.")
+WEBSOCKETS = _gauge("mesh_websocket_connections", "Open WebSocket connections.")
 
 _POOL: Final = "db_client_connection_pool_name"
 POOL_CONNECTIONS = _gauge(
-    "db_client_connection_count", "Open connections of a pool.", _POOL, "db_client_connection_state"
+    "db_client_connections", "Open connections of a pool.", _POOL, "db_client_connection_state"
 )
 POOL_PENDING = _gauge(
     "db_client_connection_pending_requests", "Processes waiting for a connection.", _POOL
@@ -81,21 +124,27 @@ POOL_TIMEOUTS = _counter(
 )
 
 ENTITIES_ACTIVE = _gauge("mesh_entities_active", "Entities in memory.", "entity")
-ENTITY_QUEUED = _gauge("mesh_entity_queued_requests", "Requests waiting for an entity.", "entity")
-ENTITY_SHARDS = _gauge("mesh_entity_shards", "Shards that this node owns.")
-ENTITY_COMMIT = _duration("mesh_entity_commit_duration_seconds", "Time to commit a batch.")
+ENTITY_QUEUED = _gauge(
+    "mesh_entity_queued_requests", "Requests waiting for a turn or for its commit.", "entity"
+)
+ENTITY_SHARDS = _gauge("mesh_entity_shards", "Shards that this node owns.", "entity")
+ENTITY_COMMIT = _duration("mesh_entity_commit_duration_seconds", "Time to commit a batch of turns.")
 ENTITY_BATCH = _declare(
     "histogram",
     "mesh_entity_commit_batch_size",
-    "Writes in a committed batch.",
+    "Turns in a committed batch.",
     buckets=(1, 2, 5, 10, 25, 50, 100, 250, 500, 1000),
 )
 ENTITY_SHARD_MOVES = _counter(
-    "mesh_entity_shard_moves_total", "Shards that this node acquired or gave up.", "direction"
+    "mesh_entity_shard_moves_total",
+    "Shards acquired, released or lost.",
+    "direction",
 )
-ENTITY_FENCED = _counter("mesh_entity_fenced_total", "Shards lost because a commit was fenced.")
+ENTITY_FENCED = _counter(
+    "mesh_entity_fenced_total", "Commits rejected because the node was evicted."
+)
 ENTITY_FAILED = _counter(
-    "mesh_entity_failed_messages_total", "Messages that failed their last attempt.", "entity"
+    "mesh_entity_failed_messages_total", "Failed attempts to handle a stored message.", "entity"
 )
 
 SPANS_DROPPED = _counter("mesh_spans_dropped_total", "Trace spans dropped before their export.")

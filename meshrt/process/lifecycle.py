@@ -32,7 +32,9 @@ import trio
 from trio.lowlevel import TrioToken, current_trio_token, reschedule
 
 from meshrt import log
-from meshrt.crash_report import HISTORY, report
+from meshrt.crash_report import EXAMINE, HISTORY, report
+from meshrt.process.behaviours.definitions import crashed_definition
+from meshrt.process.behaviours.event_counts import CRASHES
 from meshrt.process.behaviours.job import Job
 from meshrt.process.behaviours.shutdown_order import shutdown_order
 from meshrt.process.behaviours.stopping import shut_down
@@ -194,6 +196,13 @@ class _Program:
     async def flush(self) -> None:
         """Run the `at_shutdown` hooks and flush printed output."""
         await _call_all([async_stdio.drained, *scheduler.shutdown_hooks], _FLUSH_SECONDS)
+
+
+def _count_crash(failure: BaseException) -> None:
+    CRASHES[crashed_definition(failure)] += 1
+
+
+EXAMINE.append(_count_crash)
 
 
 def _interrupt_all(reason: Reason) -> None:

@@ -10,18 +10,22 @@ garbage-collected. Any open transaction is then rolled back.
 
 from __future__ import annotations
 
+import os
+import re
 from math import inf
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
-from weakref import ref
+from weakref import WeakKeyDictionary, ref
 
+from meshrt.observe import runtime_metrics as metrics
+from meshrt.process.core.run_state import per_run
 from meshrt.sql.handle import Handle, defer_close
 from meshrt.sql.wait_queue import WaitQueue
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Sequence
+    from collections.abc import Callable, Generator, Iterator, Sequence
 
     from meshrt.process import Process
     from meshrt.sql.database import Connection, Dialect
@@ -42,6 +46,9 @@ _UNKNOWN: Final = Err(
 
 _VACANCY: Final = type("Vacancy", (), {"__slots__": ()})()
 """The token that permits a waiter to open a connection. It also wakes all waiters on close."""
+
+# The name of each pool in the metrics.
+_names: Final[WeakKeyDictionary[Pool, str]] = per_run(WeakKeyDictionary())
 
 
 class _Checkout(Handle):
@@ -181,7 +188,7 @@ class Pool:
             else:
                 given: Any = yield from self._waiters.wait(me, due)
                 if given is None:
-                    return _TIMEOUT
+                    return self._timed_out()
                 if given is not _VACANCY:
                     granted: Session = given
                     return granted
@@ -219,7 +226,11 @@ class Pool:
         finally:
             if session is None:
                 self._vacate()
-        return _TIMEOUT if monotonic() >= due else Err(f"pool connect: {result._0}")
+        return self._timed_out() if monotonic() >= due else Err(f"pool connect: {result._0}")
+
+    def _timed_out(self) -> Err:
+        metrics.POOL_TIMEOUTS.add((_names.get(self, ""),))
+        return _TIMEOUT
 
     def _return(self, session: Any) -> None:
         """Release a connection or a reserved slot, passing it to the first waiter if there is
@@ -290,8 +301,29 @@ def open_pool(
         pool = Pool(
             "postgresql", _postgres(url, no_read_timeout), min_size, max_size, max(timeout, 100)
         )
+    _names[pool] = _name_of(url)
     failure = yield from pool.fill(me)
     return Ok(pool) if failure is None else failure
+
+
+def _name_of(url: str) -> str:
+    """Return `HOST:PORT/DATABASE` or `sqlite:FILE`, without credentials or directories."""
+    if url.startswith("sqlite:"):
+        return "sqlite:" + os.path.basename(url.removeprefix("sqlite:"))
+    # A URL with an `@` anywhere else may have a part of its password where the host should be.
+    found = re.fullmatch(r"postgres(?:ql)?://(?:[^@/?]*@)?([^@?]+)(?:\?[^@]*)?", url)
+    return "postgresql" if found is None else found[1]
+
+
+@metrics.collector
+def _samples() -> Iterator[metrics.Sample]:
+    for pool, name in list(_names.items()):
+        if not pool._closed:
+            idle = len(pool._idle)
+            yield metrics.POOL_CONNECTIONS, (name, "idle"), idle
+            yield metrics.POOL_CONNECTIONS, (name, "used"), pool._count - idle
+            yield metrics.POOL_PENDING, (name,), len(pool._waiters)
+            yield metrics.POOL_TIMEOUTS, (name,), 0
 
 
 def _sqlite(path: str) -> Opener:

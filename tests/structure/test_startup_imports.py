@@ -7,6 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).parents[2]
 
 HEAVY = {
@@ -109,3 +111,19 @@ def test_cluster_state_machine_does_not_import_the_transport() -> None:
     )
     wire = {name for name in done.stdout.split() if name.startswith("meshrt.node.wire.")}
     assert wire == {"meshrt.node.wire.messages", "meshrt.node.wire.names"}
+
+
+@pytest.mark.slow
+def test_metrics_and_traces_are_not_imported_while_they_are_off(tmp_path: Path) -> None:
+    assert not any("metrics" in name for name in loaded_by_warm_run(ACTORS, tmp_path))
+    server = """
+fn main() do
+  Metric.add(Metric.counter("a_total", "A.", []), [], 1.0)
+  if List.length(Env.args()) > 9 do
+    HTTP.serve(HTTP.router(), 0)
+  end
+end
+"""
+    loaded = loaded_by_warm_run(server, tmp_path)
+    assert "meshrt.observe.metrics" in loaded
+    assert not any(name.startswith(("prometheus_client", "opentelemetry")) for name in loaded)

@@ -99,6 +99,8 @@ class Cluster:
         self._membership = Membership(emit, self.sessions, settings)
         self._heartbeat = Heartbeat(settings.ticktime)
         self._duplicates = DuplicateNodes(emit, settings.ticktime)
+        # Called with the name of a peer that has failed, as opposed to one that has left.
+        self.on_loss: Callable[[str], object] = lambda _name: None
         self._names = GlobalNames(emit, self.sessions, alive, epoch, settings.register_time)
         self._names.rename(NO_NODE, 0, 0.0)
         self.links = Links(emit, self)
@@ -267,6 +269,8 @@ class Cluster:
         self._status_requests.session_closed(session)
         if session.ready:
             self._node_monitors.down(session.name)
+            if cause in (Cause.LOST, Cause.RESTARTED):
+                self.on_loss(session.name)
             self._emit(Announce(f"{session.name} left: {_DEPARTURES[cause]}"))
         self._membership.closed(session, cause, now)
 
@@ -356,6 +360,11 @@ class Cluster:
     def names_of(self, number: int) -> list[str]:
         """Return the global names of the local process `number`."""
         return self._names.table.names_of(number)
+
+    @property
+    def name_counts(self) -> tuple[int, int]:
+        """The number of global names, and of the conflicts that this node has taken part in."""
+        return len(self._names.table), self._names.conflicts
 
     def some_names(self, limit: int) -> tuple[list[tuple[str, PidTriple]], int]:
         """Return up to `limit` sorted (name, pid) pairs, and the total number of global names."""

@@ -82,6 +82,7 @@ class GlobalNames:
         timeout: float,
     ) -> None:
         self.table = NameTable(sessions.own_name)
+        self.conflicts = 0
         self._creation = 0
         self._emit = emit
         self._sessions = sessions
@@ -246,6 +247,7 @@ class GlobalNames:
             return
         winner, loser = sorted((own, entry), key=conflict_order)
         outcome = f"{winner.home} registered {own.name} first and retains it, {loser.home} loses it"
+        self.conflicts += 1
         self._emit(Report(f"global name conflict: {outcome}"))
         if loser is own:
             self._withdraw(own)

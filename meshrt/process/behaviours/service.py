@@ -36,6 +36,7 @@ from time import monotonic
 from typing import Any, ClassVar, Final, Protocol
 
 from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
+from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import FAST_SEND, Process
 from meshrt.process.core.reason import NOPROC, NORMAL, ExitSignal, Reason
@@ -373,7 +374,7 @@ def call_within(
             scheduler.timers.start(monotonic() + max(ms or 0, 100) / 1000, time_out, awaited=True)
             return
         server.forget(request)
-        request.fail(timeout_message(handler.full_name, ms or 0))
+        request.fail(record_timeout(handler.full_name, ms or 0))
 
     timer = None
     if ms is not None:
@@ -589,7 +590,7 @@ def _sweep(_timer: Timer) -> None:
     for server in servers:
         for request in [one for one in server.unanswered if one.limited and _is_late(one)]:
             server.forget(request)
-            request.fail(timeout_message(request.handler.full_name, CALL_TIMEOUT))
+            request.fail(record_timeout(request.handler.full_name, CALL_TIMEOUT))
         if server.unanswered:
             _watched.append(server)
         else:
@@ -616,9 +617,10 @@ def _has_timed_calls() -> bool:
 scheduler.add_wait_check(_has_timed_calls)
 
 
-def timeout_message(handler: tuple[str, str, str], ms: int) -> str:
-    """Return the error of a call that timed out. `handler` is a `Handler.full_name`."""
+def record_timeout(handler: tuple[str, str, str], ms: int) -> str:
+    """Count a call that timed out and return its error. `handler` is a `Handler.full_name`."""
     service, name, _ = handler
+    CALL_TIMEOUTS[service] += 1
     return f"timeout: {_shown(service)}.{name} timed out after {ms} ms"
 
 

@@ -26,6 +26,8 @@ from typing import Any, Final
 from meshrt import log
 from meshrt.crash_report import report
 from meshrt.process.behaviours.call_worker import CallWorker
+from meshrt.process.behaviours.definitions import qualified_definition
+from meshrt.process.behaviours.event_counts import RESTARTS
 from meshrt.process.behaviours.restart_policy import Child, Plan, RestartIntensity, Supervision
 from meshrt.process.behaviours.service import Server, Service, serve
 from meshrt.process.behaviours.stopping import shut_down
@@ -325,6 +327,8 @@ def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, 
         _discard(started)
         return taken
     state.supervision.started(child, pid)
+    if child.starts > 1:
+        RESTARTS[qualified_definition(pid) if isinstance(pid, Process) and pid.alive else ""] += 1
     if pid.__class__ is not Process or pid.alive:
         me.link(pid)
         below = supervisor_state(pid)

@@ -17,10 +17,16 @@ def code_of(entry: Callable[..., Any], arguments: tuple[Any, ...]) -> CodeType |
 
     Returns None for a standard library function.
     """
+    function = function_of(entry, arguments)
+    return None if function is None else function.__code__
+
+
+def function_of(entry: Callable[..., Any], arguments: tuple[Any, ...]) -> Callable[..., Any] | None:
+    """Return the function to which `code_of(entry, arguments)` belongs, or None."""
     if entry is call_plain:
         entry = arguments[0]
     # Unwrap a `Suspending`. Importing the class here would create an import cycle.
     entry = getattr(entry, "generator", entry)
     if "__mesh__" not in getattr(entry, "__globals__", ()):
         return None
-    return entry.__code__
+    return entry

@@ -41,6 +41,12 @@ def restart_numbers() -> None:
     _numbers = count(1)
 
 
+def spawned_count() -> int:
+    """Return the number of processes that have been spawned in this run."""
+    # Only its `repr` shows the state of a `count` without advancing it.
+    return int(repr(_numbers).removeprefix("count(").removesuffix(")")) - 1
+
+
 def register_functions(
     module: str, table: Mapping[tuple[str, int], tuple[Callable[..., Any], str, str]]
 ) -> None:

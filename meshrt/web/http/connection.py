@@ -178,6 +178,12 @@ class HttpConnection(Connection):
         return self._request is not None
 
     @property
+    def is_handling(self) -> bool:
+        """Whether the connection's process is handling a request or writing its response."""
+        process = self.process
+        return process is not None and process.alive and process.awaiting is not self
+
+    @property
     def idle(self) -> bool:
         """Whether no request is being received, handled or responded to."""
         busy = self.process is not None and self.process.awaiting is not self

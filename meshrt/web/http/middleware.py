@@ -67,9 +67,11 @@ def access_log(
     me: Process, request: Request, next_handler: Callable[..., Any]
 ) -> Generator[Any, Any, Response]:
     """Log each request with its method, path, client address, status and duration."""
-    begin = monotonic()
+    begin, earlier = monotonic(), request.on_status
 
     def write(status: int) -> None:
+        if earlier is not None:
+            earlier(status)
         ms = (monotonic() - begin) * 1000
         address = json_string(request.origin.address)
         log.write(

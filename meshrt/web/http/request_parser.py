@@ -81,12 +81,14 @@ class Target(NamedTuple):
         upload: The maximum size in bytes of a body that the handler reads incrementally, or 0 if
             the handler needs the whole body.
         path: The normalized path, or "" if the route matched the path literally.
+        route: The pattern of the route, or "" if none matched.
     """
 
     handler: Any
     parameters: Mapping[str, str]
     upload: int = 0
     path: str = ""
+    route: str = ""
 
 
 NOWHERE: Final = Target(None, {})
@@ -147,7 +149,7 @@ class Head:
         self.query = query
         self.field_lines = field_lines
         self._fields: Mapping[str, str] | None = None
-        self.handler, self.parameters, self.upload, _ = target
+        self.handler, self.parameters, self.upload, _, _ = target
         self.length, self.old, self.closing, self.expects = framing
 
     @property

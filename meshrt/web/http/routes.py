@@ -98,7 +98,7 @@ class Routes:
         parameterized: list[_PatternRoute] = []
         wildcards: list[_PatternRoute] = []
         for method, pattern, handler, upload in router.routes:
-            wrapped = Target(self._wrap(handler), _NO_PARAMETERS, upload)
+            wrapped = Target(self._wrap(handler), _NO_PARAMETERS, upload, route=pattern)
             segments = _segments(pattern)
             if pattern.endswith("/*"):
                 wildcards.append(_compile(method, segments[:-1], r"(?![^/]).*", wrapped))
@@ -123,7 +123,7 @@ class Routes:
                 if depth and "//" in path:
                     # Middleware that guards `/admin/` must see `//admin/7` as the route does.
                     path = re.sub("/+", "/", path, count=depth)
-                return Target(target.handler, parameters, target.upload, path)
+                return Target(target.handler, parameters, target.upload, path, target.route)
         return self._missing
 
     def _unmatched(self, request: Request) -> Response:

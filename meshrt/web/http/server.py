@@ -14,6 +14,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.listener import announce
 from meshrt.sockets.reactor import current_reactor
 from meshrt.web.http.connection import HttpConnection, Server
+from meshrt.web.http.metrics import measure
 from meshrt.web.http.request_parser import RequestParser
 from meshrt.web.http.routes import Router, Routes
 
@@ -33,7 +34,9 @@ def serve(
 
     Raises `StartupFailure` if the port cannot be opened.
     """
-    server = Server(current_reactor(), RequestParser(Routes(router).find), tls is not None)
+    find = Routes(router).find
+    server = Server(current_reactor(), RequestParser(find), tls is not None)
+    measure(server, find)
     kind = "HTTP" if tls is None else "HTTPS"
     connected = partial(HttpConnection, server)
     listener = announce(kind, "[::]", server.reactor, port, connected, tls, address)

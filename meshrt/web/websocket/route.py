@@ -52,6 +52,7 @@ class Upgrade(Deferred):
         """Accept the handshake, and run the callbacks in the process of the connection."""
         added = tuple(field for field in self.fields if field[0].lower() not in _HANDSHAKE_FIELDS)
         lines = field_lines(added, request.secure)
+        request.answered(self.status)
         server = Server(current_reactor(), self._callbacks)
         buffer = connection.buffer
         upgraded = WebSocketConnection(server, connection.detach())

@@ -6,10 +6,12 @@ dropped. Then `on_close` is called. All of this must fit in the grace period of 
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
+from meshrt.observe.runtime_metrics import WEBSOCKETS, Sample, collector
 from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.web.websocket.frames import CloseFrame, Inbox, failure
@@ -48,6 +50,11 @@ def over(connection: ActiveConnection) -> None:
     _connections.discard(connection)
     if _ended.value is not None and not _connections:
         _ended.value.set()
+
+
+@collector
+def _samples() -> Iterator[Sample]:
+    yield WEBSOCKETS, (), len(_connections)
 
 
 def last(inbox: Inbox) -> Inbox:

@@ -31,7 +31,8 @@ PROCESS_WIDE = {
     "node.wire.messages": {"MESSAGES"},
     "observe.health": {"BUILT_IN"},
     "observe.metrics": {"REGISTRY"},
-    "observe.process_info": {"_NAMES"},
+    "observe.runtime_metrics": {"COLLECTORS", "DECLARED"},
+    "process.behaviours.definitions": {"_NAMES"},
     "web.http.routes": {"_NO_PARAMETERS"},
     # `restart_numbers` resets the counter.
     "process.core.spawning": {"FUNCTIONS", "TERMINATING", "_numbers"},

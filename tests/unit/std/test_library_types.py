@@ -10,6 +10,7 @@ import pytest
 from meshrt.json.encode import json_value
 from meshrt.library_types import LIBRARY_TYPES
 from meshrt.node.wire.terms import TermCodec, Unsendable
+from meshrt.observe.metrics import Metric
 from meshrt.regex.pattern import Regex
 from meshrt.sql.changeset import Changeset
 from meshrt.sql.expression import Expression
@@ -77,6 +78,7 @@ VALUES: dict[str, Any] = {
     "HttpResponse": HttpResponse(200, "", EMPTY),
     "HttpBytesResponse": HttpBytesResponse(200, b"", EMPTY),
     "SqliteConn": Database(":memory:"),
+    "Metric": Metric("gauge", "a", ""),
     "Query": Query("a"),
     "Expr": Expression("a"),
     "Changeset": Changeset(EMPTY, EMPTY, EMPTY),

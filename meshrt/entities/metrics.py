@@ -1,0 +1,39 @@
+"""The metrics of entities that are not counted where the event happens."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+
+from meshrt.entities.batch import Batch
+from meshrt.entities.host import Host
+from meshrt.entities.placement import shards_of
+from meshrt.entities.protocol import OK
+from meshrt.observe import runtime_metrics as metrics
+
+
+def record_commit(batch: Batch, seconds: float) -> None:
+    """Record a batch of turns that the store has confirmed after `seconds`."""
+    metrics.ENTITY_COMMIT.observe((), seconds)
+    metrics.ENTITY_BATCH.observe((), sum([len(turns) for _, turns in batch.turns]))
+    if batch.retries:
+        for entity, turns in batch.turns:
+            failed = sum(turn.message is not None and turn.status != OK for turn in turns)
+            metrics.ENTITY_FAILED.add(entity.address[:1], failed)
+
+
+def host_samples(host: Host) -> Iterator[metrics.Sample | None]:
+    """Yield the current figures of each entity type of `host`."""
+    active: Counter[str] = Counter()
+    queued: Counter[str] = Counter()
+    # The order is irrelevant, and following it would make the copy ten times as slow.
+    for batch in metrics.batches(list(dict.values(host.owner.entities))):
+        for entity in batch:
+            active[entity.address[0]] += 1
+            queued[entity.address[0]] += entity.unanswered
+        yield None
+    for name in list(host.types):
+        yield metrics.ENTITIES_ACTIVE, (name,), active[name]
+        yield metrics.ENTITY_QUEUED, (name,), queued[name]
+        yield metrics.ENTITY_SHARDS, (name,), len(host.held_since.keys() & shards_of(name))
+        yield metrics.ENTITY_FAILED, (name,), 0

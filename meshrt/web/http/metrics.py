@@ -1,0 +1,60 @@
+"""The metrics of HTTP servers: active requests, and the duration of requests by route.
+
+Timing replaces a server's parser with one whose routes have measuring handlers. Requests therefore
+pay nothing while it is off.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import partial
+from http import HTTPMethod
+from time import monotonic
+from typing import Any, Final
+
+from meshrt.observe.runtime_metrics import HTTP_ACTIVE, HTTP_DURATION, Sample, batches, collector
+from meshrt.observe.timing import follow_timing
+from meshrt.process.core.process import Process
+from meshrt.process.core.run_state import per_run
+from meshrt.process.core.suspending import Suspending
+from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.web.http.connection import Server
+from meshrt.web.http.request_parser import Request, RequestParser, Target
+
+Find = Callable[[str, str], Target]
+
+_servers: Final[list[Server]] = per_run([])
+
+
+def measure(server: Server, find: Find) -> None:
+    """Include `server`, whose parser routes with `find(method, path)`, in the metrics."""
+    parsers = {False: server.parser, True: RequestParser(partial(_find_timed, find))}
+    follow_timing(lambda is_on: setattr(server, "parser", parsers[is_on]))
+    _servers.append(server)
+
+
+def _find_timed(find: Find, method: str, path: str) -> Target:
+    target = find(method, path)
+    handler, route = target.handler, target.route
+    if method not in HTTPMethod.__members__:
+        method = "_OTHER"
+
+    @preemptible_in_callback
+    def timed(me: Process, request: Request) -> Any:
+        began = monotonic()
+        request.on_status = lambda status: HTTP_DURATION.observe(
+            (method, route, str(status)), monotonic() - began
+        )
+        if handler.__class__ is Suspending:
+            return handler.generator(me, request)
+        return handler(request)
+
+    return target._replace(handler=Suspending(timed))
+
+
+@collector
+def _active_requests() -> Iterator[Sample | None]:
+    for server in _servers:
+        for batch in batches(list(server.connections)):
+            yield HTTP_ACTIVE, (), sum(connection.is_handling for connection in batch)
+            yield None

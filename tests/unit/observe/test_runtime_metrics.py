@@ -1,0 +1,349 @@
+"""The values of the runtime's metrics."""
+
+from __future__ import annotations
+
+import json
+import os
+import socket
+from collections.abc import Callable, Generator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from meshrt.entities import runtime
+from meshrt.entities.definition import EntityType
+from meshrt.observe import collection, runtime_metrics, timing
+from meshrt.process import Process, run, scheduler, spawn
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.reason import KILLED
+from meshrt.process.core.suspending import Suspending, call
+from meshrt.sockets.reactor import current_reactor
+from meshrt.sql import pool
+from meshrt.web.http.connection import HttpConnection, Server
+from meshrt.web.http.metrics import measure
+from meshrt.web.http.middleware import access_log
+from meshrt.web.http.request_parser import Request, RequestParser
+from meshrt.web.http.response import Response
+from meshrt.web.http.response_writer import render
+from meshrt.web.http.routes import Router, Routes
+from tests.support import forking
+
+Steps = Generator[Any, Any, Any]
+
+
+def result_of(body: Callable[[Process], Steps]) -> Any:
+    results = []
+
+    def main(me: Process) -> Steps:
+        results.append((yield from body(me)))
+
+    assert run(main, halt=True) == 0
+    return results[0]
+
+
+def flattened(families: list[dict[str, Any]]) -> dict[str, float]:
+    """Return each value, or count of a histogram, under the name and the label values."""
+    return {
+        " ".join([family["name"], *labels]): value["counts"][-1] if family["buckets"] else value
+        for family in families
+        for labels, value in family["series"]
+    }
+
+
+def scrape(me: Process) -> Steps:
+    return flattened((yield from me.trio(collection.collect)))
+
+
+def until(me: Process, condition: Callable[[], object]) -> Steps:
+    while not condition():
+        yield from me.sleep(1)
+
+
+SCRAPER = """import json
+from meshrt.observe.collection import collect
+
+async def scrape():
+    return json.dumps(await collect())
+"""
+
+PROGRAM = """@python("scraper.scrape", :trio) fn scrape() -> String
+
+let packing = Metric.histogram("packing_seconds", "Time to pack.", [], [1.0])
+
+service Till do
+  fn init() = 0
+  call Divide(n :: Int) :: Int do |state| (state, 1 / n) end
+  call Hang() :: Int do |state|
+    Timer.sleep(10000000)
+    (state, 0)
+  end
+end
+
+actor worker(parent :: Pid<Int>) do
+  send(parent, 0)
+  receive do
+    n -> println("${1 / n}")
+  end
+end
+
+actor deaf() do
+  receive do
+    -1 -> ()
+  end
+end
+
+fn give_up() -> Int!String = Err("no")
+
+supervisor Shop(parent :: Pid<Int>) do
+  child worker do
+    start: fn -> spawn(worker, parent) end
+  end
+end
+
+actor scenario() do
+  let shop = spawn(Shop, self())
+  receive do
+    _ -> ()
+  end
+  send(Supervisor.child(shop, "worker"), 0)
+  receive do
+    _ -> ()
+  end
+  let _ = Service.attempt(fn -> Till.divide(Till.start(), 0) end)
+  let _ = Service.attempt(fn -> Till.hang(Till.start(), timeout: 1) end)
+  let quitter = spawn(give_up)
+  while Process.alive(quitter) do
+    Timer.sleep(1)
+  end
+  for count in [2, 3] do
+    let pid = spawn(deaf)
+    for n in 0..count do
+      send(pid, n)
+    end
+  end
+  Metric.time(packing, [], fn -> Timer.sleep(1) end)
+  println(scrape())
+  exit(0)
+end
+
+fn main() do
+  let _ = spawn(scenario)
+end
+"""
+
+
+def test_process_metrics_are_labelled_by_definition(tmp_path: Path) -> None:
+    (tmp_path / "scraper.py").write_text(SCRAPER)
+    (tmp_path / "main.mpl").write_text(PROGRAM)
+    done = forking.meshc(["run", "main.mpl"], tmp_path, dict(os.environ), late_preemption=True)
+    assert done.returncode == 0, done.stderr
+    expected = {
+        "mesh_crashes_total Main.worker": 1,
+        "mesh_crashes_total Main.Till": 1,
+        "mesh_crashes_total Main.give_up": 1,
+        "mesh_crashes_total Main.deaf": 0,
+        "mesh_restarts_total Main.worker": 1,
+        "mesh_call_timeouts_total Main.Till": 1,
+        "mesh_processes Main.deaf": 2,
+        "mesh_mailbox_messages Main.deaf": 5,
+        "mesh_mailbox_longest Main.deaf": 3,
+        "mesh_spawned_total": 10,
+        "packing_seconds": 1,
+    }
+    found = flattened(json.loads(done.stdout))
+    assert {name: found.get(name) for name in expected} == expected
+
+
+def test_a_large_census_lets_processes_run_and_is_reused(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(runtime_metrics, "_BATCH_SIZE", 10)
+    monkeypatch.setattr(collection, "_SMALL_CENSUS", 20)
+    monkeypatch.setattr(collection, "_CENSUS_LIFETIME", 1000)
+
+    def body(me: Process) -> Steps:
+        for _ in range(29):
+            spawn(Process.receive)
+        pauses = list(collection._census_samples()).count(None)
+        spawn(Process.receive)
+        return pauses, (yield from scrape(me))["mesh_processes "]
+
+    assert result_of(body) == (3, 30)
+
+
+def serve(router: Router) -> Server:
+    find = Routes(router).find
+    server = Server(current_reactor(), RequestParser(find))
+    measure(server, find)
+    return server
+
+
+def request(me: Process, server: Server, line: str) -> Steps:
+    read = server.parser.read(f"{line} HTTP/1.1\r\nHost: a\r\n\r\n".encode())
+    assert read is not None
+    asked = Request(read[0], type("Origin", (), {"address": ""}))
+    render((yield from call(me, asked.head.handler, asked)), asked)
+
+
+ROUTER = Router().with_route(None, "/items/:id", lambda _request: Response(200, "", ()))
+
+
+def durations() -> dict[str, float]:
+    found = flattened([runtime_metrics.HTTP_DURATION.snapshot({})])
+    return {name.partition(" ")[2]: count for name, count in found.items()}
+
+
+@pytest.mark.slow
+def test_10000_paths_and_methods_give_four_series() -> None:
+    def body(me: Process) -> Steps:
+        timing.enable_timing()
+        server = serve(ROUTER)
+        for n in range(2500):
+            for line in (f"GET /items/{n}", f"M{n} /items/x{n}", f"PUT /{n}", f"N{n} /x{n}"):
+                yield from request(me, server, line)
+        return durations()
+
+    series = ["GET /items/:id 200", "_OTHER /items/:id 200", "PUT  404", "_OTHER  404"]
+    assert result_of(body) == dict.fromkeys(series, 2500)
+
+
+def test_timing_starts_and_expires_on_a_running_server(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(timing, "_PROBE_INTERVAL", 0.001)
+
+    def body(me: Process) -> Steps:
+        # The access log uses the same callback for the status.
+        server = serve(ROUTER.with_middleware(Suspending(access_log)))
+        plain = server.parser
+        yield from request(me, server, "PUT /items/1")
+        timing.enable_timing(0)
+        yield from request(me, server, "GET /items/1")
+        yield from until(me, lambda: server.parser is plain)
+        yield from request(me, server, "POST /items/1")
+        lag = (yield from scrape(me))["mesh_scheduler_lag_seconds"]
+        return durations(), lag, len(scheduler.timers)
+
+    assert result_of(body) == ({"GET /items/:id 200": 1}, 1, 0)
+
+
+def test_a_short_period_does_not_end_permanent_timing(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(timing, "_PROBE_INTERVAL", 0.001)
+
+    def body(me: Process) -> Steps:
+        states: list[bool] = []
+        timing.follow_timing(states.append)
+        timing.enable_timing()
+        timing.enable_timing(0)
+        lag = runtime_metrics.LAG.series[()]
+        yield from until(me, lambda: sum(lag[:-1]) >= 3 or len(states) > 2)
+        return states
+
+    assert result_of(body) == [False, True]
+
+
+def test_a_request_is_active_until_its_response_is_written() -> None:
+    def body(me: Process) -> Steps:
+        def handle(process: Process, _request: Request) -> Steps:
+            me.send(process)
+            yield from process.receive()
+            me.send(None)
+            return Response(200, "", ())
+
+        ours, theirs = socket.socketpair()
+        with ours, theirs:
+            ours.setblocking(False)
+            theirs.sendall(b"GET / HTTP/1.1\r\nHost: a\r\n\r\n")
+            server = serve(Router().with_route(None, "/", Suspending(handle)))
+            connection = HttpConnection(server, ours)
+            handler = yield from me.receive()
+            during = yield from scrape(me)
+            handler.send(None)
+            yield from me.receive()
+            yield from until(me, lambda: handler.awaiting is connection)
+            after = yield from scrape(me)
+            connection.close()
+        return [each["http_server_active_requests"] for each in (during, after)]
+
+    assert result_of(body) == [1, 0]
+
+
+def test_pool_metrics_count_connections_waiters_and_timeouts() -> None:
+    def body(me: Process) -> Steps:
+        opened = (yield from pool.open_pool(me, "sqlite::memory:", 1, 1, 10**7))._0
+        _held = yield from opened.checkout(me)
+        spawn(opened.checkout)
+        yield from until(me, lambda: opened._waiters)
+        opened._seconds = 0
+        # Waiters share a timer, which the first one has set far ahead.
+        opened._waiters._start_timer(0)
+        yield from opened.checkout(me)
+        return {name: value for name, value in (yield from scrape(me)).items() if "db_" in name}
+
+    assert result_of(body) == {
+        "db_client_connections sqlite::memory: idle": 0,
+        "db_client_connections sqlite::memory: used": 1,
+        "db_client_connection_pending_requests sqlite::memory:": 1,
+        "db_client_connection_timeouts_total sqlite::memory:": 1,
+    }
+
+
+@pytest.mark.parametrize(
+    ("url", "name"),
+    [
+        ("postgres://ann:secret@db:5432/shop?password=secret", "db:5432/shop"),
+        ("postgres://ann:se/cr?et@db/shop", "postgresql"),
+        ("postgres://db/shop?password=s@ecret", "postgresql"),
+        ("host=db password=secret", "postgresql"),
+        ("sqlite:/home/ann/shop.db", "sqlite:shop.db"),
+    ],
+)
+def test_a_pool_name_has_no_password_or_directory(url: str, name: str) -> None:
+    assert pool._name_of(url) == name
+
+
+def test_entity_metrics_follow_turns_failures_and_fencing(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(entity_hooks, "is_testing", True)
+    monkeypatch.setattr(runtime, "TYPES", {})
+    monkeypatch.setenv("MESH_LEASE_MS", "10000000")
+    counter = EntityType("Main.Counter", lambda _me, _key: 0, key_type="Int", state_type="Int")
+    add = counter.call("add", lambda _me, count: (count + 1, count + 1))
+    fail = counter.cast("fail", lambda _me, count: 1 // 0)
+
+    def hang(me: Process, _count: int) -> Steps:
+        yield from me.receive()
+
+    def relay(_me: Process, count: int) -> Steps:
+        yield from fail(_me, 2)
+        return count, None
+
+    hang_call = counter.call("hang", hang, suspends=True)
+    relay_call = counter.call("relay", relay, suspends=True)
+
+    def body(me: Process) -> Steps:
+        yield from add(me, 1)
+        first = yield from scrape(me)
+        yield from relay_call(me, 1)
+        yield from until(me, lambda: runtime_metrics.ENTITY_FAILED.series)
+        driver = runtime.current_driver()
+        callers = [spawn(hang_call, 1), spawn(hang_call, 1)]
+        entities = driver.host.owner.entities.values()
+        yield from until(me, lambda: sum(each.unanswered for each in entities) == 2)
+        second = yield from scrape(me)
+        for caller in callers:
+            caller.interrupt(KILLED)
+        row = driver.host.membership.me
+        yield from me.trio(runtime.sandbox().store.evict, row.id, row.seq)
+        spawn(add, 3)
+        yield from until(me, lambda: runtime_metrics.ENTITY_FENCED.series[()])
+        third = yield from scrape(me)
+        driver.stop()
+        return first, second, third
+
+    first, second, third = result_of(body)
+    assert first["mesh_entities_active Main.Counter"] == 1
+    assert first["mesh_entity_shards Main.Counter"] == 256
+    assert first["mesh_entity_shard_moves_total acquired"] == 256
+    assert first["mesh_entity_commit_duration_seconds"] == 1
+    assert first["mesh_entity_commit_batch_size"] == 1
+    assert second["mesh_entity_failed_messages_total Main.Counter"] == 1
+    assert second["mesh_entity_queued_requests Main.Counter"] == 2
+    assert third["mesh_entity_fenced_total"] == 1
+    assert third["mesh_entity_shard_moves_total lost"] == 256
