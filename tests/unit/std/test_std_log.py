@@ -38,3 +38,22 @@ def test_json_format(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.Monk
         start + '"c","logger":"mesh.app","id":7}',
         start + '"d","logger":"mesh.app","value":[1]}',
     ]
+
+
+def test_renamed_field_does_not_replace_another_field(
+    capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_LOG_FORMAT", "json")
+    log.write("info", "a", '{"pid":1,"pid_":2}')
+    assert lines(capfd)[0].endswith('"logger":"mesh.app","pid__":1,"pid_":2}')
+
+
+def test_report_shows_details_as_text_and_fields_as_json(
+    capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for log_format in ("text", "json"):
+        monkeypatch.setenv("MESH_LOG_FORMAT", log_format)
+        stack = ["ftp://a:b@c"]
+        log.report("error", "mesh.crash", "a", prefix="> ", details=stack, fields={"stack": stack})
+    start = '{"time":"TIME","level":"error","message":"a","logger":"mesh.crash"'
+    assert lines(capfd) == ["> a", "ftp://***@c", start + ',"stack":["ftp://***@c"]}']

@@ -1,0 +1,98 @@
+"""The log of a running node: the JSON format, restarts, and nodes that join and leave."""
+
+from __future__ import annotations
+
+import json
+import signal
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+
+from tests.cluster.mesh_programs import COOKIE, Member, Program
+
+SHOP = """\
+@python("logging.getLogger('library').warning(text)", :here) fn library_warning(text :: String)
+@python("warnings.warn(text)", :here) fn python_warning(text :: String)
+
+actor till() do
+  receive do
+    n -> println("${10 / n}")
+  end
+end
+
+supervisor Shop do
+  strategy: one_for_one
+  max_restarts: 1
+  max_seconds: 3600
+  child till do
+    start: fn ->
+      let pid = spawn(till)
+      send(pid, 0)
+      pid
+    end
+  end
+end
+
+fn main() do
+  Node.start("shop@127.0.0.1:0", Env.get("COOKIE", ""))
+  Node.connect(Env.get("PEER", ""))
+  Log.info("sold", json { level: "gold", item: "tea" })
+  library_warning("slow\\nquery at postgres://ann:secret@db")
+  python_warning("deprecated")
+  spawn(Shop)
+  println(Node.self())
+end
+"""
+
+
+def without_duplicates(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    assert len(dict(pairs)) == len(pairs), pairs
+    return dict(pairs)
+
+
+@pytest.mark.slow
+def test_every_line_is_one_json_object(
+    member: type[Member], program: Callable[..., Program]
+) -> None:
+    peer = member("peer", MESH_LOG="info")
+    settings = {"MESH_LOG": "info", "MESH_LOG_FORMAT": "json", "MESH_CRASH": "full"}
+    shop = program("shop", SHOP, COOKIE=COOKIE, PEER=peer.name, **settings)
+    name = shop.first_line()
+    assert peer.error_line() == f"mesh node: {name} joined"
+    shop.error("gave up")
+    peer.kill()
+    shop.error("left: ")
+    errors = shop.end(signal.SIGTERM)[2]
+    records = [
+        json.loads(line, object_pairs_hook=without_duplicates) for line in errors.splitlines()
+    ]
+
+    def find(logger: str, level: str, text: str) -> dict[str, Any]:
+        wanted = [each for each in records if (each["logger"], each["level"]) == (logger, level)]
+        found = [each for each in wanted if text in each["message"]]
+        assert found, errors
+        return found[0]
+
+    sold = find("mesh.app", "info", "sold")
+    assert sold == {
+        "time": sold["time"],
+        "level": "info",
+        "message": "sold",
+        "logger": "mesh.app",
+        "node": name,
+        "pid": "<0.1>",
+        "process": "main",
+        "file": str(shop.path),
+        "line": 26,
+        "item": "tea",
+        "level_": "gold",
+    }
+    assert find("library", "warning", "slow")["message"] == "slow\\nquery at postgres://***@db"
+    find("py.warnings", "warning", "UserWarning: deprecated")
+    find("mesh.crash", "error", "division by zero")
+    find("mesh.supervisor", "info", "supervisor Shop restarts till: till <0.")
+    find("mesh.supervisor", "error", "supervisor Shop gave up")
+    find("mesh.node", "info", f"{peer.name} joined")
+    find("mesh.node", "warning", f"lost {peer.name}")
+    find("mesh.node", "info", f"{peer.name} left: the connection was lost")
