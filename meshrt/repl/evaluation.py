@@ -21,7 +21,8 @@ from meshrt.process.core.reason import ExitSignal, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.repl.hot_reload import Modules, initialise
 from meshrt.repl.pretty import shown
-from meshrt.system.stdio import write_error
+from meshrt.system.stdio import queue_error_line
+from meshrt.system.terminal import safe_line
 from meshrt.values.panic import StartupFailure
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -103,7 +104,7 @@ class Evaluator:
                 if scheduler.stopping or scheduler.ending or self._closed:
                     raise
                 if signal.reason is not STOPPED:
-                    write_error(f"Error: {_describe_signal(signal.reason)}\n", report=True)
+                    queue_error_line(safe_line(f"Error: {_describe_signal(signal.reason)}"))
                 _recover(me)
             self._token = None
             if not self._jobs:

@@ -16,8 +16,6 @@ from __future__ import annotations
 import os
 import sys
 
-from meshrt.system.terminal import safe_line
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -64,16 +62,12 @@ def exit_on_write_error(failure: OSError | ValueError) -> None:
     os._exit(1)
 
 
-def write_error(text: str, *, report: bool = False) -> None:
-    """Write `text` to standard error. It is lost if the stream is closed.
+def write_error(text: str) -> None:
+    """Write the program's `text` to standard error. It is lost if the stream is closed.
 
-    With `report`, `text` is one line from the runtime and may quote untrusted strings. It is
-    sanitized with `safe_line`, and no process waits until it is written.
+    The runtime's own messages go through `meshrt.log` instead.
     """
-    if report:
-        queue_error_line(safe_line(text.removesuffix("\n")))
-    else:
-        _write_error(text, False)
+    _write_error(text, False)
 
 
 def queue_error_line(line: str) -> None:
