@@ -49,7 +49,9 @@ def execute(arguments: list[str]) -> int:
             at = given.index("--")
             given, program_arguments = given[:at], given[at + 1 :]
         command, parser = _command(name)
-        options, unknown = parser.parse_known_args(given)
+        # Plain parsing rejects an optional argument after an option: `NODE --once PROCESS`.
+        parse = parser.parse_known_intermixed_args if name == "observe" else parser.parse_known_args
+        options, unknown = parse(given)
         if unknown:
             advice = "Pass arguments to the program after `--`: meshc run PATH -- ARGS..."
             mistake = f"unrecognized arguments: {' '.join(unknown)}"
