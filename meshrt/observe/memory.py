@@ -11,7 +11,6 @@ import gc
 import sys
 from collections import deque
 from collections.abc import Iterable, Iterator
-from contextlib import suppress
 from inspect import CO_OPTIMIZED
 from itertools import islice
 from time import monotonic
@@ -102,10 +101,11 @@ def _state(process: Process) -> list[object]:
 
 
 def _own_size(value: object) -> int:
-    # A Python library can define a `__sizeof__` that fails.
-    with suppress(Exception):
+    try:
         return sys.getsizeof(value)
-    return 0
+    except Exception:
+        # A Python library can define a `__sizeof__` that fails.
+        return 0
 
 
 def _weighted_parts(value: object, weight: float, limit: int) -> Iterator[tuple[object, float]]:
