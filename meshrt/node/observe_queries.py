@@ -12,6 +12,7 @@ import time
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Final
 
+from meshrt.crash_report import recent_reports
 from meshrt.observe.collection import collect, enable_timing
 from meshrt.observe.memory import Meter
 from meshrt.observe.metrics import Metric
@@ -75,7 +76,15 @@ def _find(cluster: Cluster, wanted: str) -> Process | str:
 
 async def _snapshot(shows_values: bool) -> dict[str, Any]:
     enable_timing(_TIMING_SECONDS)
-    return {"metrics": await collect() + _os_metrics(), "crashes": []}
+    crashes = [
+        {
+            **{field: report[field] for field in ("time", "process", "summary", "count")},
+            "position": f"{report['file']}:{report['line']}",
+            "text": report["full_text" if shows_values else "text"],
+        }
+        for report in recent_reports()
+    ]
+    return {"metrics": await collect() + _os_metrics(), "crashes": crashes}
 
 
 def _os_metrics() -> list[dict[str, Any]]:
