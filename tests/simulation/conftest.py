@@ -13,7 +13,7 @@ def few_shards(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     from meshrt.entities import placement
 
     def clear_caches() -> None:
-        placement._shards.cache_clear()
+        placement.shards_of.cache_clear()
         placement._homes.cache_clear()
 
     monkeypatch.setattr(placement, "SHARDS", 8)
