@@ -13,11 +13,12 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.crash_report import recent_reports
-from meshrt.observe.collection import collect, enable_timing
+from meshrt.observe.collection import collect
 from meshrt.observe.memory import Meter
 from meshrt.observe.metrics import Metric
 from meshrt.observe.overview import ORDERS, definitions, processes
 from meshrt.observe.process_info import information, stack
+from meshrt.observe.timing import enable_timing
 from meshrt.process.core.process import NAMES, PROCESSES, Process
 
 if TYPE_CHECKING:

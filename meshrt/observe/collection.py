@@ -11,15 +11,12 @@ from trio.lowlevel import checkpoint
 from meshrt.observe import runtime_metrics as metrics
 from meshrt.observe.metrics import REGISTRY, Labels, Metric
 from meshrt.observe.runtime_metrics import COLLECTORS, Sample, batches, collector
-from meshrt.observe.timing import enable_timing
 from meshrt.process.behaviours import event_counts
 from meshrt.process.behaviours.definitions import qualified_definition
 from meshrt.process.core.process import PROCESSES
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import QUEUE, scheduler
 from meshrt.process.core.spawning import spawned_count
-
-__all__ = ["collect", "enable_timing"]
 
 # A census of more than this many processes is reused for this many seconds per process. That is
 # over 20 times its cost, so frequent scrapes take less than 5 % of a core.

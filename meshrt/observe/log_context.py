@@ -6,7 +6,7 @@ from threading import get_ident
 from typing import Final
 
 from meshrt import log
-from meshrt.observe.process_info import definition
+from meshrt.process.behaviours.definitions import definition
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler

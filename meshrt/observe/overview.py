@@ -7,15 +7,18 @@ very many of them stays responsive.
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Callable, Iterator
+from collections.abc import AsyncIterator, Callable, Container
 from heapq import nlargest
-from typing import Any, Final
+from itertools import chain
+from typing import Any, Final, TypeVar
 
 from trio.lowlevel import checkpoint
 
 from meshrt.observe.cpu_sampler import shares
 from meshrt.observe.memory import Meter
-from meshrt.observe.process_info import definition, position, status
+from meshrt.observe.process_info import position, status
+from meshrt.observe.runtime_metrics import batches
+from meshrt.process.behaviours.definitions import qualified_definition
 from meshrt.process.behaviours.restart_policy import Child
 from meshrt.process.behaviours.supervisor import SupervisorState, supervisor_state
 from meshrt.process.core.pid import Pid
@@ -24,8 +27,7 @@ from meshrt.process.core.scheduler import QUEUE, scheduler
 
 ORDERS: Final = ("mailbox", "time", "restarts", "memory")
 
-# The number of processes that are scanned between two Trio checkpoints.
-_BATCH_SIZE: Final = 2000
+T = TypeVar("T")
 
 
 async def processes(
@@ -39,8 +41,8 @@ async def processes(
     """
     sizes, unmeasured = await _sizes() if order == "memory" else ({}, 0)
     used = shares()
-    supervisors = _supervisors()
-    restarts = dict(_restarts(supervisors))
+    supervisors = await _supervisors()
+    restarts = await _restarts(supervisors)
     keys: dict[str, Callable[[Process], float]] = {
         "mailbox": lambda process: process.unread,
         "time": lambda process: used.get(process, 0.0) if used else 0.0,
@@ -48,7 +50,7 @@ async def processes(
         "memory": lambda process: sum(sizes[process].values()) if process in sizes else 0,
     }
     first: list[Process] = []
-    async for batch in _batches():
+    async for batch in _batches(list(PROCESSES.values())):
         first = nlargest(limit, first + batch, keys[order])
     listed = []
     for process in filter(_lives, first):
@@ -57,7 +59,7 @@ async def processes(
             {
                 "pid": str(process),
                 "names": names(process),
-                "definition": _qualified(process),
+                "definition": qualified_definition(process),
                 "status": status(process),
                 "mailbox": process.unread,
                 "time": used.get(process, 0.0) if used is not None else None,
@@ -72,7 +74,7 @@ async def processes(
         "runnable": len(QUEUE) + len(scheduler.background),
         "unmeasured": unmeasured,
         "processes": listed,
-        "supervisors": _trees(supervisors, limit),
+        "supervisors": _trees(supervisors, restarts, limit),
     }
 
 
@@ -81,11 +83,13 @@ async def definitions() -> dict[str, dict[str, int]]:
 
     They are the number of live processes, the longest mailbox and the number of restarts.
     """
-    restarts = dict(_restarts(_supervisors()))
+    restarts = await _restarts(await _supervisors())
     found: dict[str, dict[str, int]] = {}
-    async for batch in _batches():
+    async for batch in _batches(list(PROCESSES.values())):
         for process in filter(_lives, batch):
-            known = found.setdefault(_qualified(process), {"live": 0, "mailbox": 0, "restarts": 0})
+            known = found.setdefault(
+                qualified_definition(process), {"live": 0, "mailbox": 0, "restarts": 0}
+            )
             known["live"] += 1
             known["mailbox"] = max(known["mailbox"], process.unread)
             known["restarts"] += restarts.get(process, 0)
@@ -104,52 +108,49 @@ async def _sizes() -> tuple[dict[Process, dict[str, int]], int]:
     return sizes, len(everyone) - len(sizes)
 
 
-async def _batches() -> AsyncIterator[list[Process]]:
-    everyone = list(PROCESSES.values())
-    for at in range(0, len(everyone), _BATCH_SIZE):
-        if at:
+async def _batches(items: list[T]) -> AsyncIterator[list[T]]:
+    for number, batch in enumerate(batches(items)):
+        if number:
             await checkpoint()
-        yield everyone[at : at + _BATCH_SIZE]
+        yield batch
 
 
 def _lives(process: Process) -> bool:
     return process.alive
 
 
-def _qualified(process: Process) -> str:
-    module, name = definition(process)
-    return f"{module}.{name}" if module else ""
-
-
 # ---------------------------------------------------------------- supervisors
 
 
-def _supervisors() -> dict[Process, SupervisorState]:
-    found = ((process, supervisor_state(process)) for process in list(PROCESSES.values()))
-    return {process: state for process, state in found if state is not None}
-
-
-def _restarts(supervisors: dict[Process, SupervisorState]) -> Iterator[tuple[Pid, int]]:
-    """Yield the pid and restart count of each running child that has been restarted."""
-    for state in supervisors.values():
-        for child in state.supervision.children:
-            if child.starts > 1 and child.pid is not None:
-                yield child.pid, child.starts - 1
-
-
-def _trees(supervisors: dict[Process, SupervisorState], limit: int) -> list[dict[str, Any]]:
-    """Return the supervision tree of each top-level supervisor."""
-    below = {
-        child.pid
-        for state in supervisors.values()
-        for child in state.supervision.children
-        if child.pid in supervisors
+async def _supervisors() -> dict[Process, SupervisorState]:
+    return {
+        process: state
+        async for batch in _batches(list(PROCESSES.values()))
+        for process in batch
+        if (state := supervisor_state(process)) is not None
     }
+
+
+async def _restarts(supervisors: dict[Process, SupervisorState]) -> dict[Pid, int]:
+    """Return the restart count of each running child that has been restarted or is a supervisor."""
+    children = [state.supervision.children for state in supervisors.values()]
+    return {
+        child.pid: child.starts - 1
+        async for batch in _batches(list(chain.from_iterable(children)))
+        for child in batch
+        if child.pid is not None and (child.starts > 1 or child.pid in supervisors)
+    }
+
+
+def _trees(
+    supervisors: dict[Process, SupervisorState], children: Container[Pid], limit: int
+) -> list[dict[str, Any]]:
+    """Return the supervision tree of each supervisor that is not among `children`."""
     left = dict(supervisors)
     return [
         {"name": state.name, "pid": str(process), **_below(process, left, limit)}
         for process, state in list(supervisors.items())
-        if process not in below
+        if process not in children
     ]
 
 

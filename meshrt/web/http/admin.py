@@ -9,9 +9,9 @@ from functools import partial
 from typing import Any, Final
 
 from meshrt import log
-from meshrt.observe.collection import enable_timing
 from meshrt.observe.extra import load_extra
 from meshrt.observe.health import readiness
+from meshrt.observe.timing import enable_timing
 from meshrt.process import Process, Suspending
 from meshrt.sockets.listener import announce
 from meshrt.sockets.reactor import current_reactor

@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 import os
 import socket
+import subprocess
+import sys
 from collections.abc import Callable, Generator
 from pathlib import Path
 from typing import Any
@@ -13,6 +15,7 @@ import pytest
 
 from meshrt.entities import runtime
 from meshrt.entities.definition import EntityType
+from meshrt.node import api
 from meshrt.observe import collection, runtime_metrics, timing
 from meshrt.process import Process, run, scheduler, spawn
 from meshrt.process.core.entity_hooks import entity_hooks
@@ -347,3 +350,78 @@ def test_entity_metrics_follow_turns_failures_and_fencing(monkeypatch: pytest.Mo
     assert second["mesh_entity_queued_requests Main.Counter"] == 2
     assert third["mesh_entity_fenced_total"] == 1
     assert third["mesh_entity_shard_moves_total lost"] == 256
+
+
+PEER = """fn main() do
+  let _ = Node.start("b@127.0.0.1:0", "a cookie that is long enough")
+  let _ = Node.connect(Env.get("SEED", ""))
+end
+"""
+
+
+@pytest.mark.slow
+def test_a_killed_peer_counts_as_lost(tmp_path: Path) -> None:
+    (tmp_path / "peer.mpl").write_text(PEER)
+
+    def body(me: Process) -> Steps:
+        yield from api.start(me, "a@127.0.0.1:0", "a cookie that is long enough")
+        cluster = entity_hooks.node.value.cluster
+        command = [sys.executable, "-m", "meshc", "run", "peer.mpl"]
+        with subprocess.Popen(
+            command, cwd=tmp_path, env={**os.environ, "SEED": cluster.name}
+        ) as peer:
+            try:
+                yield from until(me, lambda: cluster.nodes() or peer.poll() is not None)
+                (name,) = cluster.nodes()
+                connected = yield from scrape(me)
+            finally:
+                peer.kill()
+        yield from until(me, lambda: not cluster.nodes())
+        return name, connected, (yield from scrape(me))
+
+    name, connected, lost = result_of(body)
+    assert [each["mesh_cluster_peers"] for each in (connected, lost)] == [1, 0]
+    assert [each[f"mesh_peer_losses_total {name}"] for each in (connected, lost)] == [0, 1]
+    assert connected[f"mesh_peer_received_bytes_total {name}"] > 0
+
+
+WEBSOCKET = """@python("scraper.scrape", :trio) fn scrape() -> String
+@python("meshrt.observe.timing.enable_timing", :here) fn enable_timing(seconds :: Float) -> ()
+
+fn on_connect(_conn :: Int) do
+  println(scrape())
+  exit(0)
+end
+
+fn main() do
+  enable_timing(1000000.0)
+  HTTP.router()
+    |> HTTP.ws_route("/rooms/:id", on_connect, fn _, _ -> () end, fn _ -> () end)
+    |> HTTP.serve(0)
+end
+"""
+
+
+@pytest.mark.slow
+def test_an_upgrade_finishes_the_request_and_opens_a_websocket(tmp_path: Path) -> None:
+    (tmp_path / "scraper.py").write_text(SCRAPER)
+    (tmp_path / "main.mpl").write_text(WEBSOCKET)
+    command = [sys.executable, "-m", "meshc", "run", "main.mpl"]
+    with subprocess.Popen(
+        command, cwd=tmp_path, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+    ) as server:
+        try:
+            assert server.stderr is not None
+            line = server.stderr.readline()
+            assert "listening" in line, line + server.stderr.read()
+            with socket.create_connection(("127.0.0.1", int(line.rpartition(":")[2]))) as client:
+                client.sendall(
+                    b"GET /rooms/7 HTTP/1.1\r\nHost: a\r\nUpgrade: websocket\r\n"
+                    b"Connection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
+                    b"Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n"
+                )
+                found = flattened(json.loads(server.communicate(timeout=60)[0]))
+        finally:
+            server.kill()
+    assert found["http_server_request_duration_seconds GET /rooms/:id 101"] == 1
+    assert (found["mesh_websocket_connections"], found["http_server_active_requests"]) == (1, 0)
