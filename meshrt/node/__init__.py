@@ -17,5 +17,6 @@ discovery, discovery_task   DNS discovery: its rules and its Trio task
 handshake_errors            rejection reasons, mapped between the state machine and the
                             handshake
 admin_client, admin_server  the admin protocol that `meshc` uses to query a node
+metrics                     the metrics of the cluster and its connections
 observe_queries             the admin queries of `meshc observe`
 """

@@ -1,13 +1,10 @@
 """Observation of running processes. Tracing and sampling cost nothing until they are enabled.
 
-metrics        the metrics registry
-runtime_metrics  the declarations of the runtime's metrics, and their collectors
-collection     a scrape of all metrics
-timing         the switch for HTTP timing and scheduler lag
 process_info   the data of `Process.info`
 overview       the data of `meshc observe`
 metrics        the registry; `runtime_metrics` declares those of the runtime
-collection     scrapes, and the switch for measurements that cost time
+collection     a scrape of all metrics
+timing         the switch for HTTP timing and scheduler lag
 log_context    the process and the node of a log record
 health         readiness and its checks
 prometheus     the export of metrics

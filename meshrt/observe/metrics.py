@@ -115,7 +115,7 @@ class Metric:
         base = self.name.removesuffix("_total") if self.kind == "counter" else self.name
         return [base + suffix for suffix in _SUFFIXES[self.kind]]
 
-    def snapshot(self, collected: Mapping[Labels, float]) -> dict[str, Any]:
+    def snapshot(self, collected: Mapping[Labels, float] | None = None) -> dict[str, Any]:
         """Return a copy of the metric as plain data, with the `collected` values added to it.
 
         The keys are `name`, `kind`, `help`, `labels` (names), `buckets` (bounds) and `series`, a
@@ -123,7 +123,8 @@ class Metric:
         counts are cumulative: one for each bound, and then the total.
         """
         values = self.series | {
-            labels: self.series.get(labels, 0) + value for labels, value in collected.items()
+            labels: self.series.get(labels, 0) + value
+            for labels, value in (collected or {}).items()
         }
         series: list[list[Any]] = [[list(labels), values[labels]] for labels in sorted(values)]
         if self.kind == "histogram":

@@ -35,7 +35,7 @@ def test_2000_label_values_give_1001_series_and_one_warning(
     sold = metric.counter("sold_total", "", List.of("item"))
     for number in [*range(2000), 0]:
         metric.add(sold, List.of(str(number)), 1.0)
-    assert len(sold.snapshot({})["series"]) == 1001
+    assert len(sold.snapshot()["series"]) == 1001
     assert [metric.value_of(sold, List.of(item)) for item in ("0", "1000", "_other")] == [
         2,
         0,
@@ -48,7 +48,7 @@ def test_histogram_buckets_are_cumulative_and_include_their_bound() -> None:
     sizes = metric.histogram("sizes", "", NONE, List.of(1.0, 2.0))
     for value in (1.0, 1.5, 2.0, 7.0):
         metric.observe(sizes, NONE, value)
-    assert sizes.snapshot({})["series"] == [[[], {"counts": [1, 3, 4], "sum": 11.5}]]
+    assert sizes.snapshot()["series"] == [[[], {"counts": [1, 3, 4], "sum": 11.5}]]
 
 
 def test_time_records_a_function_that_panics() -> None:
@@ -89,10 +89,10 @@ def test_time_records_a_function_that_panics() -> None:
 def test_misuse_panics_and_changes_nothing(action: Callable[..., object], message: str) -> None:
     counter = metric.counter("sold_total", "", List.of("item"))
     histogram = metric.histogram("size", "", NONE, List.of(1.0))
-    before = [each.snapshot({}) for each in REGISTRY.values()]
+    before = [each.snapshot() for each in REGISTRY.values()]
     with pytest.raises(Panic, match=re.escape(message)):
         action(counter, histogram)
-    assert [each.snapshot({}) for each in REGISTRY.values()] == before
+    assert [each.snapshot() for each in REGISTRY.values()] == before
 
 
 def test_no_function_runs_on_another_core() -> None:

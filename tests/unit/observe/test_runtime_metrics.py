@@ -191,7 +191,7 @@ ROUTER = Router().with_route(None, "/items/:id", lambda _request: Response(200, 
 
 
 def durations() -> dict[str, float]:
-    found = flattened([runtime_metrics.HTTP_DURATION.snapshot({})])
+    found = flattened([runtime_metrics.HTTP_DURATION.snapshot()])
     return {name.partition(" ")[2]: count for name, count in found.items()}
 
 
