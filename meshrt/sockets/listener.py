@@ -73,6 +73,9 @@ def announce(
     except (OSError, OverflowError, TypeError) as failure:
         # Python raises TypeError for an address that cannot be encoded.
         why = "invalid address" if isinstance(failure, TypeError) else system_text(failure)
+        if isinstance(failure.__context__, socket.gaierror):
+            # `create_server` converts this to an OSError whose number is not an errno.
+            why = "unknown host"
         text = f"Failed to start {kind} server on {address}:{port}: {why}"
         log.report("error", "mesh.crash", text, prefix=log.PREFIX)
         raise StartupFailure from None
