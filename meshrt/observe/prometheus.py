@@ -60,15 +60,20 @@ class Collector:
 
 def _family(metric: dict[str, Any]) -> Metric:
     name, help_, labels = metric["name"], metric["help"], metric["labels"]
+    # One lone surrogate, for example from a file name, would otherwise fail every scrape.
+    series = [
+        ([each.encode(errors="backslashreplace").decode() for each in values], value)
+        for values, value in metric["series"]
+    ]
     if metric["kind"] == "histogram":
         histogram = HistogramMetricFamily(name, help_, labels=labels)
         bounds = [floatToGoString(bound) for bound in (*metric["buckets"], inf)]  # type: ignore[no-untyped-call]
-        for values, value in metric["series"]:
+        for values, value in series:
             histogram.add_metric(values, [*zip(bounds, value["counts"], strict=True)], value["sum"])
         return histogram
     kind = CounterMetricFamily if metric["kind"] == "counter" else GaugeMetricFamily
     family = kind(name, help_, labels=labels)
-    for values, value in metric["series"]:
+    for values, value in series:
         family.add_metric(values, value)
     return family
 
