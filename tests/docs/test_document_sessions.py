@@ -23,8 +23,11 @@ import pytest
 from tests.cluster.mesh_programs import reserved_ports
 from tests.docs.test_readme import BLOCKS, SESSIONS, TIMEOUT, Block
 
-PORTS = ["8080", "4101", "4102", "4103"]
-NEEDED = {"mesh-in-python.md": ("fastapi", "httpx", "mypy")}
+PORTS = ["8080", "4101", "4102", "4103", "9464"]
+NEEDED = {
+    "mesh-in-python.md": ("fastapi", "httpx", "mypy"),
+    "16-operating.md": ("prometheus_client",),
+}
 IGNORED_OUTPUT = re.compile(r" +$|^mesh node: cannot connect to .*\n", re.MULTILINE)
 
 

@@ -278,7 +278,7 @@ EXECUTED = {
     "elixir": {"docs/guide/from-elixir.md"},
     "go": {"docs/guide/from-go.md"},
     "gleam": {"docs/guide/from-gleam.md"},
-    "yaml": {"docs/how-to/cluster.md"},
+    "yaml": {"docs/how-to/cluster.md", "docs/guide/16-operating.md"},
     "ini": {"docs/guide/14-deploying.md"},
     "dockerfile": {"docs/guide/14-deploying.md"},
     "toml": {

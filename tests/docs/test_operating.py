@@ -1,0 +1,112 @@
+"""Tests for the Prometheus configuration and the alert rules in the chapter on operations."""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+import subprocess
+import sys
+import time
+from contextlib import suppress
+from pathlib import Path
+from urllib.request import urlopen
+
+import pytest
+
+from meshrt.observe import runtime_metrics
+from meshrt.observe.metrics import Metric
+from tests.cluster.mesh_programs import TIMEOUT, Program, killing_programs, reserved_ports
+from tests.docs.test_readme import BLOCKS, ROOT
+from tests.web.http_client import port_of
+
+PAGE = ROOT / "docs/guide/16-operating.md"
+FILES = {block.name: block.text for block in BLOCKS[PAGE] if block.name}
+
+NODE = """
+let sold = Metric.counter("shop_sold_total", "Items sold.", ["item"])
+let packing = Metric.histogram("shop_packing_seconds", "Time to pack.", [], [0.01, 0.1])
+
+fn main() do
+  let _ = Node.start("shop${Env.args().get(0)}@127.0.0.1:0", "cookie")
+  Metric.add(sold, ["tea"], Env.args().length().to_float())
+  Metric.observe(packing, [], 0.05)
+  for peer in Env.args().drop(1) do
+    Node.connect(peer)
+  end
+  println(Node.self())
+end
+"""
+
+
+def test_chapter_names_only_metrics_and_labels_that_exist() -> None:
+    labels = {"process_resident_memory_bytes": set[str]()}
+    for metric in vars(runtime_metrics).values():
+        if isinstance(metric, Metric):
+            suffixes = ("", "_bucket", "_count", "_sum") if metric.kind == "histogram" else ("",)
+            labels |= {metric.name + suffix: set(metric.labels) for suffix in suffixes}
+    name = re.compile(r"\b(?:mesh|http_server|db_client|process)_\w+")
+    assert set(name.findall(PAGE.read_text())) - labels.keys() == set()
+    for rule in FILES["alerts.yml"].split("- alert:")[1:]:
+        known = {"job", "instance"}.union(*(labels[each] for each in name.findall(rule)))
+        assert set(re.findall(r"(?:\$labels\.|\{(?=\w+=))(\w+)", rule)) <= known, rule
+
+
+def installed(program: str) -> str:
+    return shutil.which(program) or pytest.skip(f"{program} is not on PATH")
+
+
+def promtool(*arguments: str | Path, text: str = "") -> None:
+    command = [installed("promtool"), *arguments]
+    done = subprocess.run(command, input=text, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+@pytest.mark.external
+def test_promtool_accepts_the_configuration_and_the_rules(tmp_path: Path) -> None:
+    for name, text in FILES.items():
+        (tmp_path / name).write_text(text)
+    promtool("check", "config", tmp_path / "prometheus.yml")
+    promtool("check", "rules", tmp_path / "alerts.yml")
+
+
+def wait_for_query(port: int, query: str, expected: str) -> None:
+    """Poll Prometheus until `query` has the single value `expected`."""
+    deadline = time.monotonic() + 2 * TIMEOUT
+    found = None
+    while found != [expected]:
+        assert time.monotonic() < deadline, (query, found)
+        time.sleep(0.1)
+        url = f"http://127.0.0.1:{port}/api/v1/query?query={query}"
+        with suppress(OSError), urlopen(url, timeout=TIMEOUT) as response:
+            found = [each["value"][1] for each in json.load(response)["data"]["result"]]
+
+
+@pytest.mark.external
+def test_prometheus_scrapes_two_nodes(tmp_path: Path) -> None:
+    pytest.importorskip("prometheus_client")
+    executable = installed("prometheus")
+    path = tmp_path / "node.mpl"
+    path.write_text(NODE)
+    with killing_programs(), reserved_ports(1) as (port,):
+        first = Program(path, "1", MESH_ADMIN="0")
+        second = Program(path, "2", first.first_line(), MESH_ADMIN="0")
+        second.first_line()
+        targets = [f"127.0.0.1:{port_of(node)}" for node in (first, second)]
+        with urlopen(f"http://{targets[1]}/metrics", timeout=TIMEOUT) as response:
+            text = response.read().decode()
+        promtool("check", "metrics", text=text)
+        assert "\nprocess_resident_memory_bytes " in text or sys.platform != "linux"
+
+        job = {"job_name": "mesh", "static_configs": [{"targets": targets}]}
+        settings = {"global": {"scrape_interval": "1s"}, "scrape_configs": [job]}
+        (tmp_path / "prometheus.yml").write_text(json.dumps(settings))
+        options = ["--config.file=prometheus.yml", "--storage.tsdb.path=data"]
+        command = [executable, *options, f"--web.listen-address=127.0.0.1:{port}"]
+        with subprocess.Popen(command, cwd=tmp_path) as prometheus:
+            try:
+                wait_for_query(port, "sum(shop_sold_total)", "3")
+                wait_for_query(port, "sum(shop_packing_seconds_count)", "2")
+                wait_for_query(port, "sum(mesh_cluster_peers)", "2")
+            finally:
+                prometheus.kill()
