@@ -62,7 +62,7 @@ function createPlot(element, figure, nodes) {
     cursor: {y: false, drag: {x: false}},
     scales: {y: {range: (_, low, high) => [Math.min(0, low), high > 0 ? high * 1.15 : 1]}},
     axes: [
-      {...axis, size: 26, gap: 8, space: 80, grid: {show: false},
+      {...axis, size: 26, gap: 8, space: 64, grid: {show: false},
         // A label at the right edge would be cut off.
         values: (plot, ticks) => ticks.map(time =>
           plot.valToPos(time, "x") < plot.over.clientWidth - 22 ? clock(time) : "")},

@@ -46,7 +46,6 @@ export const FIGURES = {
   crashes: figure("Crashes", rate, counter("mesh_crashes_total")),
   requests: figure("HTTP requests", rate, perSecond(sample => sample.histograms[HTTP]?.count)),
   latency: figure("HTTP latency, p95", seconds, percentile95(HTTP), max),
-  traffic: figure("Traffic to peers", value => `${bytes(value)}/s`, counter("mesh_peer_sent_bytes_total")),
   entities: figure("Active entities", compact, gauge("mesh_entities_active")),
   commits: figure("Entity commit latency, p95", seconds, percentile95("mesh_entity_commit_duration_seconds"), max),
   connections: figure("Database connections", compact, gauge("db_client_connections")),

@@ -7,7 +7,8 @@ import {link, route, selectedNode, state, viewLink} from "./state.js"
 
 export const order = () => ["time", "restarts", "memory"].find(by => by === route().by) ?? "mailbox"
 
-const processLink = pid => html("a.pid", {href: link({process: pid}), "aria-current": pid === route().process}, pid)
+const processLink = (pid, node = route().node) =>
+  html("a.pid", {href: link({node, process: pid}), "aria-current": pid === route().process}, pid)
 const position = ({file, line}) => file && html("span", {title: file}, `${shortPath(file)}:${line}`)
 
 /** Lay out a view: the node picker, then `content(data)` once the node has replied, and the details. */
@@ -38,7 +39,9 @@ export function processes() {
     const rows = data.processes.filter(({pid, names, definition, status, file}) =>
       [pid, ...names, definition, status, file].join(" ").toLowerCase().includes(filter))
     const note = `${rows.length} of ${number(data.total)} shown, ${measured ? "sizes are approximate" : `${number(data.runnable)} runnable`}`
-    return card("Processes", note, table([
+    const incomplete = data.unmeasured > 0 && html("p.muted",
+      `The measurement reached its time limit and skipped ${plural(data.unmeasured, "process", "processes")}.`)
+    return card("Processes", note, incomplete, table([
       ["Pid", ({pid}) => processLink(pid)],
       ["Process", ({definition, names}) => [
         definition ? html("b", definition.replace(/^Main\./, "")) : html("span.muted", "runtime"),
@@ -60,9 +63,11 @@ export function processes() {
 function details() {
   const {data, error, pending} = state.details
   const field = (name, value) => value && [html("dt", name), html("dd", value)]
-  const pids = list => list && list.split(", ").map(pid => [processLink(pid), " "])
+  const pids = list => list && list.split(", ").map(pid => [processLink(pid, data.node), " "])
   const content = ({process, memory, stack, messages}) => [
     html("dl.fields",
+      // A global name can lead to another node.
+      field("Node", data.node !== route().node && data.node),
       field("Pid", process.pid), field("Names", process.names), field("Status", process.status),
       field("Mailbox", process.mailbox && plural(+process.mailbox, "message")),
       field("Mailbox limit", process.limit !== "none" && process.limit),
