@@ -30,7 +30,8 @@ FLAGS = (
 # A promise that resolves when a condition is true. The condition is evaluated again after every DOM
 # mutation and resize.
 WAIT_SCRIPT = """new Promise(resolve => {
-  const look = () => { if (%s) { observer.disconnect(); resolve(true) } }
+  const finish = () => { observer.disconnect(); removeEventListener("resize", look); resolve(true) }
+  const look = () => { if (%s) finish() }
   const observer = new MutationObserver(look)
   observer.observe(document, {subtree: true, childList: true, characterData: true, \
 attributes: true})

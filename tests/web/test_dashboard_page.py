@@ -1,0 +1,152 @@
+"""The page of `meshc observe --web`, in Chromium and with real nodes."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+import meshc
+from tests.cluster.mesh_programs import COOKIE, Program, killing_programs, reserved_ports
+from tests.web.browser import Page, running_browser
+from tests.web.dashboard import running_dashboard
+
+STATIC = Path(meshc.__file__).parent / "cli" / "dashboard" / "static"
+MARKUP = "<img src=x onerror=alert(1)>"
+
+PROGRAM = f"""\
+service Till do
+  fn init() = 5
+
+  cast Jam(by :: Int) do |cents|
+    cents / by
+  end
+end
+
+supervisor Shop do
+  child till do
+    start: fn -> Till.start() end
+  end
+end
+
+actor hoarder(text :: String) do
+  receive do
+    "print" -> println(text)
+  end
+end
+
+fn main() do
+  let _ = Node.start(Env.args().get(0), "{COOKIE}")
+  for peer in Env.args().drop(1) do
+    let _ = Node.connect(peer)
+  end
+  let shop = spawn(Shop)
+  let hoarder = spawn(hoarder, "x".repeat(3000000))
+  let _ = Process.register("{MARKUP}", hoarder)
+  send(hoarder, "unread")
+  println("ready")
+  for _ in IO.lines() do
+    Till.jam(Supervisor.child(shop, "till"), 0)
+  end
+end
+"""
+
+
+def test_vendored_files_match_their_checksums() -> None:
+    listed = re.findall(r"^(\w{64})  (.+)$", (STATIC / "uPlot.LICENSE.txt").read_text(), re.M)
+    assert listed == [
+        (hashlib.sha256(path.read_bytes()).hexdigest(), path.name)
+        for path in sorted(STATIC.glob("*.min.*"))
+    ]
+
+
+def test_scripts_never_parse_text_as_markup_or_code() -> None:
+    unsafe = re.compile(r"(inner|outer|Adjacent|set)HTML|document\.write|DOMParser|\beval\(")
+    scripts = sorted(STATIC.glob("*.js"))
+    assert scripts
+    assert [path.name for path in scripts if unsafe.search(path.read_text())] == []
+
+
+@pytest.fixture
+def nodes(tmp_path: Path) -> Iterator[dict[str, Program]]:
+    """Provide the connected nodes `a`, `b` and `c`, by their full names."""
+    path = tmp_path / "main.mpl"
+    path.write_text(PROGRAM)
+    with reserved_ports(3) as ports, killing_programs():
+        started: dict[str, Program] = {}
+        for letter, port in zip("abc", ports, strict=True):
+            name = f"{letter}@127.0.0.1:{port}"
+            started[name] = Program(path, name, *started, MESH_CRASH="stack")
+            started[name].expect("ready")
+        yield started
+
+
+def wait_for_text(page: Page, selector: str, text: str) -> None:
+    page.wait(f"{_elements(selector, text)}.length")
+
+
+def click(page: Page, selector: str, text: str) -> None:
+    """Click the element as soon as it exists. One script does both, so no render intervenes."""
+    page.wait(f"{_elements(selector, text)}.some(element => (element.click(), true))")
+
+
+def _elements(selector: str, text: str) -> str:
+    everything = f"[...document.querySelectorAll({json.dumps(selector)})]"
+    return f"{everything}.filter(element => element.textContent.includes({json.dumps(text)}))"
+
+
+@pytest.mark.external
+def test_page_follows_a_cluster_through_a_crash_and_a_node_loss(nodes: dict[str, Program]) -> None:
+    a, b, c = nodes
+    with running_browser() as browser, running_dashboard(a) as (tool, url):
+        page = browser.open(url.partition("#")[0] + "#token=wrong")
+        page.value(
+            """window.problems = []
+            addEventListener("securitypolicyviolation", e => problems.push(e.violatedDirective))
+            addEventListener("error", e => problems.push(e.message))
+            addEventListener("unhandledrejection", e => problems.push(String(e.reason)))"""
+        )
+        wait_for_text(page, "main", "Wrong access token")
+        page.value(f"location.href = {json.dumps(url)}")
+        page.wait("document.querySelectorAll('.topology :is(.node.up, line.up)').length === 3 + 3")
+
+        nodes[b].write("crash")
+        click(page, ".notice", "Crash on b")
+        wait_for_text(page, ".crash h2", "division by zero")
+        wait_for_text(page, ".crash pre", "in Till.Jam")
+
+        click(page, ".crash a", "b")
+        wait_for_text(page, "tbody tr:first-child", MARKUP)
+        click(page, ".button", "Measure memory")
+        wait_for_text(page, "tbody tr:first-child", "3 MB")
+        page.wait("document.querySelector('input')")
+        page.type("input", MARKUP)
+        wait_for_text(page, "aside .frames", "hoarder")
+        wait_for_text(page, "aside dd", MARKUP)
+        wait_for_text(page, "aside dd", "about 3 MB")
+        assert page.value("document.querySelectorAll('main img').length") == 0
+
+        page.resize(360, 700)
+        for view, selector, text in [
+            ("Supervisors", ".tree .leaf", "1 restart"),
+            ("Charts", ".chart:has(canvas)", "Memory"),
+            ("Entities", "main", "No entities"),
+            ("Overview", ".tiles", "3 of 3"),
+        ]:
+            click(page, "nav a", view)
+            wait_for_text(page, selector, text)
+            assert page.value("document.documentElement.scrollWidth") <= 360, view
+
+        nodes[c].kill()
+        wait_for_text(page, ".node.down title", c)
+        wait_for_text(page, ".tiles", "2 of 3")
+
+        tool.kill()
+        wait_for_text(page, "#alert", "cannot reach meshc observe")
+        assert page.value("problems") == []
+        loaded = page.value("performance.getEntriesByType('resource').map(entry => entry.name)")
+        assert [name for name in loaded if not name.startswith(url.partition("#")[0])] == []
