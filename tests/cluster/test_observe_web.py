@@ -95,7 +95,9 @@ def check_terminal(first: str, second: str) -> None:
     assert hoard["memory"] == {"state": pytest.approx(20e6, rel=0.1), "mailbox": 0}
     assert cache["memory"] == pytest.approx({"state": 4e6, "mailbox": 2e6}, rel=0.1)
     # The other node resolves the global name.
-    lines = [" ".join(line.split()) for line in observe(first, "--once", "hoard").stdout.splitlines()]
+    lines = [
+        " ".join(line.split()) for line in observe(first, "--once", "hoard").stdout.splitlines()
+    ]
     assert f"node: {second}" in lines and "mailbox size: 0 B" in lines
     assert any(line.startswith("state size: 19.") and line.endswith(" MiB") for line in lines)
 

@@ -43,6 +43,7 @@ class Node:
         address: The name under which the tool reaches the node.
         listed_at: The last time at which the node answered, or a peer listed it.
         asked_at: The start of the pending query, or None.
+        thread: The polling thread, which exits when no page is open.
         latest: The data of the latest replies.
     """
 
@@ -50,6 +51,7 @@ class Node:
     listed_at: float
     asked_at: float | None = None
     error: str = ""
+    thread: threading.Thread | None = None
     latest: dict[str, Any] = field(default_factory=dict)
     samples: deque[dict[str, Any]] = field(default_factory=deque)
 
@@ -68,17 +70,17 @@ class Monitor:
         self._nodes: dict[str, Node] = {}
         self._target = ""
         self._viewed_at = -IDLE_TIMEOUT
-        self._changed = threading.Condition()
+        self._lock = threading.Lock()
 
     def start(self, target: str) -> None:
         """Start with the node `target`. Raises `AdminRequestError` if it does not answer."""
         self._target = self.ask(query_status, target)["name"]
-        with self._changed:
+        with self._lock:
             self._discover(self._target, target)
 
     def ask(self, query: Callable[..., dict[str, Any]], *arguments: object) -> dict[str, Any]:
         """Return the result of `query(*arguments, cookie, timeout)`."""
-        with self._changed:
+        with self._lock:
             cookie = self._cookie()
         return query(*arguments, cookie, self._timeout)
 
@@ -89,9 +91,10 @@ class Monitor:
 
     def view(self, since: float) -> dict[str, Any]:
         """Return all nodes with their samples after the Unix time `since`, and keep polling."""
-        with self._changed:
+        with self._lock:
             self._viewed_at = time.monotonic()
-            self._changed.notify_all()
+            for name in self._nodes:
+                self._resume(name)
             now = time.time()
             since = max(since, now - HISTORY)
             nodes = [_described(name, node, since) for name, node in self._nodes.items()]
@@ -102,20 +105,22 @@ class Monitor:
             self._nodes[name].listed_at = time.monotonic()
         elif len(self._nodes) < MAX_NODES:
             self._nodes[name] = Node(address, time.monotonic())
-            threading.Thread(target=self._follow, args=(name,), daemon=True).start()
+            self._resume(name)
         else:
             raise AdminRequestError(f"the dashboard cannot show more than {MAX_NODES} nodes")
 
-    def _follow(self, name: str) -> None:
+    def _resume(self, name: str) -> None:
         node = self._nodes[name]
-        while True:
-            with self._changed:
-                self._changed.wait_for(lambda: time.monotonic() < self._viewed_at + IDLE_TIMEOUT)
-            started_at = time.monotonic()
+        if node.thread is None or not node.thread.is_alive():
+            node.thread = threading.Thread(target=self._follow, args=(name, node), daemon=True)
+            node.thread.start()
+
+    def _follow(self, name: str, node: Node) -> None:
+        while (started_at := time.monotonic()) < self._viewed_at + IDLE_TIMEOUT:
             try:
                 self._poll(node)
             except (AdminRequestError, OSError) as error:
-                with self._changed:
+                with self._lock:
                     node.error, node.asked_at = str(error), None
                     if name != self._target and started_at > node.listed_at + HISTORY:
                         del self._nodes[name]
@@ -125,7 +130,7 @@ class Monitor:
     def _poll(self, node: Node) -> None:
         node.asked_at = time.monotonic()
         status = self.ask(query_status, node.address)
-        with self._changed:
+        with self._lock:
             node.asked_at = node.listed_at = time.monotonic()
             peers = [_peer(session) for session in status["sessions"]]
             node.latest |= {"uptime": status["uptime_ms"] / 1000, "peers": peers}
@@ -135,7 +140,7 @@ class Monitor:
         sample = summarize(snapshot["metrics"])
         if len(json.dumps(sample)) > MAX_SAMPLE_BYTES:
             raise AdminRequestError(f"{node.address} has too many metrics for the dashboard")
-        with self._changed:
+        with self._lock:
             now = time.time()
             node.error, node.asked_at = "", None
             node.latest |= {

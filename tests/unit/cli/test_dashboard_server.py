@@ -25,9 +25,11 @@ HOST = "Host: 127.0.0.1:9"
 def server() -> Iterator[Server]:
     with Server(Monitor(lambda: "cookie", 60), 0) as server:
         server.files["/index.html"] = "text/html", b"page"
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        thread = threading.Thread(target=server.serve_forever, args=(0.01,))
+        thread.start()
         yield server
         server.shutdown()
+        thread.join()
 
 
 def status_of(server: Server, request: str, *headers: str) -> int:
@@ -179,5 +181,9 @@ def test_hung_node_is_marked_and_delays_no_other_node(monkeypatch: pytest.Monkey
     view = view_when(lambda _good, hung: hung["state"] == "up")
     newer = watcher.view(view["time"])["nodes"][0]["samples"]
     assert all(sample["time"] > view["time"] for sample in newer)
-    # Pause the threads.
-    watcher._viewed_at = -monitor.IDLE_TIMEOUT
+    # Polling stops when no page is open.
+    monkeypatch.setattr(monitor, "IDLE_TIMEOUT", 0)
+    for node in watcher._nodes.values():
+        assert node.thread is not None
+        node.thread.join(60)
+        assert not node.thread.is_alive()
