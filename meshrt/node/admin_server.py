@@ -167,6 +167,9 @@ async def _handle_query(cluster: Cluster, connection: Connection, call: Call) ->
         connection.send(CallReply(call.request, True, answer, ""))
     except ValueError as error:
         connection.send(CallReply(call.request, False, None, str(error)))
+    except Exception as error:
+        # An exception in this task would stop the node, which no query may do.
+        connection.send(CallReply(call.request, False, None, f"internal error: {error!r}"))
     connection.close("answered")
 
 

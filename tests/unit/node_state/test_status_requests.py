@@ -7,10 +7,10 @@ from typing import Any
 
 import trio
 
-from meshrt.node.admin_server import AdminServer
+from meshrt.node.admin_server import AdminServer, _handle_query
 from meshrt.node.state import effects as do
 from meshrt.node.state.status_requests import PING_TIMEOUT
-from meshrt.node.wire.messages import Message, Ping, Pong, StatusRequest
+from meshrt.node.wire.messages import Call, Message, Ping, Pong, StatusRequest
 from tests.unit.node_state.node_lab import FakeConnection, Lab
 
 
@@ -96,3 +96,12 @@ def test_tool_is_disconnected_for_a_second_concurrent_request() -> None:
         assert server._asked == set()
 
     trio.run(ask)
+
+
+def test_failing_query_is_answered_and_does_not_stop_the_node() -> None:
+    replies: list[Any] = []
+    tool: Any = SimpleNamespace(send=replies.append, close=lambda _reason: None)
+    broken_cluster: Any = None
+    trio.run(_handle_query, broken_cluster, tool, Call(1, 0, "process", 2, "", "", ("name", 1)))
+    (reply,) = replies
+    assert not reply.ok and reply.text.startswith("internal error: AttributeError")

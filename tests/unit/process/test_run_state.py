@@ -28,6 +28,7 @@ PROCESS_WIDE = {
     "multicore.cost_model": {"_estimates"},
     "multicore.portable_functions": {"_known"},
     "multicore.serialization": {"_read", "_written"},
+    "node.admin_server": {"SESSION_HANDLERS"},
     "node.wire.messages": {"MESSAGES"},
     "observe.health": {"BUILT_IN"},
     "observe.metrics": {"REGISTRY"},
