@@ -84,6 +84,8 @@ def is_initial(container: object) -> bool:
         return len(container) == 0
     if hasattr(container, "held"):
         return not container.held
+    if hasattr(container, "reports"):
+        return not container.reports and fields(container)["call_later"] is None
     # Skip `__init__`, which may register the new object.
     fresh: Any = object.__new__(type(container))
     fresh.clear()
