@@ -76,6 +76,7 @@ SUMMARIES: Final = {
     "Supervisor": "inspecting a supervisor, and starting and stopping its children",
     "Test": "assertions, mocks, property tests and snapshots",
     "Timer": "sleeping, delayed messages and the monotonic clock",
+    "Trace": "spans and trace contexts for distributed tracing",
     "Tuple": "tuple elements",
     "Url": "URL parsing and percent-encoding (RFC 3986)",
     "Ws": "the WebSocket server and client, and rooms",

@@ -25,6 +25,7 @@ from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.trio_call import exit_of
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import NONE, Err, Ok, Panic, Some, entity_error
 from meshrt.values.structs.continuity import (
     ContinuityAuthorityStatus,
@@ -34,6 +35,10 @@ from meshrt.values.structs.continuity import (
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
+
+_IS_TRACING = is_tracing()
+if _IS_TRACING:
+    from meshrt.observe.tracing.spans import CURRENT
 
 Later = Generator[Any, Any, Any]
 
@@ -128,7 +133,10 @@ def submit_work(me: Process, work: str, key: str, payload: str) -> Later:
     workers.gate.send(None)
     _, limit = DECLARED.works.get(work, (0, 2))
     digest = sha256(f"{work}\0{payload}".encode("utf-8", "replace")).hexdigest()
-    return (yield from _decide(me, key, _submission(digest, work, payload, limit)))
+    new = _submission(digest, work, payload, limit)
+    if _IS_TRACING and (span := CURRENT.get(me)):
+        new = new._replace(origin=f"{new.origin}.{span.context.partition(' ')[0]}")
+    return (yield from _decide(me, key, new))
 
 
 def _size_error(key: str, what: str, text: str) -> Any:

@@ -29,7 +29,8 @@ class Record(NamedTuple):
         work: The function to call with `payload`. Empty if the submitter does the work itself.
         limit: The number of attempts that may be lost with their nodes.
         left: The number of attempts that may still begin.
-        origin: The random identifier of the submission.
+        origin: The random identifier of the submission. In a trace, a dot and the submitter's
+            `traceparent` follow, because older builds cannot read a record with more fields.
         ingress: The node that received the submission.
         life: For a startup function, the life of the cluster that it runs for. Otherwise 0.
         member, node: The executor of the current attempt.

@@ -27,12 +27,17 @@ from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.core.trio_call import exit_of
 from meshrt.system.terminal import safe_line
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
     from meshrt.entities.driver import Driver
     from meshrt.process.core.process import Process
+
+_IS_TRACING = is_tracing()
+if _IS_TRACING:
+    from meshrt.observe.tracing.spans import CONSUMER, Span, parse_context, run_in
 
 START_DELAY: Final = 5000
 """The milliseconds after which a node runs work even if its `main` shows no sign of being ready."""
@@ -197,7 +202,12 @@ def _work(me: Process, record: Record, started: list[Process]) -> Generator[Any,
     started.append(me)
     arity, _ = DECLARED.works[record.work]
     function = FUNCTIONS[record.work, arity][0]
-    value = function(me, *(record.payload,)[:arity])
+    if _IS_TRACING and (parent := parse_context(record.origin.partition(".")[2])):
+        value = run_in(
+            Span(parent, record.work, CONSUMER), function, me, *(record.payload,)[:arity]
+        )
+    else:
+        value = function(me, *(record.payload,)[:arity])
     if value.__class__ is GeneratorType:
         value = yield from value
     check_end(value, function.__code__, of_main=False)

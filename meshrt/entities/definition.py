@@ -26,9 +26,15 @@ from meshrt.entities.serialization import UnreadableState, decode_term
 from meshrt.entities.store.interface import Key, Message, Store, decode_key, encode_key
 from meshrt.entities.turn import RUNNING, Behaviour, Handler, current_turn, encode_name, serialize
 from meshrt.process.core.process import Process
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Some
 from meshrt.values.collections.list import List
 from meshrt.values.panic import Panic
+
+if is_tracing():
+    from meshrt.entities import spans
+
+    spans.install()
 
 CALL_TIMEOUT: Final = 15_000
 """The default timeout of a call in milliseconds. It is long enough to cover a failover."""

@@ -18,5 +18,6 @@ handshake_errors            rejection reasons, mapped between the state machine 
                             handshake
 admin_client, admin_server  the admin protocol that `meshc` uses to query a node
 metrics                     the metrics of the cluster and its connections
+spans                       the tracing of remote calls and casts
 observe_queries             the admin queries of `meshc observe`
 """

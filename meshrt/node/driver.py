@@ -45,6 +45,7 @@ from meshrt.node.state import effects as do
 from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire import names
+from meshrt.node.wire.connection import TRACING
 from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.messages import Call, CallReply, Message, PidTriple, Request, Spawn
 from meshrt.node.wire.peer_log import PREFIX, Reporter
@@ -52,6 +53,7 @@ from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import PROCESSES, Process, local
 from meshrt.process.core.scheduler import scheduler
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Atom
 
 if TYPE_CHECKING:
@@ -64,6 +66,10 @@ if TYPE_CHECKING:
     from meshrt.node.wire.renewal import Renewable
     from meshrt.node.wire.transport import TlsConnection
     from meshrt.process.core.pid import Pid
+
+_IS_TRACING = is_tracing()
+if _IS_TRACING:
+    from meshrt.node.spans import TracedRequests, TracedSender
 
 STARTED, ALREADY_STARTED, CANNOT_BIND, BAD_NAME = 0, -1, -2, -3
 """The return codes of `Node.start`."""
@@ -99,14 +105,14 @@ class Node:
         # The connections with control messages queued since the last `push`.
         self._unpushed: set[Connection] = set()
         self._all_closed = trio.Event()
-        self._sender = Sender(self)
+        self._sender = TracedSender(self) if _IS_TRACING else Sender(self)
         self._admin_server = AdminServer(self)
         self.responsiveness = Responsiveness(self)
         self.send = self._sender.send
         self.check = self._sender.check
         self.cast = self._sender.cast
         self.wait_for_room = self._sender.wait_for_room
-        self._requests = Requests(self)
+        self._requests = TracedRequests(self) if _IS_TRACING else Requests(self)
         self.call = self._requests.call
         self.spawn = self._requests.spawn
         self.call_function = self._requests.call_function
@@ -193,7 +199,7 @@ class Node:
         if name.port == 0:
             name = name.with_port(listener.port)
         codec = MessageCodec(TermCodec(lambda v: pid_to_triple(v, self.cluster), self.pid))
-        identity = Identity(name.text, creation, cookie)
+        identity = Identity(name.text, creation, cookie, TRACING if _IS_TRACING else 0)
         ticktime = self.cluster.settings.ticktime
         self._wire = TransportConfig(
             identity,

@@ -9,7 +9,15 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Protocol
 
 from meshrt.node.groups import receive_publication
-from meshrt.node.wire.messages import Call, CallReply, Message, Request, Send, SendMany
+from meshrt.node.wire.messages import (
+    Call,
+    CallReply,
+    Message,
+    Request,
+    Send,
+    SendMany,
+    TracedRequest,
+)
 from meshrt.process.core.entity_hooks import ENTITY_RECEIVER, entity_hooks
 
 if TYPE_CHECKING:
@@ -83,8 +91,10 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
         elif message.__class__ is CallReply:
             if cluster.calls.finish(session, message.request):
                 host.resolve(message.request, message)
-        elif message.__class__ is Call:
+        elif isinstance(message, Call):
             host.start_call(connection, message)
+        elif message.__class__ is TracedRequest:
+            host.serve(connection, message)
         else:
             others = True
             cluster.receive(connection, message, host.now)

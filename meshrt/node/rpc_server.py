@@ -16,19 +16,24 @@ from typing import TYPE_CHECKING, Any, Protocol
 from meshrt.node.remote_pid import text_to_wire
 from meshrt.node.state.effects import StartProcess
 from meshrt.node.state.spawns import find_function
-from meshrt.node.wire.messages import Call, CallReply, PidTriple, Request
+from meshrt.node.wire.messages import Call, CallReply, PidTriple, Request, TracedCall, TracedRequest
 from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.service import accept
 from meshrt.process.core.process import Process, local
 from meshrt.process.core.reason import NOPROC
 from meshrt.process.core.spawning import FUNCTIONS, spawn, spawn_entry
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
     from meshrt.node.state.cluster import Cluster
     from meshrt.node.wire.connection import Connection
     from meshrt.process.core.pid import Pid
+
+_IS_TRACING = is_tracing()
+if _IS_TRACING:
+    from meshrt.node.spans import traced_function
 
 
 class Host(Protocol):
@@ -77,6 +82,8 @@ def start_call(host: Host, connection: Connection | None, call: Call) -> None:
         text = found if isinstance(found, str) else "wrong number of arguments"
         reject_call(host, connection, call, text)
         return
+    if _IS_TRACING and isinstance(call, TracedCall):
+        found = traced_function(call, found)
     task = _CallTask(host, connection, call.request, 0)
     task.requester = call.requester
     process = spawn(_perform, task, found, call.args)
@@ -102,7 +109,8 @@ def serve(host: Host, connection: Connection, request: Request) -> None:
         why: str | None = NOPROC.text
     else:
         name = (request.service, request.handler, request.types)
-        why = accept(process, name, request.args, client)
+        context = request.context if request.__class__ is TracedRequest else ""
+        why = accept(process, name, request.args, client, context)
     if why is None:
         return
     if client is not None:

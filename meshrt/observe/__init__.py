@@ -16,4 +16,5 @@ message_trace  message tracing, and the recent messages of a process
 mailbox_watch  `MESH_MAILBOX_WARN`
 crash_context  the process, message and state of a crash report
 value_preview  bounded text for the values in a crash report
+tracing        distributed traces, which are exported with OpenTelemetry
 """

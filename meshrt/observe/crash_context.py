@@ -126,7 +126,9 @@ def _service(failure: BaseException) -> _Activity | None:
                 return activity._replace(message=[message])
             handler = f"{name}.{message.handler.name}"
             return activity._replace(
-                handler=handler, message=message.arguments, sender=message.caller
+                handler=handler,
+                message=message.arguments[message.handler.hidden :],
+                sender=message.caller,
             )
     return None
 

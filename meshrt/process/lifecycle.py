@@ -51,6 +51,7 @@ from meshrt.process.scheduling.dispatcher import dispatch, in_turn
 from meshrt.system.forking import TrioSockets
 from meshrt.system.gc_tuning import set_collector
 from meshrt.system.recursion_limit import allow_recursion
+from meshrt.system.tracing_switch import ENDPOINT_VARIABLES
 
 # The recursion limit for processes, in calls.
 _DEPTH: Final = 150_000
@@ -58,6 +59,7 @@ _DEPTH: Final = 150_000
 # Optional parts of the runtime, each with the environment variables that enable it. They belong to
 # higher layers, so they are loaded by name, like plugins. Each has a function `install()`.
 _PLUGINS: Final = {
+    "meshrt.observe.tracing.startup": ENDPOINT_VARIABLES,
     "meshrt.observe.log_context": ("MESH_LOG_FORMAT",),
     "meshrt.observe.mailbox_watch": ("MESH_MAILBOX_WARN",),
 }

@@ -10,5 +10,6 @@ globbing         glob patterns
 ownership        file ownership checks
 os_strings       file names, arguments and environment variables that are not UTF-8
 gc_tuning        garbage collector thresholds
+tracing_switch   the environment variables that enable tracing
 recursion_limit  the stack size and the recursion limit
 """

@@ -20,6 +20,9 @@ INDIRECT = {
     *("FLY_APP_NAME", "FLY_REGION", "FLY_MACHINE_ID", "FLY_PRIVATE_IP"),
     # Mesh sets a default for git, which the inherited environment overrides.
     "GIT_ALLOW_PROTOCOL",
+    # Tracing reads each pair in a loop.
+    *("OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"),
+    *("OTEL_EXPORTER_OTLP_PROTOCOL", "OTEL_EXPORTER_OTLP_TRACES_PROTOCOL"),
 }
 """Variables whose reads `keys_read` cannot find. Any string literal with the name counts."""
 

@@ -26,6 +26,7 @@ REFRESH = "run ./scripts/update-constraints"
 DISTRIBUTIONS = {
     "_pydevd_bundle": "debugpy",
     "markdown_it": "markdown-it-py",
+    "opentelemetry": "opentelemetry-sdk",
     "pydev_ipython": "debugpy",
     "pydevd": "debugpy",
     "re2": "google-re2",

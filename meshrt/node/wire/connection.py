@@ -15,6 +15,9 @@ from meshrt.node.wire.outbox import Outbox
 TOOL = 1
 """The handshake flag of an admin tool, which sends one query and does not join the cluster."""
 
+TRACING = 2
+"""The handshake flag of a node that accepts `TracedCall` and `TracedRequest`."""
+
 
 @dataclass(frozen=True, slots=True)
 class PeerInfo:

@@ -51,6 +51,8 @@ from meshrt.node.wire.messages import (
     SendMany,
     Spawn,
     SpawnReply,
+    TracedCall,
+    TracedRequest,
     Unlink,
     Unlinked,
 )
@@ -421,4 +423,6 @@ _PROCESS_OF: dict[type[Message], Callable[[Any], Lane]] = {
     SpawnReply: lambda m: m.number,
     Call: lambda m: m.requester,
     Request: lambda m: m.requester,
+    TracedCall: lambda m: m.requester,
+    TracedRequest: lambda m: m.requester,
 }

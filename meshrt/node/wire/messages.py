@@ -402,6 +402,20 @@ class Request(Message):
     args: tuple[Term, ...]
 
 
+@message(0x40)
+class TracedCall(Call):
+    """A `Call` with the caller's W3C `traceparent`, and optionally a space and its `tracestate`."""
+
+    context: str
+
+
+@message(0x41)
+class TracedRequest(Request):
+    """A `Request` with a context, as in `TracedCall`."""
+
+    context: str
+
+
 # ---------------------------------------------------------------------- global names
 
 

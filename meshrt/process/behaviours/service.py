@@ -31,6 +31,7 @@ are never delivered to a process that is not an instance of the requested servic
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
+from importlib import import_module
 from itertools import count
 from time import monotonic
 from typing import Any, ClassVar, Final, Protocol
@@ -44,6 +45,7 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import ready, scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.timers import Timer
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import display
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -88,7 +90,7 @@ class Request:
 
     def mesh_display(self) -> str:
         """Format the request for a crash report."""
-        arguments = ", ".join(map(display, self.arguments))
+        arguments = ", ".join(map(display, self.arguments[self.handler.hidden :]))
         return f"{self.handler.service.name}.{self.handler.name}({arguments})"
 
     def answer(self, reply: object) -> None:
@@ -227,9 +229,13 @@ class Handler:
     The client function of a cast is `send`, and `requester` creates the client function of a call.
     `types` is the formatted signature: the parameter types and the result type. `full_name` is the
     service name, handler name and signature, which identify the handler across nodes.
+
+    If tracing is on, `twin` handles the requests that are part of a trace. `hidden` is the number
+    of leading arguments that the program did not pass. See `meshrt.observe.tracing.services`.
     """
 
-    __slots__ = ("full_name", "function", "name", "replies", "service", "suspends", "types")
+    __slots__ = ("full_name", "function", "name", "replies", "service", "suspends", "twin", "types")
+    hidden: ClassVar[int] = 0
 
     def __init__(
         self,
@@ -247,6 +253,7 @@ class Handler:
         self.replies = replies
         self.suspends = suspends
         self.full_name = (service.name, name, types)
+        self.twin: Any = None
 
     def send(self, pid: Pid, *arguments: Any) -> None:
         """Send a cast to `pid`. It is dropped if `pid` is not an instance of this service."""
@@ -339,6 +346,14 @@ def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any
     return client  # type: ignore[no-any-return]
 
 
+def _traced(handler: Handler, client: Callable[..., Any], brief: bool) -> Callable[..., Any]:
+    """Return `client`, or its replacement if tracing is on. That belongs to a higher layer."""
+    if is_tracing():
+        tracing = import_module("meshrt.observe.tracing.services")
+        client = tracing.traced_client(handler, client, brief)
+    return client
+
+
 def _requested(me: Process, handler: Handler, arguments: tuple[Any, ...]) -> Request:
     # A process waits for one reply at a time, and the service is done with a request once it has
     # replied. The caller can therefore reuse the object.
@@ -366,6 +381,8 @@ def call_within(
         raise _failed(_not_served(pid, handler.service.name))
     if pid is me:
         raise _failed("calling itself")
+    if handler.twin is not None and (span := handler.twin.start_span(me)):
+        handler, arguments = handler.twin, (span, *arguments)
     request = TimedRequest(handler, arguments, me)
 
     def time_out(_timer: Timer) -> None:
@@ -445,7 +462,7 @@ class Service:
         Other nodes identify the handler by `name` and `types`.
         """
         handler = self.handlers[name] = Handler(self, name, function, types, True, suspends)
-        return requester(handler, brief)
+        return _traced(handler, requester(handler, brief), brief)
 
     def cast(
         self,
@@ -458,7 +475,7 @@ class Service:
     ) -> Callable[..., None]:
         """Register a cast handler and return its client function."""
         handler = self.handlers[name] = Handler(self, name, function, types, False, suspends)
-        return handler.send
+        return _traced(handler, handler.send, brief)
 
     def start(self, state: object, since: int | None = None) -> Process:
         """Start an instance of this service with the initial state `state`.
@@ -628,12 +645,16 @@ def record_timeout(handler: tuple[str, str, str], ms: int) -> str:
 
 
 def accept(
-    process: Process, name: tuple[str, str, str], arguments: tuple[Any, ...], client: Client | None
+    process: Process,
+    name: tuple[str, str, str],
+    arguments: tuple[Any, ...],
+    client: Client | None,
+    context: str = "",
 ) -> str | None:
     """Deliver a request from another node to the handler `name` (see `Handler.full_name`).
 
-    `client` is the remote caller, or None for a cast. Returns None if the request was queued, and
-    otherwise the reason for rejecting it.
+    `client` is the remote caller, or None for a cast. `context` is its trace context, if any.
+    Returns None if the request was queued, and otherwise the reason for rejecting it.
     """
     service, what, types = name
     server = process.role
@@ -647,6 +668,8 @@ def accept(
     # A handler's first two parameters are the process and the state.
     if handler.types != types or handler.function.__code__.co_argcount != len(arguments) + 2:
         return f"refused: {what}{types} does not match the remote signature {what}{handler.types}"
+    if context and handler.twin is not None and (span := handler.twin.start_span(context)):
+        handler, arguments = handler.twin, (span, *arguments)
     if client is None:
         process.send(Request(handler, arguments, None))
     else:

@@ -23,6 +23,7 @@ from meshrt.sockets.reactor import NEVER, READ, WRITE, current_reactor
 from meshrt.sql.postgres.prepared_statements import STALE_PLAN_ERRORS, Plans
 from meshrt.sql.postgres.results import BYTEA, count, rows
 from meshrt.sql.wait_queue import WaitQueue
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.sql_strings import NULL, Blob
@@ -463,3 +464,9 @@ def _reason(error: OperationalError) -> str:
     """Return the first line of a libpq error, without psycopg's prefix or the hints after it."""
     line = str(error).strip().partition("\n")[0]
     return line.partition(" failed: ")[2] or line
+
+
+if is_tracing():
+    from meshrt.sql.spans import trace_statements
+
+    trace_statements(PostgresSession, "postgresql")

@@ -22,6 +22,7 @@ from meshrt.process import Process, scheduler
 from meshrt.sql.rows import sqlite_table
 from meshrt.sql.sqlite.database import Database, Table, open_database
 from meshrt.sql.sqlite.statement_scanner import statement
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -255,3 +256,9 @@ async def _close_all() -> None:
 async def _ended(workers: list[_Worker]) -> None:
     for worker in workers:
         await trio.to_thread.run_sync(worker.thread.join, abandon_on_cancel=True)
+
+
+if is_tracing():
+    from meshrt.sql.spans import trace_statements
+
+    trace_statements(SqliteSession, "sqlite")

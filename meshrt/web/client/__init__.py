@@ -11,6 +11,7 @@
     body             reading of response bodies in short steps
     exchange         one request and its response, with timeouts and size limits
     streams          response bodies streamed to a function or a file
+    spans            the tracing of requests
 
 Requests go through `httpx2`, the maintained line of httpx, on Trio. The pool of httpx itself
 leaks a slot when a request is cancelled while others wait for a connection, so it hangs after a

@@ -12,6 +12,7 @@ from urllib.parse import unquote_to_bytes
 import httpx2
 
 from meshrt.process.core.scheduler import scheduler
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.web.client import h11_limits
 from meshrt.web.client.content_codings import ACCEPT_ENCODING
 from meshrt.web.client.errors import CLOSED, INVALID_PROXY, RequestError, invalid_url
@@ -92,6 +93,12 @@ class Pool:
             except (httpx2.InvalidURL, ValueError):
                 raise RequestError(INVALID_PROXY) from None
         return self._clients[scheme]
+
+
+if is_tracing():
+    from meshrt.web.client.spans import traced_open
+
+    Pool.open = traced_open(Pool.open)  # type: ignore[method-assign]
 
 
 POOLS: Final[dict[int, Pool | None]] = {}

@@ -8,8 +8,9 @@ to the server.
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Generator
+from collections.abc import Awaitable, Callable, Generator
 from contextlib import aclosing, suppress
+from functools import partial
 from typing import Any, Final
 
 import httpx2
@@ -20,6 +21,7 @@ from meshrt.process import Process, scheduler, spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.suspending import call
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.client.body import BodyReader
@@ -27,6 +29,10 @@ from meshrt.web.client.charsets import TextDecoder
 from meshrt.web.client.errors import INVALID_HANDLE, RequestError, text_of
 from meshrt.web.client.exchange import attempt, one_shot
 from meshrt.web.client.requests import NUMBERS, Request
+
+_IS_TRACING = is_tracing()
+if _IS_TRACING:
+    from meshrt.observe.tracing.spans import CURRENT, await_in
 
 # The number of bytes that are decoded at a time. The decoder may have buffered 3 bytes of a split
 # character, so a chunk has at most 8192 bytes.
@@ -65,7 +71,10 @@ class Stream:
 
     async def open(self, request: Request | None) -> bool:
         """Send `request`, which is None for an invalid handle. Return whether a response came."""
-        outcome = Err(INVALID_HANDLE) if request is None else await _open(request)
+        send: Callable[[Request], Awaitable[Variant]] = _open
+        if _IS_TRACING and (span := CURRENT.get(self._starter)):
+            send = partial(await_in, span, _open)
+        outcome = Err(INVALID_HANDLE) if request is None else await send(request)
         if not isinstance(outcome, Ok):
             self.outcome = outcome
             return False

@@ -12,6 +12,7 @@ middleware                   compression and the access log
 routes                       the router
 connection                   a client connection and the process that serves it
 server                       the listener
+spans                        the tracing of requests
 admin                        the admin port, with metrics and probes
 test_client                  in-process requests for tests
 """

@@ -11,8 +11,13 @@ from wsgiref.handlers import format_date_time
 
 from meshrt.crash_report import report
 from meshrt.process.cluster_functions import DECLARED
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.web.http.request_parser import TOKEN, BadRequest, Head, Request
 from meshrt.web.http.response import BODILESS, Fields, Response, WrongResponse, encoded, typed
+
+_IS_TRACING = is_tracing()
+if _IS_TRACING:
+    from meshrt.observe.tracing.spans import record_panic
 
 GZIP_FIELDS: Final = (("Content-Encoding", "gzip"), ("Vary", "Accept-Encoding"))
 """The header fields for a gzip-compressed body."""
@@ -45,6 +50,8 @@ def failure_response(failure: Exception, request: Request) -> Response:
     DECLARED.handler_panicked()
     if isinstance(failure, BadRequest):
         return rejection(failure)
+    if _IS_TRACING:
+        record_panic(failure)
     report(failure, title=f"[mesh-rt] HTTP handler panicked ({request.named})")
     return plain(500)
 

@@ -13,6 +13,7 @@ from meshrt.process.cluster_functions import DECLARED, offering
 from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.listener import announce
 from meshrt.sockets.reactor import current_reactor
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.web.http.connection import HttpConnection, Server
 from meshrt.web.http.metrics import measure
 from meshrt.web.http.request_parser import RequestParser
@@ -21,6 +22,10 @@ from meshrt.web.http.routes import Router, Routes
 if TYPE_CHECKING:
     from meshrt.node.wire.renewal import Renewable
     from meshrt.process.core.process import Process
+
+_IS_TRACING = is_tracing()
+if _IS_TRACING:
+    from meshrt.web.http.spans import traced_routes
 
 
 def serve(
@@ -34,7 +39,7 @@ def serve(
 
     Raises `StartupFailure` if the port cannot be opened.
     """
-    find = Routes(router).find
+    find = traced_routes(Routes(router).find) if _IS_TRACING else Routes(router).find
     server = Server(current_reactor(), RequestParser(find), tls is not None)
     measure(server, find)
     kind = "HTTP" if tls is None else "HTTPS"

@@ -11,5 +11,6 @@ shutdown        graceful shutdown
 connection      a client connection and the process that runs its callbacks
 route           WebSocket routes of an HTTP server
 server          the listener
+spans           the tracing of received messages
 client          connections to other servers
 """

@@ -22,6 +22,7 @@ from meshrt.process.core.suspending import Suspending, call
 from meshrt.sockets.connection import CHUNK, Connection
 from meshrt.sockets.reactor import READ
 from meshrt.sockets.tls import EncryptedSocket
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Map
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.request_parser import NOWHERE, Head, HttpError, RequestParser
@@ -50,6 +51,10 @@ from meshrt.web.websocket.options import DEFAULTS, Options
 
 if TYPE_CHECKING:
     from meshrt.sockets.reactor import Reactor
+
+_IS_TRACING = is_tracing()
+if _IS_TRACING:
+    from meshrt.web.websocket.spans import traced_callback
 
 HANDSHAKE: Final = 5.0
 """The timeout for the opening handshake, in seconds."""
@@ -471,6 +476,9 @@ def message_loop(
     me: Process, connection: Messages, number: int, on_message: Callable[..., Any], options: Options
 ) -> Generator[Any, Any, CloseFrame]:
     """Pass each message to its callback, in order, and return how the connection closes."""
+    on_bytes = options.on_bytes
+    if _IS_TRACING:
+        on_message, on_bytes = traced_callback(on_message), on_bytes and traced_callback(on_bytes)
     waits = on_message.__class__ is Suspending
     try:
         while True:
@@ -487,9 +495,9 @@ def message_loop(
                 if message.__class__ is CloseFrame:
                     return message
                 if message.__class__ is bytes:
-                    if options.on_bytes is None:
+                    if on_bytes is None:
                         return failure(1003, "binary messages are not accepted")
-                    yield from call(me, options.on_bytes, number, message)
+                    yield from call(me, on_bytes, number, message)
                 elif waits:
                     yield from call(me, on_message, number, message)
                 else:

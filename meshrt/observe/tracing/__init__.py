@@ -1,0 +1,9 @@
+"""Distributed tracing. This package is imported only if `tracing_switch.is_tracing()`.
+
+    spans      spans, the current span of each process, and W3C Trace Context
+    services   the spans of calls, casts and jobs
+    startup    the plugin that enables tracing for a run
+    export     the OTLP export with the OpenTelemetry SDK
+
+The packages `node`, `web`, `sql` and `entities` each have a module `spans` for their operations.
+"""

@@ -1,0 +1,140 @@
+"""The export of spans over OTLP/HTTP, with the OpenTelemetry SDK.
+
+The SDK reads the endpoint, headers, resource and sampler from the standard `OTEL_*` variables.
+"""
+
+from __future__ import annotations
+
+import logging
+import threading
+from contextlib import AbstractContextManager, suppress
+from math import inf
+from time import monotonic
+from typing import Any, Final
+
+import trio
+from opentelemetry import trace
+from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
+from opentelemetry.sdk.trace import Event, ReadableSpan, TracerProvider
+from opentelemetry.sdk.trace.export import SpanExportResult
+from opentelemetry.sdk.trace.sampling import Decision
+from opentelemetry.sdk.util.instrumentation import InstrumentationScope
+
+from meshrt.observe.runtime_metrics import SPANS_DROPPED
+from meshrt.observe.tracing.spans import FINISHED, Span
+from meshrt.process.core.scheduler import scheduler
+
+# The export holds the interpreter lock, so it is limited to one batch in each interval of seconds.
+_BATCH: Final = 500
+_INTERVAL: Final = 0.2
+
+# The seconds for which a program's exit waits for the collector.
+_FLUSH_TIMEOUT: Final = 3.0
+
+# The minimum seconds between two log lines of the exporter, which reports every failed attempt.
+_LOG_INTERVAL: Final = 60.0
+
+_SCOPE: Final = InstrumentationScope("mesh")
+
+
+class _LogLimit(logging.Filter):
+    """A filter that passes one record in each `_LOG_INTERVAL`."""
+
+    _logged_at = -inf
+
+    def filter(self, record: logging.LogRecord) -> bool:
+        if monotonic() - self._logged_at < _LOG_INTERVAL:
+            return False
+        self._logged_at = monotonic()
+        return True
+
+
+_LOG_LIMIT: Final = _LogLimit()
+
+
+class Exporter:
+    """The thread that sends `FINISHED` to the collector, until `flush` is called."""
+
+    def __init__(self) -> None:
+        self._provider = TracerProvider(shutdown_on_exit=False)
+        self._exporter = OTLPSpanExporter()
+        self._stopping = threading.Event()
+        self._is_over = False
+        logging.getLogger(OTLPSpanExporter.__module__).addFilter(_LOG_LIMIT)
+        # A daemon thread, so that a hanging collector cannot prevent the exit.
+        self._thread = threading.Thread(target=self._run, name="mesh-traces", daemon=True)
+        self._thread.start()
+
+    def sample(self, parent: Span, name: str) -> bool:
+        """Ask the sampler that `OTEL_TRACES_SAMPLER` selects."""
+        context = trace.set_span_in_context(_as_parent(parent))
+        result = self._provider.sampler.should_sample(context, parent.trace[0], name)
+        return result.decision is Decision.RECORD_AND_SAMPLE
+
+    async def flush(self) -> None:
+        """Send the remaining spans, and stop the thread."""
+        self._stopping.set()
+        await trio.to_thread.run_sync(self._thread.join, _FLUSH_TIMEOUT, abandon_on_cancel=True)
+        # If the thread is still waiting, it must not take the spans of a later run.
+        self._is_over = True
+        self._exporter.shutdown()  # type: ignore[no-untyped-call, unused-ignore]
+
+    def _run(self) -> None:
+        while not self._stopping.wait(_INTERVAL):
+            self._send_batch()
+        while FINISHED and not self._is_over:
+            self._send_batch()
+
+    def _send_batch(self) -> None:
+        spans = [FINISHED.popleft() for _ in range(min(len(FINISHED), _BATCH))]
+        if not spans:
+            return
+        result = self._exporter.export([self._readable(span) for span in spans])
+        if result is not SpanExportResult.SUCCESS and (token := scheduler.token) is not None:
+            # Only the scheduler's thread may write metrics.
+            with suppress(trio.RunFinishedError):
+                token.run_sync_soon(SPANS_DROPPED.add, (), len(spans))
+
+    def _readable(self, span: Span) -> ReadableSpan:
+        attributes = {_valid(name): _valid(each) for name, each in (span.attributes or {}).items()}
+        if span.queue_time is not None:
+            attributes["mesh.queue_time"] = span.queue_time / 1e9
+        status, events = trace.Status(), []
+        if span.error is not None:
+            status = trace.Status(trace.StatusCode.ERROR, _valid(span.error))
+            if span.exception:
+                fields = {"exception.type": span.exception, "exception.message": _valid(span.error)}
+                events.append(Event("exception", fields, span.end))
+        return ReadableSpan(
+            _valid(span.name),
+            _context(span, span.id),
+            _context(span, span.parent_id) if span.parent_id else None,
+            self._provider.resource,
+            attributes,
+            events,
+            kind=trace.SpanKind(span.kind),
+            status=status,
+            start_time=span.start,
+            end_time=span.end,
+            instrumentation_scope=_SCOPE,
+        )
+
+
+def attach(span: Span) -> AbstractContextManager[object]:
+    """Return a context manager in which `span` is the current span of OpenTelemetry's API."""
+    return trace.use_span(_as_parent(span))
+
+
+def _as_parent(span: Span) -> trace.Span:
+    return trace.NonRecordingSpan(_context(span, span.id))
+
+
+def _context(span: Span, span_id: int) -> trace.SpanContext:
+    # The `tracestate` is omitted: the SDK logs each invalid one, which any client could trigger.
+    trace_id, is_sampled, _ = span.trace
+    return trace.SpanContext(trace_id, span_id, False, trace.TraceFlags(int(is_sampled)))
+
+
+def _valid(value: Any) -> Any:
+    """Replace the surrogates in a string, because protobuf would reject the whole batch."""
+    return value.encode(errors="replace").decode() if isinstance(value, str) else value

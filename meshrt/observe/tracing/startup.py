@@ -1,0 +1,67 @@
+"""The start of tracing, which `meshrt.process.lifecycle` loads as a plugin."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Generator
+from threading import get_ident
+from typing import Any, Final, NoReturn
+
+from meshrt import log
+from meshrt.observe.extra import load_extra
+from meshrt.observe.tracing.services import start_job
+from meshrt.observe.tracing.spans import CURRENT, RANDOM, RateLimit, await_in, hooks
+from meshrt.process.behaviours import job
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
+from meshrt.system.tracing_switch import ENDPOINT_VARIABLES, is_tracing
+from meshrt.values.panic import StartupFailure
+
+_plain_trio: Final = Process.trio
+
+
+def install() -> None:
+    """Start the export, and trace jobs and Trio calls. Raises `StartupFailure`."""
+    if not is_tracing():
+        return
+    variable = next(filter(os.environ.get, ENDPOINT_VARIABLES))
+    if not os.environ[variable].startswith(("http://", "https://")):
+        _reject(f"{variable} must be a URL, such as http://localhost:4318")
+    for name in ("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "OTEL_EXPORTER_OTLP_PROTOCOL"):
+        if protocol := os.environ.get(name):
+            if protocol != "http/protobuf":
+                _reject(f"{name} must be http/protobuf, which collectors accept on port 4318")
+            break
+    export = load_extra(variable, "meshrt.observe.tracing.export")
+    try:
+        exporter = export.Exporter()
+    except Exception as error:
+        # The SDK raises several types of exceptions for invalid variables.
+        _reject(f"an OTEL_* environment variable is invalid: {error}")
+    scheduler.at_shutdown(exporter.flush)
+    RANDOM.seed(os.urandom(16))
+    hooks.sample = exporter.sample if os.environ.get("OTEL_TRACES_SAMPLER") else RateLimit()
+    hooks.attach = export.attach
+    log.CONTEXT["trace"] = _log_fields
+    job.start = start_job
+    Process.trio = _trio  # type: ignore[method-assign]
+
+
+def _reject(text: str) -> NoReturn:
+    log.report("error", "mesh.crash", text)
+    raise StartupFailure
+
+
+def _trio(self: Process, function: Callable[..., Any], *arguments: Any) -> Generator[Any, Any, Any]:
+    span = CURRENT.get(self)
+    if span is None:
+        return _plain_trio(self, function, *arguments)
+    return _plain_trio(self, await_in, span, function, *arguments)
+
+
+def _log_fields() -> dict[str, Any]:
+    # Another thread has nothing to do with the process that happens to be running.
+    span = CURRENT.get(scheduler.running) if get_ident() == scheduler.thread else None
+    if span is None:
+        return {}
+    return {"trace_id": f"{span.trace[0]:032x}", "span_id": f"{span.id:016x}"}

@@ -1,0 +1,61 @@
+"""The spans of HTTP requests, by OpenTelemetry's semantic conventions for HTTP servers."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from functools import partial
+from http import HTTPMethod
+from typing import TYPE_CHECKING, Any
+
+from meshrt.observe.tracing.spans import SERVER, Span, parse_headers, run_in, start_trace
+from meshrt.process.core.suspending import Suspending, call
+from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.web.http.request_parser import HttpError
+from meshrt.web.http.response_writer import failure_response
+
+if TYPE_CHECKING:
+    from meshrt.process.core.process import Process
+    from meshrt.web.http.request_parser import Request, Target
+
+
+def traced_routes(find: Callable[[str, str], Target]) -> Callable[[str, str], Target]:
+    """Wrap a routing function so that its handlers and middleware run in a SERVER span."""
+
+    def find_traced(method: str, path: str) -> Target:
+        target = find(method, path)
+        return target._replace(handler=Suspending(partial(_trace, target.handler, target.route)))
+
+    return find_traced
+
+
+def _trace(handler: Callable[..., Any], route: str, me: Process, request: Request) -> Any:
+    head, parent = request.head, None
+    # Parsing the header fields would cost more than the span.
+    if b"traceparent" in head.field_lines.lower():
+        parent = parse_headers(*(head.fields.get(key, "") for key in ("traceparent", "tracestate")))
+    is_known = head.method in HTTPMethod.__members__
+    span = start_trace(parent, f"{head.method if is_known else 'HTTP'} {route}".strip(), SERVER)
+    if span.trace[1]:
+        span.set("http.request.method", head.method if is_known else "_OTHER")
+        span.set("url.scheme", "https" if request.secure else "http")
+        span.set("url.path", head.path)
+        if route:
+            span.set("http.route", route)
+    return run_in(span, _respond, me, span, request, handler)
+
+
+@preemptible_in_callback
+def _respond(
+    me: Process, span: Span, request: Request, handler: Callable[..., Any]
+) -> Generator[Any, Any, Any]:
+    try:
+        response = yield from call(me, handler, request)
+    except HttpError:
+        raise
+    except Exception as failure:
+        # The crash report gets the trace's identifier only inside the span.
+        response = failure_response(failure, request)
+    span.set("http.response.status_code", response.status)
+    if response.status >= 500:
+        span.fail(f"status {response.status}")
+    return response

@@ -1,0 +1,122 @@
+# A shop whose requests pass through each traced part of the runtime. It serves on PORT, and uses the
+# node PEER. With PEER unset, it is that node.
+
+@python("format(opentelemetry.trace.get_current_span().get_span_context().span_id, '016x')")
+fn python_span() -> String
+
+@entity service Account do
+  fn init(_owner :: String) = 0
+
+  call Deposit(cents :: Int) :: String do |balance|
+    (balance + cents, Trace.context())
+  end
+end
+
+service Audit do
+  fn init() = 0
+
+  cast Note(item :: String) do |count|
+    Log.info("noted ${item}")
+    count + 1
+  end
+end
+
+service Stock do
+  fn init() = 0
+
+  call Take(item :: String, audit :: Pid) :: Int do |count|
+    case Sqlite.open(":memory:") do
+      Ok(db) -> Sqlite.query(db, "select ?", [item]).is_ok()
+      Err(_) -> false
+    end
+    Audit.note(audit, item)
+    (count + 1, count)
+  end
+end
+
+service Till do
+  fn init() = 0
+
+  call Sell(item :: String, stock :: Pid, audit :: Pid) :: Int do |count|
+    (count + 1, Stock.take(stock, item, audit))
+  end
+
+  call Count() :: Int do |count|
+    (count, count)
+  end
+end
+
+fn half(n :: Int) -> Int = 10 / n
+
+fn pack() -> String = python_span()
+
+@cluster pub fn ship(_item :: String) do
+  println("shipped")
+end
+
+actor packer() do
+  receive do
+    context -> Trace.resume(context, "packer", fn -> Trace.set("shop.box", "small") end)
+  end
+end
+
+fn others(till :: Pid, peer :: String) -> String do
+  Till.count(till)
+  Till.count(till, timeout: 60000)
+  let _ = Node.call(peer, half, 2)
+  let _ = Node.call(peer, half, 0)
+  send(spawn(packer), Trace.context())
+  let _ = Http.send(Http.build(:get, "http://ann:secret@127.0.0.1:${Env.get("PORT", "")}/none?key=secret"))
+  Job.await(Job.async(pack)).unwrap_or("")
+end
+
+fn deposits() -> String do
+  let contexts = for n in 0..40 do
+    Account.deposit("owner ${n % 20}", 1)
+  end
+  String.join(contexts, ",")
+end
+
+fn on_message(connection :: Int, _text :: String) do
+  Ws.send(connection, Trace.context())
+end
+
+fn await_stock() -> Pid do
+  let stock = Global.whereis("stock")
+  if stock == Global.whereis("none") do
+    Timer.sleep(10)
+    await_stock()
+  else
+    stock
+  end
+end
+
+fn shop(peer :: String) do
+  Node.connect(peer)
+  let stock = await_stock()
+  let till = Till.start()
+  let audit = Audit.start()
+  Ws.serve(fn _id -> 1 end, on_message, fn _id -> () end, Env.get_int("WS_PORT", 0))
+  HTTP.router()
+    |> HTTP.on_get("/sell/:item", fn _ ->
+      HTTP.response(200, "${Till.sell(till, "tea", stock, audit)}")
+    end)
+    |> HTTP.on_get("/others", fn _ -> HTTP.response(200, others(till, peer)) end)
+    |> HTTP.on_get("/deposits", fn _ -> HTTP.response(200, deposits()) end)
+    |> HTTP.on_get("/ship", fn _ ->
+      HTTP.response(200, "${Continuity.submit_declared_work("ship", "a", "tea").is_ok()}")
+    end)
+    |> HTTP.on_get("/panic", fn _ -> HTTP.response(200, "${half(0)}") end)
+    |> HTTP.serve(Env.get_int("PORT", 0))
+end
+
+fn main() do
+  Node.start(Env.get("NAME", ""), "a long and random secret")
+  let peer = Env.get("PEER", "")
+  if peer == "" do
+    Global.register("stock", Stock.start())
+    println("ready")
+  else
+    shop(peer)
+  end
+end

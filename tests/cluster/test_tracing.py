@@ -1,0 +1,295 @@
+"""Traces of real nodes, as an OTLP collector receives them."""
+
+from __future__ import annotations
+
+import json
+import os
+import socket
+import subprocess
+import threading
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, closing
+from http.client import HTTPConnection
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.support import forking
+from tests.support.free_ports import free_ports
+
+pytestmark = pytest.mark.slow
+
+PROGRAM = Path(__file__).parent / "programs" / "traced_shop.mpl"
+PARENT = "00f067aa0ba902b7"
+KINDS = ("", "INTERNAL", "SERVER", "CLIENT", "PRODUCER", "CONSUMER")
+
+
+class Collector(ThreadingHTTPServer):
+    """An OTLP/HTTP receiver. `spans` has each span with the `service.name` of its node."""
+
+    def __init__(self) -> None:
+        super().__init__(("127.0.0.1", 0), _Receiver)
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        self.spans: list[tuple[str, Any]] = []
+        self.changed = threading.Condition()
+        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
+
+    def close(self) -> None:
+        self.shutdown()
+        self.server_close()
+
+    def trace(self, trace_id: int, count: int) -> list[tuple[str, Any]]:
+        """Wait for `count` spans of a trace, and return them."""
+
+        def found() -> list[tuple[str, Any]]:
+            return [each for each in self.spans if each[1].trace_id == trace_id.to_bytes(16)]
+
+        with self.changed:
+            assert self.changed.wait_for(lambda: len(found()) >= count, 40), outline(found())
+            return found()
+
+
+class _Receiver(BaseHTTPRequestHandler):
+    server: Collector
+
+    def do_POST(self) -> None:
+        from opentelemetry.proto.collector.trace.v1 import trace_service_pb2
+
+        body = self.rfile.read(int(self.headers["Content-Length"]))
+        with self.server.changed:
+            for group in trace_service_pb2.ExportTraceServiceRequest.FromString(
+                body
+            ).resource_spans:
+                name = attributes(group.resource)["service.name"]
+                self.server.spans += [(name, span) for span in group.scope_spans[0].spans]
+            self.server.changed.notify_all()
+        self.send_response(200)
+        self.end_headers()
+
+    def log_message(self, *_arguments: object) -> None:
+        pass
+
+
+def attributes(owner: Any) -> dict[str, Any]:
+    return {
+        each.key: getattr(each.value, each.value.WhichOneof("value")) for each in owner.attributes
+    }
+
+
+def outline(spans: list[tuple[str, Any]], parent: str = PARENT, depth: int = 0) -> list[str]:
+    """Return the descendants of `parent` as indented lines, with siblings sorted by their text."""
+    trees = [
+        [
+            f"{'  ' * depth}{span.name} {KINDS[span.kind]} {node}"
+            + " error" * bool(span.status.code),
+            *outline(spans, span.span_id.hex(), depth + 1),
+        ]
+        for node, span in spans
+        if span.parent_span_id.hex() == parent
+    ]
+    return [line for tree in sorted(trees) for line in tree]
+
+
+def named(spans: list[tuple[str, Any]], name: str) -> Any:
+    return next(span for _, span in spans if span.name == name)
+
+
+def eventually(attempt: Callable[[], Any]) -> Any:
+    deadline = time.monotonic() + 60
+    while not (result := attempt()):
+        assert time.monotonic() < deadline
+        time.sleep(0.02)
+    return result
+
+
+class Shop:
+    """Two nodes of `PROGRAM`: `shop` serves HTTP and calls `stock`."""
+
+    def __init__(self, directory: Path, stack: ExitStack, traced: tuple[str, ...]) -> None:
+        self.collector = stack.enter_context(closing(Collector()))
+        self.directory = directory
+        self.port, self.ws_port, *ports = free_ports(4)
+        names = {"stock": f"stock@127.0.0.1:{ports[0]}", "shop": f"shop@127.0.0.1:{ports[1]}"}
+        for node, name in names.items():
+            env = {"NAME": name, "OTEL_SERVICE_NAME": node, "MESH_LOG_FORMAT": "json"}
+            if node in traced:
+                env["OTEL_EXPORTER_OTLP_ENDPOINT"] = self.collector.url
+            if node == "shop":
+                env |= {
+                    "PEER": names["stock"],
+                    "PORT": f"{self.port}",
+                    "WS_PORT": f"{self.ws_port}",
+                }
+            with (directory / node).open("w") as output:
+                process = forking.Popen(
+                    [*forking.MESHC, "run", str(PROGRAM)],
+                    cwd=directory,
+                    env=os.environ | env,
+                    stdout=output,
+                    stderr=output,
+                )
+            stack.callback(process.wait)
+            stack.callback(process.kill)
+            self._await_output(process, node, "ready" if node == "stock" else "HTTP server")
+
+    def _await_output(self, process: subprocess.Popen[Any], node: str, text: str) -> None:
+        eventually(lambda: text in self.output(node) or process.poll() is not None)
+        assert process.poll() is None, self.output(node)
+
+    def output(self, node: str) -> str:
+        return (self.directory / node).read_text()
+
+    def get(self, path: str, trace_id: int) -> str:
+        with closing(HTTPConnection("127.0.0.1", self.port, timeout=60)) as connection:
+            connection.request(
+                "GET", path, headers={"TraceParent": f"00-{trace_id:032x}-{PARENT}-01"}
+            )
+            return connection.getresponse().read().decode()
+
+
+@pytest.fixture(scope="module")
+def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shop]:
+    with ExitStack() as stack:
+        yield Shop(tmp_path_factory.mktemp("shop"), stack, ("shop", "stock"))
+
+
+SALE = [
+    "GET /sell/:item SERVER shop",
+    "  Till.sell SERVER shop",
+    "    Stock.take CLIENT shop",
+    "      Stock.take SERVER stock",
+    "        Audit.note CONSUMER shop",
+    "        SELECT CLIENT stock",
+]
+
+
+def test_trace_follows_calls_nodes_sql_and_casts(shop: Shop) -> None:
+    shop.get("/sell/tea", 1)
+    spans = shop.collector.trace(1, len(SALE))
+    assert outline(spans) == SALE
+    assert attributes(named(spans, "SELECT"))["db.query.text"] == "select ?"
+    assert attributes(named(spans, "GET /sell/:item"))["http.response.status_code"] == 200
+    assert "mesh.queue_time" in attributes(named(spans, "Till.sell"))
+    eventually(lambda: f"{1:032x}" in shop.output("shop"))
+    (line,) = (json.loads(each) for each in shop.output("shop").splitlines() if f"{1:032x}" in each)
+    assert (line["message"], line["span_id"]) == (
+        "noted tea",
+        named(spans, "Audit.note").span_id.hex(),
+    )
+
+
+def test_concurrent_requests_keep_their_own_traces(shop: Shop) -> None:
+    with ThreadPoolExecutor(100) as pool:
+        list(pool.map(lambda trace_id: shop.get("/sell/tea", trace_id), range(100, 200)))
+    for trace_id in range(100, 200):
+        assert outline(shop.collector.trace(trace_id, len(SALE))) == SALE
+
+
+def test_trace_follows_remote_functions_jobs_http_and_python(shop: Shop) -> None:
+    seen_by_python = shop.get("/others", 2)
+    spans = shop.collector.trace(2, 11)
+    assert outline(spans) == [
+        "GET /others SERVER shop",
+        "  GET CLIENT shop error",
+        "    GET SERVER shop",
+        "  Till.count SERVER shop",
+        "  Till.count SERVER shop",
+        "  half CLIENT shop",
+        "    half SERVER stock",
+        "  half CLIENT shop error",
+        "    half SERVER stock error",
+        "  pack INTERNAL shop",
+        "  packer CONSUMER shop",
+    ]
+    assert seen_by_python == named(spans, "pack").span_id.hex()
+    assert attributes(named(spans, "packer")) == {"shop.box": "small"}
+    assert "secret" not in str(spans)
+
+
+def test_panic_of_a_handler_is_an_exception_event(shop: Shop) -> None:
+    shop.get("/panic", 3)
+    ((_, span),) = shop.collector.trace(3, 1)
+    assert attributes(span)["http.response.status_code"] == 500
+    assert attributes(span.events[0])["exception.message"] == "division by zero"
+
+
+def test_trace_follows_local_and_remote_entity_calls(shop: Shop) -> None:
+    trace_ids = iter(range(1000, 100_000))
+
+    def nodes_of_turns() -> set[str]:
+        trace_id = next(trace_ids)
+        contexts = shop.get("/deposits", trace_id).split(",")
+        spans = shop.collector.trace(trace_id, 81)
+        turns = {span.span_id.hex() for _, span in spans if KINDS[span.kind] == "SERVER"}
+        assert len(contexts) == 40
+        assert {context.split("-")[2] for context in contexts} <= turns
+        lines = outline(spans)
+        assert lines.count("  Account.deposit CLIENT shop") == 40
+        return {line.split()[2] for line in lines if line.startswith("    Account.deposit SERVER")}
+
+    # One node owns all shards at first.
+    eventually(lambda: nodes_of_turns() == {"shop", "stock"})
+
+
+def test_trace_follows_clustered_work(shop: Shop) -> None:
+    assert shop.get("/ship", 4) == "true"
+    eventually(
+        lambda: any(line.startswith("  ship CONS") for line in outline(shop.collector.trace(4, 4)))
+    )
+
+
+def test_websocket_message_starts_a_trace(shop: Shop) -> None:
+    from websockets.sync.client import connect
+
+    with connect(f"ws://127.0.0.1:{shop.ws_port}", proxy=None, open_timeout=60) as connection:
+        connection.send("hello")
+        trace_id = int(str(connection.recv(60)).split("-")[1], 16)
+    assert outline(shop.collector.trace(trace_id, 1), "") == ["WebSocket message CONSUMER shop"]
+
+
+def test_traced_node_calls_an_untraced_node(tmp_path: Path) -> None:
+    with ExitStack() as stack:
+        shop = Shop(tmp_path, stack, ("shop",))
+        assert shop.get("/sell/tea", 1) == "0"
+        assert outline(shop.collector.trace(1, 3)) == SALE[:3]
+
+
+def run_spans(directory: Path, count: int, **env: str) -> subprocess.CompletedProcess[str]:
+    loop = f'for _ in 0..{count} do\n    Trace.span("a", fn -> 1 end)\n  end'
+    source = f"fn main() do\n  {loop}\n  ()\nend\n"
+    (directory / "main.mpl").write_text(source)
+    command = [*forking.MESHC, "run", "main.mpl"]
+    options: dict[str, Any] = {"capture_output": True, "text": True, "timeout": 60}
+    return forking.run(command, cwd=directory, env=os.environ | env, **options)
+
+
+@pytest.mark.parametrize(("sampler", "count"), [("always_on", 600), ("always_off", 0)])
+def test_exit_flushes_the_spans_that_the_sampler_chose(
+    tmp_path: Path, sampler: str, count: int
+) -> None:
+    with closing(Collector()) as collector:
+        done = run_spans(
+            tmp_path, 600, OTEL_EXPORTER_OTLP_ENDPOINT=collector.url, OTEL_TRACES_SAMPLER=sampler
+        )
+    assert (done.returncode, done.stderr, len(collector.spans)) == (0, "", count)
+
+
+def test_hanging_collector_does_not_prevent_the_exit(tmp_path: Path) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        url = f"http://127.0.0.1:{silent.getsockname()[1]}"
+        done = run_spans(
+            tmp_path, 10, OTEL_EXPORTER_OTLP_ENDPOINT=url, OTEL_EXPORTER_OTLP_TIMEOUT="1000"
+        )
+    assert (done.returncode, "Traceback" in done.stderr) == (0, False)
+
+
+def test_invalid_endpoint_stops_the_start(tmp_path: Path) -> None:
+    done = run_spans(tmp_path, 1, OTEL_EXPORTER_OTLP_ENDPOINT="localhost:4318")
+    assert done.returncode == 1
+    assert (
+        done.stderr == "OTEL_EXPORTER_OTLP_ENDPOINT must be a URL, such as http://localhost:4318\n"
+    )

@@ -1,0 +1,117 @@
+"""Spans and their contexts, without the OpenTelemetry SDK."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from collections.abc import Generator
+from typing import Any
+
+import pytest
+
+from meshrt.observe.runtime_metrics import SPANS_DROPPED
+from meshrt.observe.tracing import spans
+from meshrt.observe.tracing.services import traced_client
+from meshrt.observe.tracing.spans import CURRENT, FINISHED, SERVER, Span, parse_context, run_in
+from meshrt.process import run
+from meshrt.process.behaviours import job
+from meshrt.process.behaviours.service import Service
+from meshrt.process.core.run_state import clear_run_state
+from meshrt.process.core.suspending import Suspending
+
+VALID = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
+
+
+@pytest.fixture(autouse=True)
+def _clean_state() -> Generator[None, None, None]:
+    clear_run_state()
+    yield
+    clear_run_state()
+
+
+def new_span(context: str = VALID) -> Span:
+    parent = parse_context(context)
+    assert parent is not None
+    return Span(parent, "test")
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        *("", VALID[:-1], VALID.upper(), f"{VALID}\n", f"{VALID}-more", f"{VALID}, {VALID}"),
+        *(f"ff{VALID[2:]}", VALID.replace("4", "٤"), VALID.replace("f9", "_9"), "\udc80" * 55),
+        *(f"00-{'0' * 32}{VALID[35:]}", f"{VALID[:36]}{'0' * 16}-01"),
+    ],
+    ids=ascii,
+)
+def test_invalid_traceparent_is_ignored(text: str) -> None:
+    assert spans.parse_headers(text, "") is None
+
+
+@pytest.mark.parametrize(
+    ("traceparent", "tracestate", "context"),
+    [
+        (VALID, "a=1, b=2", f"{VALID} a=1, b=2"),
+        (VALID, "a=1\r\nHost: b", VALID),
+        (VALID, "a" * 513, VALID),
+        (f"01{VALID[2:]}-more", "", VALID),
+        (f"{VALID[:-2]}fe", "", f"{VALID[:-2]}00"),
+    ],
+    ids=["state", "line break", "long state", "later version", "unknown flags"],
+)
+def test_only_valid_parts_are_propagated(traceparent: str, tracestate: str, context: str) -> None:
+    parent = spans.parse_headers(traceparent, tracestate)
+    assert parent is not None
+    assert parent.context == context
+
+
+def test_default_sampler_limits_new_traces_but_follows_parents(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(spans.hooks, "sample", spans.RateLimit())
+    for second in (1.0, 2.0):
+        monkeypatch.setattr(spans, "monotonic", lambda second=second: second)
+        assert sum(spans.start_trace(None, "", SERVER).trace[1] for _ in range(300)) == 100
+    assert spans.start_trace(parse_context(VALID), "", SERVER).trace[1]
+
+
+def test_memory_of_unexported_spans_is_bounded() -> None:
+    new_span(f"{VALID[:-1]}0").finish()
+    for _ in range(spans.MAX_QUEUED + 5):
+        new_span().finish()
+    assert (len(FINISHED), SPANS_DROPPED.series[()]) == (spans.MAX_QUEUED, 5)
+    span = new_span()
+    for number in range(200):
+        span.set(str(number), "x" * 5000)
+    assert [len(str(value)) for value in (span.attributes or {}).values()] == [2048] * 128
+
+
+@pytest.mark.parametrize("brief", [True, False])
+def test_concurrent_calls_keep_their_parents_and_leave_no_context(brief: bool) -> None:
+    service = Service("Main.Till")
+    plain = service.call("add", lambda _me, state, n: (state + n, state), brief=brief)
+    add = traced_client(service.handlers["add"], plain, brief)
+    parents = [new_span() for _ in range(100)]
+    seen: list[Any] = []
+
+    def main(me: Any) -> Generator[Any, Any, None]:
+        till = service.start(0)
+        yield from me.sleep(0)
+        request = Suspending(lambda me, parent: run_in(parent, add, me, till, 1))
+        yield from job.map_jobs(me, parents, request)
+        seen.extend([(yield from add(me, till, 0)), dict(CURRENT)])
+        seen.append(sorted(span.parent_id for span in FINISHED if span.name == "Till.add"))
+
+    assert run(main) == 0
+    assert seen == [100, {}, sorted(parent.id for parent in parents)]
+
+
+@pytest.mark.slow
+def test_nothing_is_imported_if_tracing_is_off() -> None:
+    script = """
+import sys, meshrt.std.trace, meshrt.continuity.api, meshrt.python.thread, meshrt.sql.sqlite.session
+import meshrt.web.http.server, meshrt.web.websocket.server, meshrt.web.client.streams
+meshrt.process.run(lambda me: None)
+print([name for name in sys.modules if "observe.tracing" in name or "opentelemetry" in name])
+"""
+    assert subprocess.check_output([sys.executable, "-c", script], text=True) == "[]\n"
