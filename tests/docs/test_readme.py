@@ -176,8 +176,9 @@ PAIRS = {
     "docs/how-to/cluster.md": ["stock.mpl", "shop.mpl"],
 }
 ERRORS = {
-    "stock.mpl": "Mesh panic at .*stock.mpl:[0-9]+: at most 10 apples per order\n",
-    "shop.mpl": "mesh node: cannot connect to missing@localhost:1: Connection refused\n",
+    "stock.mpl": "Mesh panic at .*stock.mpl:[0-9]+: at most 10 apples per order\n(  .*\n)+",
+    "shop.mpl": "Mesh warning: the call of price failed: crash at .*stock.mpl:11 on stock@.*\n"
+    "mesh node: cannot connect to missing@localhost:1: Connection refused\n",
 }
 """Patterns for the expected stderr of the programs in `PAIRS`."""
 

@@ -363,6 +363,7 @@ def test_program_exits_when_the_reader_closes_stdout(tmp_path: Path) -> None:
 # after all of them have exited.
 CRASHES = """
 async_stdio.MAX_UNATTENDED = 10_000
+crash_history._BURST = 200
 
 def crash(me, n):
     panic("x" * 1000 + str(n))
@@ -378,6 +379,7 @@ def main(me):
 
 def test_crash_reports_are_dropped_instead_of_blocking(in_own_process: Callable[..., Any]) -> None:
     imports = (
+        "from meshrt import crash_history\n"
         "from meshrt.process.scheduling import async_stdio\n"
         "from meshrt.std.prelude import panic, println\n"
     )
