@@ -139,7 +139,7 @@ def test_page_follows_a_cluster_through_a_crash_and_a_node_loss(nodes: dict[str,
         ]:
             click(page, "nav a", view)
             wait_for_text(page, selector, text)
-            assert page.value("document.documentElement.scrollWidth") <= 360, view
+            page.wait("document.documentElement.scrollWidth <= 360")
 
         nodes[c].kill()
         wait_for_text(page, ".node.down title", c)
