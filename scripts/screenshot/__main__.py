@@ -59,6 +59,7 @@ def main() -> None:
         nodes[1].write("backlog")
         time.sleep(20)
         nodes[2].write("crash")
+        nodes[4].write("leak")
         time.sleep(6)
         nodes[3].kill()
         time.sleep(9)

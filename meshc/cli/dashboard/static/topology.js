@@ -41,7 +41,7 @@ export function topology(nodes, now, width, href) {
 }
 
 const line = ({a, b, from, to, state, traffic, queued}) => svg(`line.${queued > 65536 ? "queued" : state}`,
-  {x1: from.x, y1: from.y, x2: to.x, y2: to.y, "stroke-width": Math.max(1.25, Math.log10(traffic || 1) - 2)},
+  {x1: from.x, y1: from.y, x2: to.x, y2: to.y, "stroke-width": Math.max(1.25, Math.log10(traffic || 1) - 1.5)},
   svg("title", `${a.label} and ${b.label}: ${state === "up" ? `${bytes(traffic)}/s, ${bytes(queued)} queued` : state}`))
 
 const label = ({from, to, roundTrip}) => svg("g.label",
