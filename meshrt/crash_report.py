@@ -155,7 +155,7 @@ def _report(failure: BaseException, summary: str, file: str, line: int) -> None:
         details.append(f"  note: MESH_CRASH must be one of {', '.join(MODES)}")
     fields |= {"stack": [each.strip() for each in stack], "caused_by": cause}
     fields |= {"last_message": shown.message, "state": shown.state, "supervisor": shown.supervisor}
-    _write(summary, details, fields | {"process": shown.definition})
+    _write(summary, details, fields | {"process": shown.definition.split(" ", 1)[-1]})
 
 
 def _details(context: Context, stack: list[str], cause: str) -> list[str]:
@@ -431,6 +431,9 @@ def title(code: CodeType, line: int = 0) -> str:
         return "closure"
     if "<locals>" in code.co_qualname:
         return code.co_name
+    if not all(part.partition(":")[2].isdecimal() for part in code.co_qualname.split(" ")):
+        # The names that the REPL generates may contain spaces too.
+        return code.co_qualname
     name = ""
     for part in code.co_qualname.split(" "):
         own, _, first = part.partition(":")
