@@ -23,25 +23,27 @@ def traced_routes(find: Callable[[str, str], Target]) -> Callable[[str, str], Ta
 
     def find_traced(method: str, path: str) -> Target:
         target = find(method, path)
-        return target._replace(handler=Suspending(partial(_trace, target.handler, target.route)))
+        is_known = method in HTTPMethod.__members__
+        name = f"{method if is_known else 'HTTP'} {target.route}".strip()
+        handler = partial(_trace, target, name, method if is_known else "_OTHER")
+        return target._replace(handler=Suspending(handler))
 
     return find_traced
 
 
-def _trace(handler: Callable[..., Any], route: str, me: Process, request: Request) -> Any:
+def _trace(target: Target, name: str, method: str, me: Process, request: Request) -> Any:
     head, parent = request.head, None
     # Parsing the header fields would cost more than the span.
     if b"traceparent" in head.field_lines.lower():
         parent = parse_headers(*(head.fields.get(key, "") for key in ("traceparent", "tracestate")))
-    is_known = head.method in HTTPMethod.__members__
-    span = start_trace(parent, f"{head.method if is_known else 'HTTP'} {route}".strip(), SERVER)
+    span = start_trace(parent, name, SERVER)
     if span.trace[1]:
-        span.set("http.request.method", head.method if is_known else "_OTHER")
+        span.set("http.request.method", method)
         span.set("url.scheme", "https" if request.secure else "http")
         span.set("url.path", head.path)
-        if route:
-            span.set("http.route", route)
-    return run_in(span, _respond, me, span, request, handler)
+        if target.route:
+            span.set("http.route", target.route)
+    return run_in(span, _respond, me, span, request, target.handler)
 
 
 @preemptible_in_callback
