@@ -25,7 +25,7 @@ from meshrt.log.handler import (
     set_level,
 )
 from meshrt.system.log_settings import LEVELS, is_json
-from meshrt.system.terminal import safe_line
+from meshrt.system.terminal import escape_controls, redacted, safe_line
 
 __all__ = ["CONTEXT", "PREFIX", "configure", "report", "report_exit", "set_level", "write"]
 
@@ -63,17 +63,18 @@ def report(
 
     The text format shows `prefix` and `text`, and then the lines in `details`. The JSON format
     shows `text` and `fields`, whose values are strings, integers or lists of strings. They replace
-    context fields of the same name. All strings may be untrusted: they pass through `safe_line`.
+    context fields of the same name. All strings may be untrusted: they are redacted and escaped.
     """
     if not is_enabled(get_logger(logger), LEVELS[level]):
         return
-    text = safe_line(text)
-    members = context() | {name: _safe(value) for name, value in (fields or {}).items()}
+    # Both formats escape control characters, and JSON would escape the backslash of an escape.
+    text = redacted(text)
+    members = context() | {name: _redacted(value) for name, value in (fields or {}).items()}
     if is_json():
         line = json_line(level, logger, text, members)
     else:
-        line = "\n".join([prefix + text, *map(safe_line, details)])
-    _emit(level, logger, text, members, line)
+        line = "\n".join([prefix + escape_controls(text), *map(safe_line, details)])
+    _emit(level, logger, escape_controls(text), members, line)
 
 
 def report_exit(message: object) -> None:
@@ -82,10 +83,10 @@ def report_exit(message: object) -> None:
     report("error", "mesh.crash", str(message) if is_json() else first, details=rest)
 
 
-def _safe(value: Any) -> Any:
+def _redacted(value: Any) -> Any:
     if isinstance(value, list):
-        return [*map(safe_line, value)]
-    return safe_line(value) if isinstance(value, str) else value
+        return [*map(redacted, value)]
+    return redacted(value) if isinstance(value, str) else value
 
 
 def _emit(level: str, name: str, text: str, fields: dict[str, Any], line: str) -> None:

@@ -19,7 +19,7 @@ from typing import Any, Final
 from meshrt.log.formats import json_line, text_line
 from meshrt.system.log_settings import LEVELS, STANDALONE, is_json, read_levels
 from meshrt.system.stdio import ERROR, queue_error_line
-from meshrt.system.terminal import safe_line
+from meshrt.system.terminal import redacted, safe_line
 
 CONTEXT: Final[dict[str, Callable[[], dict[str, Any]]]] = {}
 """Functions of higher layers that return fields for each record, such as `pid` and `trace_id`.
@@ -50,9 +50,9 @@ HANDLER: Final = StderrHandler()
 
 def _format_python_record(record: logging.LogRecord) -> str:
     try:
-        message = safe_line(record.getMessage().rstrip("\n"))
+        message = redacted(record.getMessage().rstrip("\n"))
     except Exception as failure:
-        message = safe_line(f"cannot format the record at {record.pathname}: {failure!r}")
+        message = redacted(f"cannot format the record at {record.pathname}: {failure!r}")
     error = record.exc_info[1] if record.exc_info else None
     stack = [*map(safe_line, "".join(format_exception(error)).splitlines())] if error else []
     level = record.levelname.lower()
@@ -127,7 +127,7 @@ def is_enabled(logger: logging.Logger, level: int) -> bool:
 
 
 def _format_fatal(text: str) -> str:
-    return json_line("error", "mesh.runtime", text, {}) if is_json() else safe_line(text)
+    return json_line("error", "mesh.runtime", redacted(text), {}) if is_json() else safe_line(text)
 
 
 def _capture_python_output() -> None:

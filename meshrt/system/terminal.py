@@ -62,7 +62,12 @@ def hide_passwords(text: str, *, keep_length: bool = False) -> str:
 
 
 def safe_line(text: str, limit: int = MAX_LINE) -> str:
-    """Return a message as one line without control characters or the passwords of URLs.
+    """Return `redacted(text, limit)` as one line without control characters."""
+    return escape_controls(redacted(text, limit))
+
+
+def redacted(text: str, limit: int = MAX_LINE) -> str:
+    """Return a message without the passwords of URLs.
 
     A message of more than `limit` characters is truncated, with a count of the omitted characters.
     """
@@ -72,7 +77,7 @@ def safe_line(text: str, limit: int = MAX_LINE) -> str:
     hidden = hide_passwords(text[:searched])
     line = hidden[:limit]
     missing = len(hidden) - len(line) + max(0, len(text) - searched)
-    return escape_controls(line) + (f"… ({missing} more characters)" if missing else "")
+    return line + (f"… ({missing} more characters)" if missing else "")
 
 
 def styled(text: str, style: str) -> str:

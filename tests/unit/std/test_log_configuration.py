@@ -100,3 +100,19 @@ log.write("error", "", '{"price":1.5}')
         "{'price': 1.5}",
     ]
     assert done.stderr == "before the host has a handler\n"
+
+
+def test_json_lines_escape_a_newline_once_and_hide_passwords() -> None:
+    code = r"""
+import logging
+from meshrt import loader, log
+loader.start_logging()
+text = "one\ntwo\x9b postgres://ann:secret@db"
+log.report("error", "mesh.crash", text, fields={"state": text, "stack": [text]})
+logging.warning(text)
+"""
+    lines = python(code, MESH_LOG_FORMAT="json").stderr.splitlines()
+    assert all(map(str.isprintable, lines))
+    crash, library = map(json.loads, lines)
+    texts = [crash["message"], crash["state"], *crash["stack"], library["message"]]
+    assert texts == ["one\ntwo\x9b postgres://***@db"] * 4
