@@ -85,8 +85,8 @@ def configure() -> None:
         levels = {}
         queue_error_line(_format_fatal(str(error)))
     if STANDALONE:
-        if not logging.root.handlers:
-            logging.root.addHandler(HANDLER)
+        if all(map(_is_default_handler, logging.root.handlers)):
+            logging.root.handlers[:] = [HANDLER]
             logging.root.setLevel(max(logging.root.level, levels.get("mesh", 0)))
         _MESH.setLevel(_MESH.level or logging.INFO)
         if is_json():
@@ -96,6 +96,18 @@ def configure() -> None:
     for name, level in levels.items():
         logging.getLogger(name).setLevel(level)
     ERROR.format = _format_fatal
+
+
+def _is_default_handler(handler: logging.Handler) -> bool:
+    """Return whether `handler` is the one that a library's call of `logging.warning` installs.
+
+    That handler can block the scheduler, and shows only the first line of a crash report.
+    """
+    return (
+        type(handler) is logging.StreamHandler
+        and handler.stream is sys.stderr
+        and getattr(handler.formatter, "_fmt", None) == logging.BASIC_FORMAT
+    )
 
 
 def set_level(level: str) -> None:

@@ -116,3 +116,14 @@ logging.warning(text)
     crash, library = map(json.loads, lines)
     texts = [crash["message"], crash["state"], *crash["stack"], library["message"]]
     assert texts == ["one\ntwo\x9b postgres://***@db"] * 4
+
+
+def test_early_warning_of_a_library_does_not_change_the_format_of_a_program() -> None:
+    code = """
+import logging
+from meshrt import loader, log
+loader.start_logging()
+logging.warning("early")
+log.report("error", "mesh.crash", "no tea", details=["  in main"])
+"""
+    assert python(code).stderr.splitlines() == ["WARNING:root:early", "no tea", "  in main"]
