@@ -93,11 +93,12 @@ class Metric:
     def _admit(self, labels: Labels) -> Labels:
         """Create the series for new label values, and return its key."""
         self.check_labels(labels)
-        if len(self.series) >= MAX_SERIES:
+        is_full = len(self.series) >= MAX_SERIES
+        if is_full:
             labels = ("_other",) * len(labels)
         if labels not in self.series:
             self.series[labels] = [0] * (len(self.buckets) + 2) if self.kind == "histogram" else 0
-        if len(self.series) > MAX_SERIES and not self.has_overflowed:
+        if is_full and not self.has_overflowed:
             # The compiler imports this module too, and should not pay for `logging`.
             from meshrt import log
 

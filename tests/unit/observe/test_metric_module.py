@@ -44,6 +44,15 @@ def test_2000_label_values_give_1001_series_and_one_warning(
     assert capfd.readouterr().err.count("sold_total has 1000 label sets") == 1
 
 
+def test_overflow_is_logged_if_the_program_also_uses_the_value_other(
+    capfd: pytest.CaptureFixture[str],
+) -> None:
+    sold = metric.counter("sold_total", "", List.of("item"))
+    for item in ["_other", *map(str, range(1001))]:
+        metric.add(sold, List.of(item), 1.0)
+    assert capfd.readouterr().err.count("sold_total has 1000 label sets") == 1
+
+
 def test_histogram_buckets_are_cumulative_and_include_their_bound() -> None:
     sizes = metric.histogram("sizes", "", NONE, List.of(1.0, 2.0))
     for value in (1.0, 1.5, 2.0, 7.0):
