@@ -9,6 +9,7 @@ import pytest
 
 from meshrt import crash_history
 from meshrt.crash_report import recent_reports
+from meshrt.observe.collection import collect
 
 Program = Callable[..., Any]
 
@@ -118,6 +119,13 @@ def test_rate_limit_writes_ten_reports_and_a_count(
     assert [each["count"] for each in ran.log] == [1] * 9 + [4991]
     assert "  in fails at program.mpl:3" in ran.log[0]["text"]
     assert recent_reports() == []
+
+
+def test_crash_counter_includes_suppressed_reports(program: Program) -> None:
+    main = "def main(me):\n    yield from crash(me, 5000)\n    log.extend((yield from me.trio(f)))"
+    ran = program(CRASHES + main, f=collect)
+    (crashes,) = [family for family in ran.log if family["name"] == "mesh_crashes_total"]
+    assert [count for _, count in crashes["series"] if count] == [5000]
 
 
 def test_rate_limit_restarts_after_its_window_and_history_keeps_100_reports() -> None:
