@@ -88,7 +88,7 @@ def test_every_line_is_one_json_object(
         "item": "tea",
         "level_": "gold",
     }
-    assert find("library", "warning", "slow")["message"] == "slow\\nquery at postgres://***@db"
+    assert find("library", "warning", "slow")["message"] == "slow\nquery at postgres://***@db"
     find("py.warnings", "warning", "UserWarning: deprecated")
     find("mesh.crash", "error", "division by zero")
     find("mesh.supervisor", "info", "supervisor Shop restarts till: till <0.")
