@@ -42,7 +42,7 @@ class Twin(Handler):
 
         @preemptible_in_callback
         def handle(me: Process, state: Any, span: Span, *arguments: Any) -> Any:
-            if span.trace[1]:
+            if span.trace[1] and not span.end:
                 span.queue_time = time_ns() - span.start
             return enter(span, function, me, state, *arguments)
 
@@ -55,6 +55,12 @@ class Twin(Handler):
         """Start the span of a request from a local process, or with the context of a remote one."""
         parent = parse_context(origin) if isinstance(origin, str) else CURRENT.get(origin)
         return None if parent is None else Span(parent, self.title, self.kind)
+
+    def record_failure(self, arguments: tuple[Any, ...], reason: str) -> None:
+        """Finish the span of a failed call, because its handler may never start or return."""
+        span: Span = arguments[0]
+        span.fail(reason)
+        span.finish()
 
 
 def traced_client(handler: Handler, plain: Callable[..., Any], brief: bool) -> Callable[..., Any]:

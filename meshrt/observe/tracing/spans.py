@@ -56,7 +56,8 @@ class Span:
     Attributes:
         trace: The trace's identifier, whether it is sampled, and its `tracestate`.
         parent_id: The identifier of the parent span, or 0.
-        start, end: Unix times in nanoseconds.
+        start, end: Unix times in nanoseconds. `end` is 0 until the span is queued or dropped. After
+            that, the span never changes, because the export reads it in another thread.
         error: The description of a failure, or None.
         exception: The type of the exception that caused `error`, or "".
     """
@@ -68,7 +69,6 @@ class Span:
 
     trace: tuple[int, bool, str]
     id: int
-    end: int
     exception: str
 
     def __init__(self, parent: Span, name: str, kind: int = INTERNAL) -> None:
@@ -78,6 +78,7 @@ class Span:
         self.name = name
         self.kind = kind
         self.start = time_ns()
+        self.end = 0
         self.queue_time: int | None = None
         self.attributes: dict[str, str | int] | None = None
         self.error: str | None = None
@@ -90,7 +91,7 @@ class Span:
 
     def set(self, name: str, value: str | int) -> None:
         """Set an attribute. Long strings are abbreviated, and excess attributes are ignored."""
-        if not self.trace[1]:
+        if self.end or not self.trace[1]:
             return
         if self.attributes is None:
             self.attributes = {}
@@ -99,7 +100,7 @@ class Span:
 
     def fail(self, failure: BaseException | str) -> None:
         """Mark the span as an error, unless it already is one. A normal exit is not an error."""
-        if self.error is not None:
+        if self.end or self.error is not None:
             return
         if isinstance(failure, str):
             self.error, self.exception = clip(failure), ""
@@ -109,8 +110,8 @@ class Span:
             self.error, self.exception = clip(failure.reason.text), "exit"
 
     def finish(self) -> None:
-        """Queue the span for the export if its trace is sampled."""
-        if self.trace[1]:
+        """Queue the span for the export if its trace is sampled. Further calls do nothing."""
+        if self.trace[1] and not self.end:
             self.end = time_ns()
             if len(FINISHED) < MAX_QUEUED:
                 FINISHED.append(self)

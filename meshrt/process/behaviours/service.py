@@ -100,6 +100,7 @@ class Request:
 
     def fail(self, reason: str) -> None:
         """Fail the call with `reason` and wake the caller."""
+        self.handler.record_failure(self.arguments, reason)
         self.failure = reason
         self.answer(None)
 
@@ -263,6 +264,9 @@ class Handler:
         server = pid.role
         if server.__class__ is Server and server.service is self.service:
             pid.send(Request(self, arguments, None))
+
+    def record_failure(self, arguments: tuple[Any, ...], reason: str) -> None:
+        """Record that a local call failed with `reason`. Only a twin has anything to record."""
 
 
 class StopHandler(Handler):

@@ -15,7 +15,8 @@ from meshrt.observe.tracing.services import traced_client
 from meshrt.observe.tracing.spans import CURRENT, FINISHED, SERVER, Span, parse_context, run_in
 from meshrt.process import run
 from meshrt.process.behaviours import job
-from meshrt.process.behaviours.service import Service
+from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.behaviours.service import Service, call_within
 from meshrt.process.core.run_state import clear_run_state
 from meshrt.process.core.suspending import Suspending
 
@@ -104,6 +105,41 @@ def test_concurrent_calls_keep_their_parents_and_leave_no_context(brief: bool) -
 
     assert run(main) == 0
     assert seen == [100, {}, sorted(parent.id for parent in parents)]
+
+
+def test_call_that_times_out_is_exported_once_as_an_error() -> None:
+    service = Service("Main.Till")
+    plain = service.call("add", lambda _me, state: (state, state))
+    add = traced_client(service.handlers["add"], plain, False)
+    seen: list[Any] = []
+
+    def block(me: Any, state: Any) -> Generator[Any, Any, Any]:
+        while not seen:
+            yield from me.sleep(1)
+        return state
+
+    jam = service.cast("jam", block, suspends=True)
+
+    def main(me: Any) -> Generator[Any, Any, None]:
+        till = service.start(0)
+        jam(till)
+        with pytest.raises(CallFailed):
+            yield from run_in(new_span(), call_within, me, 1, add, till)
+        seen.append([span.error for span in FINISHED if span.name == "Till.add"])
+        # The service now handles the abandoned call before this one.
+        yield from call_within(me, None, add, till)
+        seen.append([span.error for span in FINISHED if span.name == "Till.add"])
+
+    assert run(main) == 0
+    assert seen == [["timeout: Till.add timed out after 1 ms"]] * 2
+
+
+def test_finished_span_does_not_change() -> None:
+    span = new_span()
+    span.finish()
+    span.set("late", 1)
+    span.fail("late")
+    assert (span.attributes, span.error) == (None, None)
 
 
 @pytest.mark.slow
