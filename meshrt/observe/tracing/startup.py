@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Callable, Generator
 from threading import get_ident
 from typing import Any, Final, NoReturn
@@ -25,7 +26,7 @@ def install() -> None:
     if not is_tracing():
         return
     variable = next(filter(os.environ.get, ENDPOINT_VARIABLES))
-    if not os.environ[variable].startswith(("http://", "https://")):
+    if not re.match(r"https?://[^/:?#\s]", os.environ[variable]):
         _reject(f"{variable} must be a URL, such as http://localhost:4318")
     for name in ("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "OTEL_EXPORTER_OTLP_PROTOCOL"):
         if protocol := os.environ.get(name):

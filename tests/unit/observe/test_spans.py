@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from meshrt.observe.runtime_metrics import SPANS_DROPPED
-from meshrt.observe.tracing import spans
+from meshrt.observe.tracing import spans, startup
 from meshrt.observe.tracing.services import traced_client
 from meshrt.observe.tracing.spans import CURRENT, FINISHED, SERVER, Span, parse_context, run_in
 from meshrt.process import run
@@ -19,6 +19,7 @@ from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import Service, call_within
 from meshrt.process.core.run_state import clear_run_state
 from meshrt.process.core.suspending import Suspending
+from meshrt.values.panic import StartupFailure
 
 VALID = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 
@@ -140,6 +141,16 @@ def test_finished_span_does_not_change() -> None:
     span.set("late", 1)
     span.fail("late")
     assert (span.attributes, span.error) == (None, None)
+
+
+@pytest.mark.parametrize("endpoint", ["http://", "http://:4318", "https:///v1/traces"])
+def test_endpoint_without_a_host_stops_the_start(
+    endpoint: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setenv("OTEL_EXPORTER_OTLP_ENDPOINT", endpoint)
+    with pytest.raises(StartupFailure):
+        startup.install()
+    assert "OTEL_EXPORTER_OTLP_ENDPOINT must be a URL" in capsys.readouterr().err
 
 
 @pytest.mark.slow
