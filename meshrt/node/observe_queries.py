@@ -63,12 +63,15 @@ async def answer(
 
 def _find(cluster: Cluster, wanted: str) -> Process | str:
     """Return the process with this name or pid, or the name of its node if that is another one."""
-    process = NAMES.find(wanted)
-    if process is None and (pid := cluster.whereis(wanted)):
+    number = _PID.fullmatch(wanted)
+    # A name that looks like a pid must not hide that process. A bare number can be a name.
+    is_pid = number is not None and not wanted.isdigit()
+    process = None if is_pid else NAMES.find(wanted)
+    if process is None and not is_pid and (pid := cluster.whereis(wanted)):
         if pid.node != cluster.name:
             return pid.node
         process = PROCESSES.get(pid.number)
-    if process is None and (number := _PID.fullmatch(wanted)):
+    if process is None and number:
         process = PROCESSES.get(int(number[1] or number[2]))
     if process is None or not process.alive:
         raise ValueError(f"no such process {wanted}")
