@@ -47,6 +47,8 @@ fn main() do
   let shop = spawn(Shop)
   let hoarder = spawn(hoarder, "x".repeat(3000000))
   let _ = Process.register("{MARKUP}", hoarder)
+  let _ = Process.register("\\u{{202e}}" <> "w".repeat(5000), shop)
+  let _ = Process.register("${{hoarder}}", Till.start())
   send(hoarder, "unread")
   println("ready")
   for _ in IO.lines() do
@@ -121,6 +123,12 @@ def test_page_follows_a_cluster_through_a_crash_and_a_node_loss(nodes: dict[str,
 
         click(page, ".crash a", "b")
         wait_for_text(page, "tbody tr:first-child", MARKUP)
+        wait_for_text(page, "tbody .badge", "\\u{202e}" + "w" * 79 + "…")
+        # Another process has this pid as its name.
+        click(page, "tbody tr:first-child .pid", "")
+        wait_for_text(page, "aside .frames", "hoarder")
+        click(page, "aside .button", "Close")
+        page.wait("!document.querySelector('aside')")
         click(page, ".button", "Measure memory")
         wait_for_text(page, "tbody tr:first-child", "3 MB")
         page.wait("document.querySelector('input')")

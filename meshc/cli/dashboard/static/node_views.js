@@ -7,6 +7,10 @@ import {link, route, selectedNode, state, viewLink} from "./state.js"
 
 export const order = () => ["time", "restarts", "memory"].find(by => by === route().by) ?? "mailbox"
 
+// A name can come from a client, so it must not fill the page or reverse the text around it.
+const printable = (text, limit) => (text.length > limit ? `${text.slice(0, limit)}…` : text)
+  .replace(/[\p{Cc}\p{Bidi_Control}]/gu, char => `\\u{${char.codePointAt(0).toString(16)}}`)
+
 const processLink = (pid, node = route().node) =>
   html("a.pid", {href: link({node, process: pid}), "aria-current": pid === route().process}, pid)
 const position = ({file, line}) => file && html("span", {title: file}, `${shortPath(file)}:${line}`)
@@ -45,7 +49,7 @@ export function processes() {
       ["Pid", ({pid}) => processLink(pid)],
       ["Process", ({definition, names}) => [
         definition ? html("b", definition.replace(/^Main\./, "")) : html("span.muted", "runtime"),
-        names.map(name => html("span.badge", name))], "wrap"],
+        names.map(name => html("span.badge", printable(name, 80)))], "wrap"],
       ["Status", ({status}) => status, "muted.wide"],
       sortable("Mailbox", "mailbox", ({mailbox}) => html(`span.${mailbox >= 100 ? "badge.one-sided" : ""}`, number(mailbox))),
       sortable("CPU", "time", ({time}) => percent(time)),
@@ -68,7 +72,7 @@ function details() {
     html("dl.fields",
       // A global name can lead to another node.
       field("Node", data.node !== route().node && data.node),
-      field("Pid", process.pid), field("Names", process.names), field("Status", process.status),
+      field("Pid", process.pid), field("Names", printable(process.names, 1000)), field("Status", process.status),
       field("Mailbox", process.mailbox && plural(+process.mailbox, "message")),
       field("Mailbox limit", process.limit !== "none" && process.limit),
       field("Dropped", process.dropped !== "0" && process.dropped),
