@@ -66,7 +66,9 @@ fn others(till :: Pid, peer :: String) -> String do
   let _ = Node.call(peer, half, 2)
   let _ = Node.call(peer, half, 0)
   send(spawn(packer), Trace.context())
-  let _ = Http.send(Http.build(:get, "http://ann:secret@127.0.0.1:${Env.get("PORT", "")}/none?key=secret"))
+  let _ = Http.send(
+    Http.build(:get, "http://ann:secret@127.0.0.1:${Env.get("PORT", "")}/none?key=secret")
+  )
   Job.await(Job.async(pack)).unwrap_or("")
 end
 
