@@ -9,6 +9,7 @@ from meshrt.library import mesh
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
 from meshrt.system.tracing_switch import is_tracing
+from meshrt.values.preemption_marks import preemptible_passthrough
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -25,6 +26,7 @@ def _spans() -> Any:
 
 
 @mesh("Trace.span", "(String, () -> T) -> T", suspends=True)
+@preemptible_passthrough
 def span(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
     """Call a function in a new span with this name, and return its result.
 
@@ -34,10 +36,10 @@ def span(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any,
     Example: Trace.span("add", fn -> 2 + 3 end) == 5
     """
     if (spans := _spans()) is None:
-        return call(me, function)
+        return (yield from call(me, function))
     parent, name = spans.CURRENT.get(me), spans.clip(name)
     started = spans.Span(parent, name) if parent else spans.start_trace(None, name, spans.INTERNAL)
-    return spans.run_in(started, call, me, function)  # type: ignore[no-any-return]
+    return (yield from spans.run_in(started, call, me, function))
 
 
 @mesh("Trace.set", "(String, String) -> ()", process=True)
@@ -64,6 +66,7 @@ def context() -> str:
 
 
 @mesh("Trace.resume", "(String, String, () -> T) -> T", suspends=True)
+@preemptible_passthrough
 def resume(
     me: Process, context: str, name: str, function: Callable[..., Any]
 ) -> Generator[Any, Any, Any]:
@@ -76,5 +79,5 @@ def resume(
     """
     if (spans := _spans()) and (parent := spans.parse_context(context)):
         started = spans.Span(parent, spans.clip(name), spans.CONSUMER)
-        return spans.run_in(started, call, me, function)  # type: ignore[no-any-return]
-    return call(me, function)
+        return (yield from spans.run_in(started, call, me, function))
+    return (yield from call(me, function))
