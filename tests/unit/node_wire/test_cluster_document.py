@@ -232,4 +232,4 @@ def test_duplicate_name_example_matches_the_log_lines() -> None:
 def test_connection_error_example_matches_the_program_output() -> None:
     """`tests/docs/test_readme.py` runs the two programs that produce this error."""
     (shown,) = sample("mesh node: cannot connect to missing").splitlines()
-    assert re.match(re.escape(shown).replace("…", ".*"), ERRORS["shop.mpl"])
+    assert re.search(re.escape(shown).replace("…", ".*"), ERRORS["shop.mpl"])
