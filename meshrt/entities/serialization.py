@@ -20,7 +20,7 @@ _MAX_REASON_LENGTH = 400
 
 
 class UnreadableState(Exception):
-    """Stored data is corrupt, or this build cannot represent it. The message gives the reason."""
+    """Stored data is corrupt, or this build cannot represent it. The message states the reason."""
 
 
 class UnknownFields(NamedTuple):

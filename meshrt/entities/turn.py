@@ -198,7 +198,7 @@ class Turn:
         self._complete(state, result)
 
     def _note_crash(self, failure: Any, state: State) -> None:
-        """Give the crash report this turn and its state, and keep the position for the caller."""
+        """Add this turn and its state to the crash report, and keep the position for the caller."""
         failure.mesh_turn = self, [] if state is ABSENT else [state.value]
         self.crash_site = crash_site(failure)
 

@@ -23,14 +23,14 @@ from meshrt.observe.process_info import frames
 from meshrt.process.behaviours.service import Request, Server
 from meshrt.process.core.process import Process
 
-# The number of elements that stand for a collection, and of objects that stand for a nesting level.
+# The sample sizes: the elements of a collection, and the objects of a nesting level.
 _SAMPLE_SIZE: Final = 200
 _LEVEL_SIZE: Final = 2000
 # An object of this many bytes is never left out of its level.
 _LARGE: Final = 4096
 # The seconds of measuring after which the node's processes run again.
 _TIME_SLICE: Final = 0.005
-# Its multiples select evenly from a sequence, whatever period the fields of records give it.
+# Its multiples select evenly from a sequence, even if the fields of records make it periodic.
 _GOLDEN_RATIO: Final = 1.618033988749895
 
 _SCALARS: Final = frozenset({str, int, float, bool, bytes, type(None)})
@@ -109,9 +109,9 @@ def _own_size(value: object) -> int:
 
 
 def _weighted_parts(value: object, weight: float, limit: int) -> Iterator[tuple[object, float]]:
-    """Yield a sample of the parts of `value`, each with the number of objects it stands for."""
+    """Yield a sample of the parts of `value`, each with the number of objects it represents."""
     parts, count = _sample(value, limit)
-    # An object with many references is found more easily, and so stands for fewer others. Two of
+    # An object with many references is found more easily, and so represents fewer others. Two of
     # the references are those of `parts` and of the argument.
     for references, part in zip(list(map(sys.getrefcount, parts)), parts, strict=True):
         yield part, max(1.0, weight * count / len(parts) / max(1, references - 2))
@@ -150,7 +150,7 @@ def _ends(items: Any, limit: int) -> list[object]:
 
 
 def _thinned(level: list[tuple[object, float]]) -> list[tuple[object, float]]:
-    """Return about `_LEVEL_SIZE` objects that stand for all of `level`."""
+    """Return about `_LEVEL_SIZE` objects that represent all of `level`."""
     step = len(level) / _LEVEL_SIZE
     if step <= 1:
         return level

@@ -24,7 +24,7 @@ class DeclaredWork:
         handler_panicked: The callback that releases the keys of the running process when an HTTP or
             WebSocket handler panics, because the process does not crash in that case.
         handler_returned: The callback that detaches the keys from the running process after an
-            HTTP request, because the process may go on to handle unrelated requests.
+            HTTP request, because the process may later handle unrelated requests.
     """
 
     __slots__ = (

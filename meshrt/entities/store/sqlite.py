@@ -288,7 +288,7 @@ def _typed(kind: Any) -> str:
 
 
 def _decoded(kind: type, rows: Sequence[Row]) -> list[Row]:
-    """Decode the texts in rows with the columns of `_typed`, even if they are not valid UTF-8."""
+    """Decode the strings in rows with the columns of `_typed`, even if they are invalid UTF-8."""
     texts = [index for index, hint in enumerate(tables.field_types(kind)) if hint is str]
     decoded = list(map(list, rows))
     for row in decoded:
