@@ -39,7 +39,7 @@ def fire(seconds: float, tick: float) -> None:
     """Run busy actors, a service, messages, timers and jobs, preempting every `tick` seconds."""
     from meshrt.process.scheduling import preemption
 
-    preemption.TICK = tick
+    preemption.TICK, preemption.GRACE = tick, 0.0
     _program("fire", str(int(seconds)))
 
 
@@ -47,7 +47,7 @@ def storm(seconds: float, seed: int, tick: float) -> None:
     """Run a supervision tree while killing its processes at random."""
     from meshrt.process.scheduling import preemption
 
-    preemption.TICK = tick
+    preemption.TICK, preemption.GRACE = tick, 0.0
     _program("storm", str(int(seconds)), str(seed))
 
 

@@ -7,6 +7,10 @@ points, and even a loop without calls can be preempted. With sockets, the first 
 preempt a process that has just started its turn while others are runnable, because preempted
 processes have lower priority.
 
+The timer measures wall time, so it can fire at the very start of a turn. A process that is not yet
+known to be CPU-bound therefore gets a grace period of CPU time before it is preempted. A short turn
+is never interrupted, however loaded the machine is.
+
 CPython runs signal handlers in the main thread between bytecodes: at function entries, after calls
 and at loop back edges. That is safe for emitted code, but not for runtime code in the middle of an
 update. Every frame between the signal and the dispatcher's step must therefore be one of these:
@@ -26,7 +30,7 @@ import signal
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
-from time import monotonic
+from time import monotonic, thread_time
 from types import CodeType, FrameType
 from typing import Final
 
@@ -53,6 +57,10 @@ TICK = 0.005
 
 # The signal interval in seconds for a program with sockets. Each signal checks for ready sockets.
 POLL_INTERVAL = 0.001
+
+# The CPU time in seconds for which a process may continue its turn after the first signal that
+# could have preempted it.
+GRACE = 0.001
 
 # The retry delay in seconds after two signals find the same process outside of a safepoint.
 # Non-preemptible code is short, but a process that calls it in a loop is almost always inside it,
@@ -90,12 +98,14 @@ class _State:
         looks: The number of signals that have found `seen` since it was last preempted.
         spared: The number of processes that were not preempted because their turn had just begun.
         met: The process that a signal last found outside of a safepoint.
+        grace_ends: The CPU time at which the grace period of the current turn ends, if it has one.
     """
 
     __slots__ = (
         "armed",
         "armed_at",
         "available",
+        "grace_ends",
         "left_at",
         "looks",
         "met",
@@ -118,6 +128,7 @@ class _State:
         self.looks = 0
         self.spared = 0
         self.met: Process | None = None
+        self.grace_ends: float | None = None
 
 
 _state: Final = _State()
@@ -191,7 +202,7 @@ def record_preemption() -> None:
 
 
 def _pause() -> None:
-    scheduler.running = None
+    scheduler.running = _state.grace_ends = None
     scheduler.main_greenlet.switch(None)
 
 
@@ -245,7 +256,21 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
         process.budget = 0
         QUEUE.appendleft(_PAUSE)
         return
-    preempt(process)
+    if process is scheduler.resumed or not _is_in_grace_period():
+        preempt(process)
+
+
+def _is_in_grace_period() -> bool:
+    """Return whether the running process may continue. A turn's first call starts the period."""
+    now = thread_time()
+    if _state.grace_ends is None:
+        _state.grace_ends = now + GRACE
+        # This entry runs as soon as the turn is over, and discards the period.
+        QUEUE.appendleft(_PAUSE)
+    if now >= _state.grace_ends:
+        return False
+    signal.setitimer(signal.ITIMER_REAL, _state.grace_ends - now + _RETRY, _interval())
+    return True
 
 
 def can_preempt(frame: FrameType | None) -> bool:

@@ -48,6 +48,7 @@ def preemptions(monkeypatch: pytest.MonkeyPatch) -> list[Process]:
 def fast_ticks(monkeypatch: pytest.MonkeyPatch) -> None:
     """Set the tick to 0.2 ms, so that the signal handler interrupts as many points as possible."""
     monkeypatch.setattr(preemption, "TICK", 0.0002)
+    monkeypatch.setattr(preemption, "GRACE", 0.0)
 
 
 # Generated code that runs forever and contains no `yield`.
@@ -167,6 +168,33 @@ def main(me):
     pid.interrupt(KILLED)
 """)
     assert ran.log == [1, 2, 3, 4, 5]
+
+
+def test_each_turn_has_a_grace_period_of_cpu_time(
+    program: Program, preemptions: list[Process], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A signal at the start of a turn must not separate `spawn` from `Process.monitor`."""
+    used = [0.0]
+    monkeypatch.setattr(preemption, "thread_time", lambda: used[0])
+    monkeypatch.setattr(signal, "setitimer", lambda *_: None)
+    ran = program(
+        """
+def compute(share):
+    signal.raise_signal(signal.SIGALRM)
+    used[0] += share * preemption.GRACE
+    signal.raise_signal(signal.SIGALRM)
+    log.append(len(preemptions))
+
+def main(me):
+    for share in (0.9, 0.9, 1.1):
+        compute(share)
+        yield me.yield_turn()
+""",
+        signal=signal,
+        used=used,
+        preemptions=preemptions,
+    )
+    assert ran.log == [0, 0, 1]
 
 
 def test_process_preempted_in_a_short_turn_is_not_penalized(

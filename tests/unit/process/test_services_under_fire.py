@@ -65,6 +65,7 @@ def client(me, boss, service, number, rounds):
 @pytest.fixture
 def fast_ticks(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(preemption, "TICK", 0.0002)
+    monkeypatch.setattr(preemption, "GRACE", 0.0)
 
 
 def test_each_call_is_handled_exactly_once(program: Program, fast_ticks: None) -> None:

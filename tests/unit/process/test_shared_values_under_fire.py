@@ -209,6 +209,7 @@ def test_interrupted_operations_leave_all_versions_intact(
     program: Program, own_equality: None, monkeypatch: pytest.MonkeyPatch, seed: int
 ) -> None:
     monkeypatch.setattr(preemption, "TICK", 0.0001 * seed)
+    monkeypatch.setattr(preemption, "GRACE", 0.0)
     left: list[object] = []
     leave = Process.switch_out
 
