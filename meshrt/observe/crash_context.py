@@ -7,8 +7,9 @@ the traceback, and the compiler lists their names (docs/internals/generated-code
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from functools import partial
 from types import TracebackType
-from typing import Any, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from meshrt.crash_report import Context, mesh_steps, node_name, title, traceback_steps
 from meshrt.observe.value_preview import UNAVAILABLE, message_name, preview, type_name
@@ -16,10 +17,14 @@ from meshrt.process.behaviours.service import Request, serve
 from meshrt.process.behaviours.supervisor import supervisor_state
 from meshrt.process.core.process import NAMES, TIMEOUT, Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.scheduling.preemption import call_bounded
 from meshrt.values.collections.map import Map
 from meshrt.values.collections.set import Set
 from meshrt.values.collections.transient_map import TransientMap
 from meshrt.values.preemption_marks import preemptible_in_callback
+
+# The time limit for the preview of one value, in ticks of 5 ms.
+_PREVIEW_TICKS: Final = 50
 
 
 class _Activity(NamedTuple):
@@ -68,9 +73,9 @@ class _Previews:
     def show(self, values: Sequence[Any]) -> str:
         try:
             if not self.is_interrupted:
-                return preview(values)
+                return call_bounded(partial(preview, values), _PREVIEW_TICKS)
         except BaseException as failure:
-            # An exit signal arrives only once, so it could not stop a second endless `Debug`.
+            # After the time limit or an exit signal, do not risk a second endless `Debug`.
             self.is_interrupted = not isinstance(failure, Exception)
         return "(cannot be displayed)"
 

@@ -28,11 +28,11 @@ from __future__ import annotations
 
 import signal
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from time import monotonic, thread_time
 from types import CodeType, FrameType
-from typing import Final
+from typing import Final, TypeVar
 
 from greenlet import getcurrent
 
@@ -46,11 +46,15 @@ from meshrt.process.core.spawning import TERMINATING
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.stall_detector import note_python_code, note_signal
 from meshrt.values.preemption_marks import (
+    CALLS_IN_PLACE,
     FOREIGN,
     PREEMPTIBLE,
     PREEMPTIBLE_IN_CALLBACK,
     PREEMPTIBLE_PASSTHROUGH,
+    preemptible_in_callback,
 )
+
+_T = TypeVar("_T")
 
 # The time slice of an actor, in seconds.
 TICK = 0.005
@@ -316,8 +320,47 @@ def preempt(process: Process) -> None:
         raise ExitSignal(process.pending)
 
 
-def is_safepoint(frame: FrameType | None) -> bool:
-    """Return whether other processes may run while the current process is suspended at `frame`."""
+class Aborted(BaseException):
+    """The exception with which `call_bounded` stops a function. Emitted code never catches it."""
+
+
+@preemptible_in_callback
+def call_bounded(function: Callable[[], _T], ticks: int) -> _T:
+    """Return `function()`, or raise `Aborted` after it has run for `ticks` timer signals.
+
+    This also works in runtime code that cannot be preempted. No other process runs meanwhile, and
+    the function panics if it waits. Without the timer signal, this is an ordinary call.
+    """
+    return _call_with_timer(function, ticks) if _state.available else function()
+
+
+def _call_with_timer(function: Callable[[], _T], ticks: int) -> _T:
+    def on_tick(_number: int, frame: FrameType | None) -> None:
+        nonlocal ticks
+        # Signals do not queue up, so a garbage collection or a stalled OS process counts once.
+        ticks -= 1
+        if ticks <= 0:
+            if is_safepoint(frame, _call_with_timer.__code__):
+                raise Aborted
+            signal.setitimer(signal.ITIMER_REAL, _RETRY, TICK)
+
+    handler = signal.signal(signal.SIGALRM, on_tick)
+    delay, interval = signal.setitimer(signal.ITIMER_REAL, TICK, TICK)
+    CALLS_IN_PLACE.append(None)
+    try:
+        return function()
+    finally:
+        CALLS_IN_PLACE.pop()
+        signal.signal(signal.SIGALRM, handler)
+        # A timer that was just expiring reports a delay of 0, which would stop it.
+        signal.setitimer(signal.ITIMER_REAL, delay or interval, interval)
+
+
+def is_safepoint(frame: FrameType | None, bottom: CodeType | None = None) -> bool:
+    """Return whether other processes may run while the current process is suspended at `frame`.
+
+    The inspection stops at the function with the code `bottom`, by default the dispatcher's step.
+    """
     if frame is None or not (_emitted(frame) or frame.f_code in PREEMPTIBLE):
         return False
     passed = False
@@ -331,7 +374,7 @@ def is_safepoint(frame: FrameType | None) -> bool:
         elif frame.f_code in PREEMPTIBLE_IN_CALLBACK:
             passed = True
         elif not passed or frame.f_code not in PREEMPTIBLE_PASSTHROUGH:
-            return frame.f_code is _state.step
+            return frame.f_code is (bottom or _state.step)
         frame = frame.f_back
     return True
 

@@ -8,7 +8,8 @@ from typing import Any
 import pytest
 
 from meshrt import crash_history
-from meshrt.crash_report import recent_reports
+from meshrt.crash_report import recent_reports, report
+from meshrt.observe import crash_context
 from meshrt.observe.collection import collect
 
 Program = Callable[..., Any]
@@ -264,50 +265,51 @@ def test_instrumentation_is_removed_after_the_run(
 
 
 @pytest.mark.parametrize("inspecting", ["pauses()", "forever(None)"])
-def test_report_is_printed_if_process_is_killed_while_formatting_it(
-    program: Program, full: None, inspecting: str
+@pytest.mark.parametrize("reporter", ["raise", "report_in_runtime(failure)"])
+def test_display_that_never_returns_does_not_block_the_report(
+    program: Program, full: None, monkeypatch: pytest.MonkeyPatch, inspecting: str, reporter: str
 ) -> None:
+    monkeypatch.setattr(crash_context, "_PREVIEW_TICKS", 2)
     ran = program(
-        """
-from meshrt.values import Struct, implement
-
-class Odd(Struct):
-    __slots__ = ()
-    mesh_type = "Main.Odd"
-    mesh_name = "Odd"
-    mesh_derives = frozenset()
-
+        f"""
 def pause(me):
-    yield from me.sleep(60_000)
+    yield from me.sleep(3_600_000)
 
 pauses = Suspending(pause)
 
-def inspect(odd):
-    Process_.register("inspecting", current())
-    INSPECTING
+class Odd:
+    def mesh_display(self):
+        {inspecting}
 
-implement("Main.Odd", "Debug", {"inspect": inspect})
+__mesh_receives__ = ((14, 14, "message"),)
 
 def fails(me):
     message = yield from receive(me)
-    raise Panic("it fails")
+    try:
+        raise Panic("it fails")
+    except Panic as failure:
+        {reporter}
 
-__mesh_receives__ = ((22, 22, "message"),)
+def spins(me):
+    forever(None)
 
 def main(me):
     pid = spawn(fails)
-    pid.send(Odd())
     me.watch(pid)
-    while not Process_.alive(Process_.whereis("inspecting")):
-        yield from me.sleep(1)
-    Process_.exit_process(pid, "kill")
-    log.append((yield from receive(me))[3])
-""".replace("INSPECTING", inspecting)
+    pid.send(Odd())
+    yield from receive(me)
+    # The sleep returns only if preemption still works.
+    spinner = spawn(spins)
+    yield from me.sleep(1)
+    Process_.exit_process(spinner, "kill")
+""",
+        # Like the HTTP server, this caller cannot be preempted.
+        report_in_runtime=lambda failure: report(failure),
     )
-    assert (ran.status, ran.log) == (0, ["it fails"])
+    assert ran.status == 0
     assert ran.error.splitlines() == [
-        "Mesh panic at program.mpl:23: it fails",
+        "Mesh panic at program.mpl:16: it fails",
         "  process: <0.2>, fails",
-        "  in fails at program.mpl:23",
+        "  in fails at program.mpl:16",
         "  message: (cannot be displayed)",
     ]
