@@ -158,11 +158,13 @@ class Client:
             reason = with_crash_site(text.decode(errors="replace"), site.decode(errors="replace"))
             self.fail(call, status, reason)
 
-    def expire(self, now: float, cause: str) -> None:
-        """Fail the calls whose time is up. `cause` is the store's current error, or ""."""
-        for call in [call for call in self.calls.values() if now >= call.deadline]:
+    def expire(self, now: float, cause: str) -> list[Call]:
+        """Fail and return the overdue calls. `cause` is the store's current error, or ""."""
+        overdue = [call for call in self.calls.values() if now >= call.deadline]
+        for call in overdue:
             text = "no owner could be reached in time" if call.route is None else "it timed out"
             self.fail(call, UNAVAILABLE, f"{text} ({cause})" if cause else text)
+        return overdue
 
     def fail(self, call: Call, status: int, text: str) -> None:
         """Fail a call. The status becomes `UNKNOWN` if any attempt is unanswered."""

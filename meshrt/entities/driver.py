@@ -28,6 +28,7 @@ from meshrt.entities.writer import Clock, Writer
 from meshrt.loader import EVALUATING_LETS
 from meshrt.node.wire import names
 from meshrt.node.wire.messages import Send
+from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
 from meshrt.process.core.entity_hooks import ENTITY_RECEIVER, entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED, PROGRAM_END
@@ -183,6 +184,8 @@ class Driver:
             if not (is_committed() or (yield from me.trio(self.until, is_committed, timeout))):
                 call.status = protocol.UNAVAILABLE
                 call.value = "the caller's earlier turns were not committed in time"
+                if not self.is_stopped:
+                    CALL_TIMEOUTS[call.address[0]] += 1
                 return
         if self._expiry is None or call.deadline < self._expiry.due:
             self._expire_at(call.deadline)
@@ -201,7 +204,8 @@ class Driver:
 
     def _expire(self, _timer: Timer) -> None:
         client, now = self.host.client, time.monotonic()
-        client.expire(now, self.writer.error)
+        for call in client.expire(now, self.writer.error):
+            CALL_TIMEOUTS[call.address[0]] += 1
         due = min((call.deadline for call in client.calls.values()), default=inf)
         self._expire_at(max(due, now + _EXPIRY_INTERVAL))
         self._drive()
