@@ -4,18 +4,22 @@ from __future__ import annotations
 
 import json
 import os
+import signal
 import socket
 import subprocess
 import sys
 from collections.abc import Callable, Generator
 from pathlib import Path
+from time import monotonic
 from typing import Any
 
 import pytest
 
 from meshrt.entities import runtime
 from meshrt.entities.definition import EntityType
+from meshrt.entities.errors import EntityCallFailed
 from meshrt.node import api
+from meshrt.node import metrics as node_metrics
 from meshrt.observe import collection, runtime_metrics, timing
 from meshrt.process import Process, run, scheduler, spawn
 from meshrt.process.core.entity_hooks import entity_hooks
@@ -31,6 +35,7 @@ from meshrt.web.http.response import Response
 from meshrt.web.http.response_writer import render
 from meshrt.web.http.routes import Router, Routes
 from tests.support import forking
+from tests.unit.node_state.node_lab import Lab, entry
 
 Steps = Generator[Any, Any, Any]
 
@@ -171,6 +176,74 @@ def test_a_large_census_lets_processes_run_and_is_reused(monkeypatch: pytest.Mon
         return pauses, (yield from scrape(me))["mesh_processes "]
 
     assert result_of(body) == (3, 30)
+
+
+def test_scheduler_figures_count_runnable_processes_and_timers(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(collection, "thread_time", lambda: 1.5)
+
+    def read() -> list[float]:
+        samples = {metric.name: value for metric, _, value in collection._scheduler_samples()}
+        assert samples["mesh_scheduler_cpu_seconds_total"] == 1.5
+        return [samples["mesh_runnable_processes"], samples["mesh_timers"]]
+
+    def body(me: Process) -> Steps:
+        yield from me.sleep(1)
+        # A timer signal would add an entry of its own to the run queue.
+        handler = signal.signal(signal.SIGALRM, lambda *_: None)
+        before = read()
+        for _ in range(3):
+            spawn(Process.receive)
+        me.start_timer(10**7)
+        after = read()
+        signal.signal(signal.SIGALRM, handler)
+        me.stop_timer()
+        return [new - old for old, new in zip(before, after, strict=True)]
+
+    assert result_of(body) == [3, 1]
+
+
+def test_utilization_and_lag_follow_the_clocks(monkeypatch: pytest.MonkeyPatch) -> None:
+    windows = [(0.0, 10.0)]
+    monkeypatch.setattr(timing, "_schedule_probe", lambda *window: windows.append(window))
+
+    def probe(now: float, cpu_time: float) -> Any:
+        monkeypatch.setattr(timing, "monotonic", lambda: now)
+        monkeypatch.setattr(timing, "thread_time", lambda: cpu_time)
+        timing._probe(now - 0.25, *windows[-1])
+        return runtime_metrics.UTILIZATION.series[()]
+
+    def body(me: Process) -> Steps:
+        yield from me.sleep(0)
+        timing._deadline.value = 4.0
+        clocks = [(0.5, 10.5), (2.0, 10.5), (2.5, 11.0), (3.0, 11.5), (4.0, 12.5)]
+        return [probe(*each) for each in clocks], runtime_metrics.LAG.series[()][-1]
+
+    # The last probe finds that timing has expired.
+    assert result_of(body) == ([0, 0.25, 0.25, 1.0, 0], 5 * 0.25)
+
+
+def test_cluster_metrics_count_names_conflicts_and_bytes() -> None:
+    def body(me: Process) -> Steps:
+        lab = Lab()
+        node_metrics.measure(lab.cluster)
+        lab.register("both", 1)
+        lab.register("own", 2)
+        peer = lab.peer("z@h", 1, entry("both", "z@h"), entry("other", "z@h", registration=2))
+        peer.sent_bytes, peer.received_bytes, peer.queued_bytes = 10, 20, 30
+        return (yield from scrape(me))
+
+    expected = {
+        "mesh_cluster_peers": 1,
+        "mesh_global_names": 3,
+        "mesh_global_conflicts_total": 1,
+        "mesh_peer_sent_bytes_total z@h": 10,
+        "mesh_peer_received_bytes_total z@h": 20,
+        "mesh_peer_queued_bytes z@h": 30,
+    }
+    found = result_of(body)
+    assert {name: found.get(name) for name in expected} == expected
 
 
 def serve(router: Router) -> Server:
@@ -350,6 +423,39 @@ def test_entity_metrics_follow_turns_failures_and_fencing(monkeypatch: pytest.Mo
     assert second["mesh_entity_queued_requests Main.Counter"] == 2
     assert third["mesh_entity_fenced_total"] == 1
     assert third["mesh_entity_shard_moves_total lost"] == 256
+
+
+def test_entity_metrics_count_timeouts_and_released_shards(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(entity_hooks, "is_testing", True)
+    monkeypatch.setattr(runtime, "TYPES", {})
+    monkeypatch.setenv("MESH_LEASE_MS", "10000000")
+    gate = EntityType("Main.Gate", lambda _me, _key: 0, key_type="Int", state_type="Int")
+    waiting: list[Process] = []
+
+    def wait(me: Process, state: int) -> Steps:
+        waiting.append(me)
+        yield from me.receive()
+        return state, None
+
+    wait_call = gate.call("wait", wait, suspends=True)
+
+    def body(me: Process) -> Steps:
+        spawn(lambda caller: wait_call(caller, 1, timeout=10**7))
+        yield from until(me, lambda: waiting)
+        with pytest.raises(EntityCallFailed, match="timed out"):
+            yield from wait_call(me, 1, timeout=1)
+        waiting[0].send(None)
+        driver = runtime.current_driver()
+        yield from until(me, lambda: not driver.host.client.calls)
+        driver.host.is_closed = True
+        driver.host.rebalance(monotonic())
+        yield from me.trio(driver.until, lambda: not driver.host.held_since)
+        return (yield from scrape(me))
+
+    found = result_of(body)
+    assert found["mesh_call_timeouts_total Main.Gate"] == 1
+    assert found["mesh_entity_shard_moves_total released"] == 256
+    assert not found.get("mesh_entity_shard_moves_total lost")
 
 
 PEER = """fn main() do
