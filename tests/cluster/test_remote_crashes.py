@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from pathlib import Path
 
 import pytest
 
@@ -46,3 +47,39 @@ def test_failed_calls_name_the_original_crash(program: Callable[..., Program]) -
     for start in ("Mesh warning: the call of indirect failed: crash at ", "  caused by: crash at "):
         (line,) = (each for each in lines if each.startswith(start))
         assert line.endswith(f"shop.mpl:1 on {name}")
+
+
+ENTITIES = """\
+fn share(n :: Int) -> Int = 100 / n
+@entity service Account do
+  fn init(_id :: Int) -> Int = 0
+  call Split(n :: Int) :: Int do |cash|
+    (cash, share(n))
+  end
+  call Owner() :: String do |cash|
+    (cash, Node.self())
+  end
+end
+fn main() do
+  Node.start(Env.get("NAME", ""), "a-cookie-of-sufficient-length-123456")
+  println(Account.owner(0))
+  if Account.owner(0) != Node.self() do
+    println("${Account.split(0, 0)}")
+  end
+end
+"""
+
+
+@pytest.mark.slow
+def test_failed_entity_call_names_the_original_crash(
+    program: Callable[..., Program], tmp_path: Path
+) -> None:
+    # With this lease, the first node does not hand over any shard during the test.
+    settings = {"MESH_STORE": f"sqlite:{tmp_path / 'store.db'}", "MESH_LEASE_MS": "10000000"}
+    name = program("bank", ENTITIES, NAME="bank@127.0.0.1:0", **settings).first_line()
+    client = program("client", ENTITIES, NAME="client@127.0.0.1:0", MESH_CRASH="stack", **settings)
+    status, output, errors = client.end()
+    assert (status, output) == (1, [name]), errors
+    assert "entity call failed: Account.split panicked: division by zero\n" in errors
+    (cause,) = (each for each in errors.splitlines() if each.startswith("  caused by: crash at "))
+    assert cause.endswith(f"bank.mpl:1 on {name}")
