@@ -13,7 +13,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from tests.cluster.mesh_programs import COOKIE, Program, killing_programs, reserved_ports
+from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
+from tests.support.free_ports import reserved_ports
 from tests.web.browser import running_browser
 from tests.web.dashboard import running_dashboard
 

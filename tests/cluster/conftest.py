@@ -8,7 +8,8 @@ from typing import Any
 
 import pytest
 
-from tests.cluster.mesh_programs import Member, Program, killing_programs, reserved_ports
+from tests.cluster.mesh_programs import Member, Program, killing_programs
+from tests.support.free_ports import reserved_ports
 
 
 @pytest.fixture

@@ -1,4 +1,4 @@
-"""Helpers that run Mesh programs as OS processes, read their output and reserve ports.
+"""Helpers that run Mesh programs as OS processes and read their output.
 
 Tests synchronize only on lines of output. Different actors may print in any order, so a test waits
 for a specific line, and the lines that it skips remain available for later matches.
@@ -6,24 +6,19 @@ for a specific line, and the lines that it skips remain available for later matc
 
 from __future__ import annotations
 
-import fcntl
 import os
 import queue
-import random
 import re
 import signal
-import socket
 import subprocess
 import sys
-import tempfile
 import threading
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import contextmanager
 from pathlib import Path
 
-import pytest
-
 from tests.support import forking
+from tests.support.free_ports import reserved_ports
 
 TIMEOUT = 40.0
 """Timeout in seconds when waiting for a line. A passing test never reaches it."""
@@ -32,9 +27,6 @@ MEMBER = Path(__file__).parent / "programs" / "member.mpl"
 COOKIE = "a cookie for tests"
 
 _running: list[Program] = []
-
-# Below the ephemeral port range, which the OS uses for outgoing connections.
-_PORTS = range(20_000, 32_000)
 
 
 class Program:
@@ -282,7 +274,8 @@ class Programs:
     def start(self, name: str, environment: dict[str, str] | None = None) -> Program:
         text = (self.sources / f"{name}.mpl").read_text()
         path = self.directory / f"{name}.mpl"
-        path.write_text(text.replace("4000", self.ports[0]).replace("4001", self.ports[1]))
+        # Replace both in one pass, because the first port may be 24001.
+        path.write_text(re.sub("400([01])", lambda found: self.ports[int(found[1])], text))
         return Program(path, **(environment or {}))
 
 
@@ -291,38 +284,3 @@ def programs_of(sources: Path, directory: Path) -> Iterator[Programs]:
     """Provide a launcher that copies programs from `sources` to `directory`. Kill them on exit."""
     with reserved_ports(2) as ports, killing_programs():
         yield Programs(sources, directory, ports)
-
-
-@contextmanager
-def reserved_ports(count: int) -> Iterator[list[int]]:
-    """Reserve free ports, using lock files to exclude other tests on this machine."""
-    directory = Path(tempfile.gettempdir()) / f"mesh-test-ports-{os.getuid()}"
-    directory.mkdir(exist_ok=True)
-    found: list[int] = []
-    with ExitStack() as held:
-        # pytest seeds `random` identically in all workers.
-        for port in random.SystemRandom().sample(_PORTS, len(_PORTS)):
-            if len(found) == count:
-                break
-            lock = held.enter_context(open(directory / str(port), "w"))
-            try:
-                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError:
-                continue
-            if _is_free(port):
-                found.append(port)
-        else:
-            pytest.fail("no free ports")
-        yield found
-
-
-def _is_free(port: int) -> bool:
-    for family, host in ((socket.AF_INET, "127.0.0.1"), (socket.AF_INET6, "::1")):
-        try:
-            with socket.socket(family) as sock:
-                sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-                sock.bind((host, port))
-        except OSError as error:
-            if error.errno == 98:
-                return False
-    return True

@@ -10,7 +10,8 @@ import pytest
 
 from meshrt.node.admin_client import query_status, query_subject
 from meshrt.node.wire.transport import HIGH_WATER
-from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, killing_programs, reserved_ports
+from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, killing_programs
+from tests.support.free_ports import reserved_ports
 
 PROGRAM = Path(__file__).parent / "programs" / "clustered.mpl"
 

@@ -7,8 +7,9 @@ import socket
 import sys
 from pathlib import Path
 
-from tests.cluster.mesh_programs import COOKIE, Member, Program, killing_programs, reserved_ports
+from tests.cluster.mesh_programs import COOKIE, Member, Program, killing_programs
 from tests.support import forking
+from tests.support.free_ports import reserved_ports
 
 
 def test_start_and_stop_return_codes(member: type[Member], port: int) -> None:

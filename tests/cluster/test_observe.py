@@ -13,8 +13,9 @@ from typing import Any
 import pytest
 
 from meshc.cli.commands.observe import fitted, overview_lines
-from tests.cluster.mesh_programs import COOKIE, Program, killing_programs, reserved_ports
+from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.support import forking
+from tests.support.free_ports import reserved_ports
 from tests.support.terminal import Terminal
 
 MAIN = """\

@@ -14,9 +14,10 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from tests.cluster.mesh_programs import COOKIE, Program, killing_programs, reserved_ports
+from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.cluster.test_observe import command, observe, observed
 from tests.support import forking
+from tests.support.free_ports import reserved_ports
 
 pytestmark = pytest.mark.slow
 

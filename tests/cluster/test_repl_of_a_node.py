@@ -7,8 +7,9 @@ import subprocess
 import sys
 from pathlib import Path
 
-from tests.cluster.mesh_programs import COOKIE, Program, reserved_ports
+from tests.cluster.mesh_programs import COOKIE, Program
 from tests.support import forking
+from tests.support.free_ports import reserved_ports
 
 MODULE = "pub fn price(id :: Int) -> Int = id * 3\n"
 MAIN = """\

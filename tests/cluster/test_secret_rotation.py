@@ -17,8 +17,9 @@ from meshrt.node.wire.ca_certificates import Authority
 from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.dialling import DialFailed, dial
 from tests.cluster.connected_nodes import TWO, Node, connect, run
-from tests.cluster.mesh_programs import MEMBER, Member, Program, reserved_ports
+from tests.cluster.mesh_programs import MEMBER, Member, Program
 from tests.support.certificates import TestAuthority
+from tests.support.free_ports import reserved_ports
 
 
 def test_both_sides_of_a_handshake_use_renewed_certificates(tmp_path: Path) -> None:

@@ -25,8 +25,8 @@ from urllib.request import urlopen
 
 import pytest
 
-from tests.cluster.mesh_programs import reserved_ports
 from tests.docs.test_readme import BLOCKS, ROOT, TIMEOUT
+from tests.support.free_ports import reserved_ports
 
 CHAPTER = BLOCKS[ROOT / "docs" / "guide" / "14-deploying.md"]
 PROJECT = ("meshc", "meshrt", "docs", "pyproject.toml", "README.md", "LICENSE")

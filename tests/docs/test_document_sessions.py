@@ -20,8 +20,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.cluster.mesh_programs import reserved_ports
 from tests.docs.test_readme import BLOCKS, SESSIONS, TIMEOUT, Block
+from tests.support.free_ports import reserved_ports
 
 PORTS = ["8080", "4101", "4102", "4103", "9464"]
 NEEDED = {

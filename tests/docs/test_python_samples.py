@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import signal
 import socket
 import subprocess
@@ -87,8 +88,7 @@ def test_digits_runs_on_three_nodes() -> None:
     with running(first), running(second):
         done = run("python/digits", own, *ports)
     expected = documented_output("python/digits/main.mpl")[0]
-    for told, port in zip(("4301", "4302"), ports, strict=True):
-        expected = expected.replace(told, port)
+    expected = re.sub("430([12])", lambda found: ports[int(found[1]) - 1], expected)
     assert (done.stdout, done.returncode) == (expected, 0)
 
 

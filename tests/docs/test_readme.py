@@ -32,9 +32,9 @@ import pytest
 from meshc.cli.options.run import add_options
 from meshc.cli.parser import Parser
 from meshc.manifest.schema import read as read_manifest
-from tests.cluster.mesh_programs import Program, killing_programs, reserved_ports
+from tests.cluster.mesh_programs import Program, killing_programs
 from tests.support import forking
-from tests.support.free_ports import free_ports
+from tests.support.free_ports import free_ports, reserved_ports
 
 ROOT = Path(__file__).parents[2]
 # The programs in errors.md are deliberately invalid. tests/unit/diagnostics compiles them.
@@ -210,7 +210,7 @@ def test_two_node_example_prints_the_documented_output(document: str, tmp_path: 
     ports = [str(port) for port in free_ports(2)]
 
     def here(text: str) -> str:
-        return text.replace("4101", ports[0]).replace("4102", ports[1])
+        return re.sub("410([12])", lambda found: ports[int(found[1]) - 1], text)
 
     for name, text in sources.items():
         (tmp_path / name).write_text(here(text))

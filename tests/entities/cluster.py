@@ -24,11 +24,11 @@ from tests.cluster.mesh_programs import (
     Program,
     describe_all,
     killing_programs,
-    reserved_ports,
 )
 from tests.entities.history import Account, Export, History, export_violations
 from tests.postgres import databases
 from tests.postgres.server import Server
+from tests.support.free_ports import reserved_ports
 from tests.support.proxy import Proxy
 
 T = TypeVar("T")

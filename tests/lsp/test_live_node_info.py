@@ -10,8 +10,9 @@ import pytest
 from lsprotocol import types as lsp
 
 from meshc.tools.lsp import live_node_info
-from tests.cluster.mesh_programs import COOKIE, Program, killing_programs, reserved_ports
+from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.lsp.editor import Editor
+from tests.support.free_ports import reserved_ports
 
 MAIN = """\
 actor clerk() do

@@ -1,23 +1,64 @@
-"""Free TCP ports for servers in tests."""
+"""Free TCP ports for servers in tests.
+
+A port stays unbound until its server starts. A lock file keeps other tests on this machine from
+choosing it in the meantime.
+"""
 
 from __future__ import annotations
 
+import atexit
+import errno
+import fcntl
+import os
 import random
 import socket
-from contextlib import ExitStack
+import tempfile
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+
+# Below the ephemeral port range, which the OS uses for outgoing connections.
+_PORTS = range(20_000, 32_000)
+_LOCKS = Path(tempfile.gettempdir()) / f"mesh-test-ports-{os.getuid()}"
+
+_until_exit = ExitStack()
+atexit.register(_until_exit.close)
 
 
 def free_ports(count: int) -> list[int]:
-    """Return `count` ports that are currently free and below the ephemeral port range."""
+    """Reserve `count` free ports until this OS process exits."""
+    return _until_exit.enter_context(reserved_ports(count))
+
+
+@contextmanager
+def reserved_ports(count: int) -> Iterator[list[int]]:
+    """Reserve `count` free ports for the duration of the context."""
+    _LOCKS.mkdir(exist_ok=True)
     found: list[int] = []
     with ExitStack() as held:
-        for port in random.SystemRandom().sample(range(20_000, 32_000), 1000):
-            sock = held.enter_context(socket.socket())
-            try:
-                sock.bind(("127.0.0.1", port))
-            except OSError:
-                continue
-            found.append(port)
+        # pytest seeds `random` identically in all workers.
+        for port in random.SystemRandom().sample(_PORTS, 1000):
             if len(found) == count:
-                return found
-    raise RuntimeError("no free ports")
+                break
+            lock = held.enter_context(open(_LOCKS / str(port), "w"))
+            try:
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                continue
+            if _is_free(port):
+                found.append(port)
+        else:
+            raise RuntimeError("no free ports")
+        yield found
+
+
+def _is_free(port: int) -> bool:
+    """Return whether a server can bind `port` on any address, even without `SO_REUSEADDR`."""
+    for family in (socket.AF_INET, socket.AF_INET6):
+        try:
+            with socket.socket(family) as sock:
+                sock.bind(("", port))
+        except OSError as error:
+            if error.errno == errno.EADDRINUSE:
+                return False
+    return True

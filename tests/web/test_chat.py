@@ -10,7 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.cluster.mesh_programs import Program, killing_programs, reserved_ports
+from tests.cluster.mesh_programs import Program, killing_programs
+from tests.support.free_ports import reserved_ports
 from tests.web.browser import Browser, running_browser
 from tests.web.http_client import port_of
 from tests.web.websocket_client import Peer

@@ -11,7 +11,8 @@ from pathlib import Path
 import pytest
 
 import meshc
-from tests.cluster.mesh_programs import COOKIE, Program, killing_programs, reserved_ports
+from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
+from tests.support.free_ports import reserved_ports
 from tests.web.browser import Page, running_browser
 from tests.web.dashboard import running_dashboard
 

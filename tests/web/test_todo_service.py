@@ -16,8 +16,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.cluster.mesh_programs import Program, killing_programs, reserved_ports
+from tests.cluster.mesh_programs import Program, killing_programs
 from tests.support import forking
+from tests.support.free_ports import reserved_ports
 from tests.web.curl import Api, routes
 from tests.web.http_client import Client, port_of
 

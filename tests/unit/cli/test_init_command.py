@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.cluster.mesh_programs import Program, killing_programs, reserved_ports
+from tests.cluster.mesh_programs import Program, killing_programs
+from tests.support.free_ports import reserved_ports
 from tests.unit.cli.test_command_line import meshc
 
 
