@@ -160,16 +160,18 @@ def listener() -> Iterator[socket.socket]:
         yield found
 
 
-def test_server_that_is_not_a_mesh_node_is_reported(listener: socket.socket) -> None:
+def test_server_that_does_not_respond_is_reported(listener: socket.socket) -> None:
     name = f"a@127.0.0.1:{listener.getsockname()[1]}"
     code, _, err = status(name, "--cookie", COOKIE, "--timeout-ms", "300")
     assert code == 1
     assert f"no response from {name} within 0.3 s" in err
-    # This time the server responds, but in a different protocol.
+
+
+def test_server_that_is_not_a_mesh_node_is_reported(listener: socket.socket) -> None:
+    name = f"a@127.0.0.1:{listener.getsockname()[1]}"
     asking = forking.Popen(
         command(name, "--cookie", COOKIE), stderr=subprocess.PIPE, text=True, env=os.environ
     )
-    listener.accept()[0].close()  # the first command's connection
     with listener.accept()[0] as stream:
         stream.recv(65536)
         stream.sendall(b"HTTP/1.1 400 Bad Request\r\n\r\n")

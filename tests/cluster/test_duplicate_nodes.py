@@ -7,6 +7,7 @@ import signal
 import trio
 
 from meshrt.node.wire import names
+from meshrt.node.wire.admission import HANDSHAKES_PER_SECOND
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.dialling import DialFailed, TransportConfig, dial
 from meshrt.node.wire.handshake import Identity, Rejection
@@ -31,6 +32,8 @@ def dial_as(name: str, at: str) -> DialFailed | None:
                 except DialFailed as failure:
                     if failure.rejection != Rejection.ALREADY_CONNECTING:
                         return failure
+                    # Rejected dials count towards the node's handshake rate limit.
+                    await trio.sleep(2 / HANDSHAKES_PER_SECOND)
                 else:
                     connection.abort("connection accepted")
                     return None
@@ -52,6 +55,7 @@ def test_duplicate_is_rejected_while_the_original_is_alive(member: type[Member])
     b.kill()
     a.expect(f"watch: nodedown {b.name}")
     assert dial_as(b.name, a.name) is None
+    a.error(f"lost {b.name}")
     assert [line for line in a.errors if "duplicate node" in line] == [
         f"mesh node: rejected a duplicate node named {b.name}: the original is still alive"
     ]

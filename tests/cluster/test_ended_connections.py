@@ -39,7 +39,8 @@ def without_collector() -> Iterator[None]:
 
 
 def _count(cls: type) -> int:
-    return sum(1 for found in gc.get_objects() if isinstance(found, cls))
+    # `isinstance` would raise an error for a dead weak proxy.
+    return sum(1 for found in gc.get_objects() if issubclass(type(found), cls))
 
 
 def _cut(connection: TlsConnection) -> None:
@@ -139,10 +140,12 @@ def test_failed_dial_leaks_no_exceptions() -> None:
         b = Node(TWO[1])
         b.listener.close()
         a.listener.close()
+        # Other test modules may keep exceptions, for example as parameters.
+        before = _count(OSError)
         for name in (b.name, parse(f"b@localhost:{b.name.port}")):
             with pytest.raises(DialFailed, match="cannot connect"):
                 await dial(a.wire, name)
         await trio.testing.wait_all_tasks_blocked()
-        assert _count(OSError) == 0
+        assert _count(OSError) == before
 
     run(test)

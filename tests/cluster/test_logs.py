@@ -26,11 +26,7 @@ supervisor Shop do
   max_restarts: 1
   max_seconds: 3600
   child till do
-    start: fn ->
-      let pid = spawn(till)
-      send(pid, 0)
-      pid
-    end
+    start: fn -> spawn(till) end
   end
 end
 
@@ -40,7 +36,14 @@ fn main() do
   Log.info("sold", json { level: "gold", item: "tea" })
   library_warning("slow\\nquery at postgres://ann:secret@db")
   python_warning("deprecated")
-  spawn(Shop)
+  let shop = spawn(Shop)
+  for _ in 0..2 do
+    let child = Supervisor.child(shop, "till")
+    send(child, 0)
+    while Process.alive(child) do
+      Timer.sleep(1)
+    end
+  end
   println(Node.self())
 end
 """
@@ -84,7 +87,7 @@ def test_every_line_is_one_json_object(
         "pid": "<0.1>",
         "process": "main",
         "file": str(shop.path),
-        "line": 26,
+        "line": 22,
         "item": "tea",
         "level_": "gold",
     }

@@ -209,7 +209,7 @@ def test_remote_function_calls(run: Run, program: Callable[..., Program], silent
         assert b.line() == line
     a.process.kill()
     assert b.line() == "Err(noconnection)"
-    errors = "\n".join(a.errors)
+    errors = a.end()[2]
     assert re.findall("mesh node: call from client@.* refused: (.*)", errors) == [
         "undefined function only_here() -> Int",
         "differing() -> Int does not match the remote signature differing() -> String",

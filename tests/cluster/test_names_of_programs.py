@@ -142,7 +142,9 @@ def test_split_brain_conflicts_are_resolved_on_reconnect(member: type[Member]) -
 
     Each side of the partition then runs independently until an explicit `Node.connect`.
     """
-    a, b, c = (member(part, ticktime=2.0, MESH_NET_HEAL="0") for part in "abc")
+    # With this tick time, `a` would drop `c` if `c` took half a second longer to reach `b`.
+    settings = {"MESH_NET_HEAL": "0", "MESH_NET_DISJOINT": "0"}
+    a, b, c = (member(part, ticktime=2.0, **settings) for part in "abc")
     nodes = (a, b, c)
     for other in (b, c):
         assert a.call("connect", other.name) == "0"

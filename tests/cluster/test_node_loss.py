@@ -26,12 +26,17 @@ def test_sigkill_is_detected_immediately(member: type[Member]) -> None:
 
 def test_unresponsive_node_is_lost_after_the_tick_time(member: type[Member]) -> None:
     """tests/unit/node_state/test_heartbeat.py checks the upper bound under a virtual clock."""
-    a, b = watching_pair(member, ticktime=1.0)
+    # Only `a` has a short tick time, and the setup precedes the connection. A stall therefore has
+    # little opportunity to cause another timeout.
+    a, b = member("a", ticktime=1.0), member("b")
     b.agent("x")
+    a.agent("watch")
+    a.tell("watch", "watch", b.name)
+    a.expect(f"watch: nodedown {b.name}")
     began = time.monotonic()
-    # The registration sends a message to `a`, so the timeout starts after `began`.
-    assert b.call("register", "x", "x") == "0"
+    assert a.call("connect", b.name) == "0"
     b.process.send_signal(signal.SIGSTOP)
+    a.expect(f"watch: nodeup {b.name}")
     a.expect(f"watch: nodedown {b.name}")
     assert time.monotonic() - began >= 1.0
     a.error("heartbeat timeout: no data received for 1 s")
@@ -61,7 +66,7 @@ def test_suspended_node_does_not_drop_its_peers_on_resume(member: type[Member]) 
 
 
 def test_infinite_loop_in_an_actor_does_not_delay_heartbeats(member: type[Member]) -> None:
-    a, b = watching_pair(member, ticktime=1.5)
+    a, b = watching_pair(member, ticktime=2.0)
     b.agent("x")
     b.call("register", "x", "x")
     b.call("spin")

@@ -80,7 +80,17 @@ end
 
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Program, str]]:
-    """Provide a running program and its node name."""
+    """Provide a running program and its node name. Tests must not change the clerk's mailbox."""
+    yield from run_shop(tmp_path_factory)
+
+
+@pytest.fixture
+def private_shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Program, str]]:
+    """Provide a program like `shop` that no other test uses."""
+    yield from run_shop(tmp_path_factory)
+
+
+def run_shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Program, str]]:
     path = tmp_path_factory.mktemp("shop") / "main.mpl"
     with reserved_ports(1) as (port,), killing_programs():
         path.write_text(MAIN.replace("PORT", str(port)).replace("COOKIE", COOKIE))
@@ -137,8 +147,8 @@ def test_human_readable_output(shop: tuple[Program, str]) -> None:
     assert tree[1].startswith("└─ till <0.") and tree[1].endswith("> (permanent, 1 restart)")
 
 
-def test_recent_messages_of_a_process_are_shown(shop: tuple[Program, str]) -> None:
-    program, node = shop
+def test_recent_messages_of_a_process_are_shown(private_shop: tuple[Program, str]) -> None:
+    program, node = private_shop
     found = observed(node, "clerk")
     assert found["process"]["mailbox"] == "2"
     assert found["messages"] == ['"one"', '"two"']

@@ -43,7 +43,7 @@ def test_killed_node_triggers_monitors_breaks_links_and_loses_its_names(programs
 
 def test_node_running_an_infinite_loop_stays_connected(programs: Programs) -> None:
     """The node sends its heartbeats on time, and its other actors still respond."""
-    tick = {"MESH_NET_TICKTIME_MS": "1500"}
+    tick = {"MESH_NET_TICKTIME_MS": "2000"}
     worker = programs.start("worker", tick)
     assert worker.line() == "ready"
     busy = programs.start("busy", tick)

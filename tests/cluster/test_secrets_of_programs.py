@@ -19,13 +19,16 @@ end
 fn main() do
   println("start: ${begin("a@127.0.0.1:0")}")
   println("${Process.info(Process.self())}")
-  println("${Process.info(spawn(starter, "b@127.0.0.1:0"))}")
+  let child = spawn(starter, "b@127.0.0.1:0")
+  println("${Process.info(child)}")
   println("wrong: ${Node.connect("nobody@127.0.0.1:1")}")
   case Node.start_from_env() do
     Ok(status) -> println("${status}")
     Err(text) -> println(text)
   end
-  Timer.sleep(1)
+  while Process.alive(child) do
+    Timer.sleep(1)
+  end
   panic("the end")
 end
 """

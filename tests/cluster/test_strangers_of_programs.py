@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 import socket
 import ssl
 from contextlib import ExitStack
@@ -84,5 +85,6 @@ def test_cookie_mismatch_logging_is_rate_limited(member: type[Member]) -> None:
             send(stream, stranger.data_to_send())
         assert {stream.recv(4096) for stream in streams} == {b""}
     assert b.call("connect", a.name) == "0"
+    a.end(signal.SIGKILL)
     assert BURST <= len(a.errors) <= BURST + 6
     assert "cookie mismatch" in a.errors[0]

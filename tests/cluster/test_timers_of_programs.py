@@ -30,7 +30,9 @@ actor once() do
 end
 
 actor careless(pid :: Pid) do
-  Timer.send_every(pid, 1, fn -> 1 end)
+  receive do
+    :monitored -> Timer.send_every(pid, 1, fn -> 1 end)
+  end
 end
 
 fn main() do
@@ -38,7 +40,9 @@ fn main() do
   let node = List.head(Env.args())
   Node.connect(node)
   let pid = Node.spawn(node, once)
-  Process.monitor(spawn(careless, pid))
+  let child = spawn(careless, pid)
+  Process.monitor(child)
+  send(child, :monitored)
   receive do
     (:down, _, _, reason) -> println(reason)
   end
@@ -66,6 +70,6 @@ def test_periodic_timer_is_cancelled_when_its_remote_receiver_exits(
         check=False,
     )
     assert ran.stdout == "cannot send a function to another node\nnormal\n"
-    assert ran.stderr.endswith("sender.mpl:9: cannot send a function to another node\n")
+    assert ran.stderr.endswith("sender.mpl:10: cannot send a function to another node\n")
     assert ran.returncode == 0
     receiver.expect("tick")

@@ -75,9 +75,18 @@ fn begin() do
   println(Node.self())
 end
 
+# Waits for its work, so that it cannot exit before it is monitored.
+actor attempt() do
+  receive do
+    work -> work()
+  end
+end
+
 actor client(other :: String) do
   let calls = fn label, work ->
-    Process.monitor(spawn(fn -> work() end))
+    let caller = spawn(attempt)
+    Process.monitor(caller)
+    send(caller, work)
     receive do
       (:down, _, _, reason) -> println("${label}: ${reason}")
     end

@@ -40,14 +40,26 @@ fn doubled(text :: String, times :: Int) -> String do
   end
 end
 
-actor sender_of_too_much(to :: Pid) do
+actor sender_of_too_much() do
+  let to = receive do
+    pid -> pid
+  end
   send(to, doubled("0123456789abcdef0", 22))
   println("not reached")
 end
 
-actor sender_of_a_function(to :: Pid) do
+actor sender_of_a_function() do
+  let to = receive do
+    pid -> pid
+  end
   send(to, fn x -> x + 1 end)
   println("not reached")
+end
+
+# The child waits for its target, so that it cannot exit before it is monitored.
+fn start_monitored(child :: Pid, target :: Pid) do
+  Process.monitor(child)
+  send(child, target)
 end
 
 fn main() do
@@ -80,11 +92,11 @@ actor sender(other :: String) do
     text -> println("${text}")
   end
   let target = Node.spawn(other, measure, self())
-  Process.monitor(spawn(sender_of_too_much, target))
+  start_monitored(spawn(sender_of_too_much), target)
   receive do
     (:down, _, _, reason) -> println("down ${reason}")
   end
-  Process.monitor(spawn(sender_of_a_function, target))
+  start_monitored(spawn(sender_of_a_function), target)
   receive do
     (:down, _, _, reason) -> println("down ${reason}")
   end
