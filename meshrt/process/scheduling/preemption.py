@@ -97,7 +97,7 @@ class _State:
         available: Whether the signal handler is installed.
         armed: Whether the timer runs.
         armed_at: The time at which the timer was last started.
-        left_at: The time at which a process was last preempted.
+        left_at: The CPU time at which a process was last preempted.
         seen: The process that the last signal found, in a program with sockets.
         looks: The number of signals that have found `seen` since it was last preempted.
         spared: The number of processes that were not preempted because their turn had just begun.
@@ -199,8 +199,10 @@ def _interval() -> float:
 def record_preemption() -> None:
     """Delay the next tick if the last preemption was slow, to leave time for computing.
 
-    A switch of greenlets copies the C stack, which may be deep."""
-    cost = monotonic() - _state.left_at
+    A switch of greenlets copies the C stack, which may be deep. The cost is CPU time, because a
+    stall of the OS process would otherwise disable preemption for five times as long.
+    """
+    cost = thread_time() - _state.left_at
     if _state.available and cost > TICK / 10:
         signal.setitimer(signal.ITIMER_REAL, TICK + _REST * cost, _interval())
 
@@ -314,7 +316,7 @@ def preempt(process: Process) -> None:
     """Suspend the running `process` until its next turn. Raises its pending exit signal then."""
     _state.looks = 0
     scheduler.background[process] = None
-    _state.left_at = monotonic()
+    _state.left_at = thread_time()
     process.switch_out(PREEMPTED)
     if process.pending is not None:
         raise ExitSignal(process.pending)

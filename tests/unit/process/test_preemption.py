@@ -197,6 +197,27 @@ def main(me):
     assert ran.log == [0, 0, 1]
 
 
+@pytest.mark.parametrize(("clock", "delays"), [("thread_time", [5]), ("monotonic", [])])
+def test_slow_switch_delays_the_next_tick_only_if_it_used_cpu_time(
+    program: Program, monkeypatch: pytest.MonkeyPatch, clock: str, delays: list[int]
+) -> None:
+    now = {"thread_time": 0.0, "monotonic": 0.0}
+    timers: list[float] = []
+    leave = Process.switch_out
+
+    def leave_slowly(self: Process, why: object) -> Any:
+        now[clock] += 1
+        return leave(self, why)
+
+    monkeypatch.setattr(Process, "switch_out", leave_slowly)
+    monkeypatch.setattr(preemption, "thread_time", lambda: now["thread_time"])
+    monkeypatch.setattr(preemption, "monotonic", lambda: now["monotonic"])
+    monkeypatch.setattr(signal, "setitimer", lambda _which, seconds, *_: timers.append(seconds))
+    ran = program("def main(me):\n    preempt(me)", preempt=preemption.preempt)
+    assert (ran.error, now[clock]) == ("", 1)
+    assert [int(seconds) for seconds in timers if seconds > 1] == delays
+
+
 def test_process_preempted_in_a_short_turn_is_not_penalized(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
