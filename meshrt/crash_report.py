@@ -41,6 +41,9 @@ _T = TypeVar("_T")
 EXAMINE: list[Callable[[BaseException], object]] = []
 """Hooks that are called with each reported failure, such as the post-mortem debugger."""
 
+# The opcode at which a function begins, and at which CPython runs pending signal handlers.
+_RESUME = (lambda: None).__code__.co_code[0]
+
 # The number of innermost and outermost frames that are shown of a deep stack.
 _FIRST, _LAST = 20, 5
 
@@ -453,7 +456,21 @@ def position_of(failure: BaseException) -> tuple[str, int]:
     while step is not None:
         frame = step.tb_frame
         # Prefer the call site to the wrapper of a `@python` declaration.
-        if "__mesh__" in frame.f_globals and (frame.f_code not in FOREIGN or not position[1]):
+        prefers_call = frame.f_code in FOREIGN or _overflowed_on_entry(failure, step)
+        if "__mesh__" in frame.f_globals and not (prefers_call and position[1]):
             position = (frame.f_code.co_filename, step.tb_lineno)
         step = step.tb_next
     return position
+
+
+def _overflowed_on_entry(failure: BaseException, step: TracebackType) -> bool:
+    """Return whether a signal handler overflowed the stack before the function began to run.
+
+    Without the signal, a call would have overflowed it. The position must not depend on that.
+    """
+    code = step.tb_frame.f_code
+    return (
+        isinstance(failure, RecursionError)
+        and step.tb_lineno == code.co_firstlineno
+        and code.co_code[step.tb_lasti] == _RESUME
+    )

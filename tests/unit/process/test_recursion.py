@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 
+from meshrt.crash_report import position_of
 from tests.support.tiers import sampled
 
 Start = Callable[..., "subprocess.Popen[str]"]
@@ -254,3 +255,18 @@ def main(me):
         "run(main) or sys.getrecursionlimit() != before",
     )
     assert finish(ran) == (0, "True\n", "")
+
+
+def test_overflow_in_a_signal_handler_is_reported_at_the_recursive_call() -> None:
+    names: dict[str, Any] = {"__mesh__": "Main"}
+    exec(compile("def down(n):\n    return 1 + down(n + 1)", "main.mpl", "exec"), names)
+
+    # Like a signal handler, a profile function runs at the entry of a function.
+    def overflow(frame: Any, event: str, _argument: object) -> None:
+        if event == "call" and frame.f_globals is names and frame.f_locals["n"] == 3:
+            raise RecursionError
+
+    with pytest.raises(RecursionError) as raised:
+        sys.setprofile(overflow)
+        names["down"](0)
+    assert position_of(raised.value) == ("main.mpl", 2)
