@@ -54,7 +54,9 @@ def test_client_that_does_not_read_is_disconnected(server: Program, how: str) ->
         server.expect("left 1008 [does not read]")
 
 
+@pytest.mark.parametrize("server", [3600], indirect=True)
 def test_stalled_client_does_not_block_a_room(server: Program) -> None:
+    """The buffer limit drops the stalled client. A short timeout could drop the other one too."""
     port = port_of(server)
     with Peer(port), Peer(port) as other:
         other.send_text("broadcast")
