@@ -108,7 +108,7 @@ def test_python_code_that_blocks_the_scheduler_is_reported_once() -> None:
     assert done.stderr.splitlines() == [
         f"Mesh: {path}:{line}: `{name}` is blocking all processes; remove `:here` to run it "
         "in a thread"
-        for line, name in ((15, "sleep"), (18, "burn"))
+        for line, name in ((16, "sleep"), (19, "burn"))
     ]
 
 

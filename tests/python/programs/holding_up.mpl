@@ -3,6 +3,7 @@
 @python("time.sleep", :here) fn sleep(seconds :: Float)
 @python("sum(range(count))", :here) fn burn(count :: Int) -> Int
 @python("time.sleep", :here) fn nap(seconds :: Float)
+@python("signal_clock.install") fn use_signal_clock()
 
 actor ticker() do
   Timer.sleep(5)
@@ -17,6 +18,7 @@ fn main() do
   for _ in 0..2 do
     burn(60000000)
   end
+  use_signal_clock()
   for _ in 0..300 do
     nap(0.001)
   end
