@@ -75,18 +75,18 @@ def test_slowest_option_lists_tests_by_duration(project: Path, cache: dict[str, 
 def test_watch_reruns_only_the_affected_tests(project: Path, cache: dict[str, str]) -> None:
     with watching(project, "test", cache) as running:
         assert names(_read_until_idle(running)) == ["alone", "first", "price"]
-        (project / "taxes.mpl").write_text("pub fn tax() = 1 + 1\n")
+        save(project / "taxes.mpl", "pub fn tax() = 1 + 1\n")
         out = _read_until_idle(running)
         assert "Changed: taxes.mpl\n" in out
         assert names(out) == ["price", "first"]
         assert "2 passed" in out
-        (project / "b.test.mpl").write_text(B.replace("30", "3"))
+        save(project / "b.test.mpl", B.replace("30", "3"))
         assert names(_read_until_idle(running)) == ["alone"]
-        (project / "main.mpl").write_text("fn main() = nothing\n")
+        save(project / "main.mpl", "fn main() = nothing\n")
         assert "No tests are affected.\n" in _read_until_idle(running)
-        (project / "prices.mpl").write_text("pub fn price() = nonsense\n")
+        save(project / "prices.mpl", "pub fn price() = nonsense\n")
         _read_until_idle(running)
-        (project / "prices.mpl").write_text("pub fn price() = 1 + 2\n")
+        save(project / "prices.mpl", "pub fn price() = 1 + 2\n")
         assert "first" in names(_read_until_idle(running))
 
 
@@ -99,7 +99,7 @@ def test_watch_detects_changes_in_path_dependencies(project: Path, cache: dict[s
     files = {"mesh.toml": package.format("app") + depends, "a.test.mpl": test, "b.test.mpl": B}
     with watching(write_files(app, files), "test", cache) as running:
         assert names(_read_until_idle(running)) == ["euro", "alone"]
-        (money / "euros.mpl").write_text("pub fn euro() = 2\n")
+        save(money / "euros.mpl", "pub fn euro() = 2\n")
         out = _read_until_idle(running)
         assert "Changed: ../money/euros.mpl\n" in out
         assert names(out) == ["euro"]
@@ -110,15 +110,15 @@ def test_check_watch_rechecks_after_each_change(project: Path, cache: dict[str, 
         assert (
             _read_until_idle(running) == "\nNo errors. Waiting for changes; press Ctrl-C to stop.\n"
         )
-        (project / "taxes.mpl").write_text("pub fn tax() = nonsense\n")
+        save(project / "taxes.mpl", "pub fn tax() = nonsense\n")
         out = _read_until_idle(running)
         assert out.startswith("\nChanged: taxes.mpl\n[E0004] Error: undefined variable: nonsense")
         assert out.endswith("\nWaiting for changes; press Ctrl-C to stop.\n")
-        (project / "mesh.toml").write_text("nonsense")
+        save(project / "mesh.toml", "nonsense")
         assert "[CFG0002]" in _read_until_idle(running)
         (project / "mesh.toml").unlink()
         assert "[E0004]" in _read_until_idle(running)
-        (project / "taxes.mpl").write_text("pub fn tax() = 2\n")
+        save(project / "taxes.mpl", "pub fn tax() = 2\n")
         assert "No errors." in _read_until_idle(running)
 
 
@@ -127,11 +127,18 @@ def test_check_watch_accepts_a_single_file(tmp_path: Path, cache: dict[str, str]
     file.write_text("fn main() = nonsense\n")
     with watching(tmp_path, "check", cache, "alone.mpl") as running:
         assert "[E0004]" in _read_until_idle(running)
-        file.write_text("fn main() = ()\n")
+        save(file, "fn main() = ()\n")
         assert "No errors." in _read_until_idle(running)
     done = meshc("check", "--watch", "nowhere.mpl", cwd=tmp_path)
     assert (done.returncode, done.stderr) == (1, "error: 'nowhere.mpl' does not exist\n")
     assert meshc("check", "--watch", "--json", "alone.mpl", cwd=tmp_path).returncode == 2
+
+
+def save(path: Path, text: str) -> None:
+    """Replace a file atomically, so that the watcher never sees it empty."""
+    temporary = path.with_suffix(".new")
+    temporary.write_text(text)
+    temporary.replace(path)
 
 
 @contextmanager
