@@ -134,6 +134,7 @@ def test_invalid_program_reports_the_documented_error(
         text=True,
         timeout=TIMEOUT,
         check=False,
+        late_preemption=True,
     )
     assert report.text in re.sub(r" +$", "", done.stdout, flags=re.MULTILINE)
     assert "Traceback" not in done.stdout
