@@ -421,10 +421,14 @@ class Node:
     async def _dial(self, wire: TransportConfig, name: str, attempt: int) -> None:
         from meshrt.node.wire.dialling import DialFailed, dial
 
+        def inspect(_peer: PeerInfo) -> str | None:
+            # A dial that lost to the peer's own must not undo a later `Node.disconnect`.
+            return None if self.cluster.sessions.is_dialling(name, attempt) else "superseded"
+
         target = names.parse(name)
         self._expect_peers(target.host)
         try:
-            connection = await dial(wire, target)
+            connection = await dial(wire, target, inspect=inspect)
         except DialFailed as failure:
             if self._wire is wire:
                 self.dial_failed(name, attempt, failure)

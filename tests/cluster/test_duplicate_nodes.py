@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import signal
+from multiprocessing.connection import wait
 
 import trio
 
@@ -13,7 +14,8 @@ from meshrt.node.wire.dialling import DialFailed, TransportConfig, dial
 from meshrt.node.wire.handshake import Identity, Rejection
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.terms import TermCodec
-from tests.cluster.mesh_programs import COOKIE, Member
+from tests.cluster.connected_nodes import Node, run
+from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Member
 
 
 def dial_as(name: str, at: str) -> DialFailed | None:
@@ -71,3 +73,22 @@ def test_unresponsive_original_is_replaced_before_the_heartbeat_timeout(
     assert dial_as(b.name, a.name) is None
     a.expect(f"watch: nodedown {b.name}")
     a.error(f"lost {b.name}: unresponsive, and replaced by a restarted node")
+
+
+def test_superseded_dial_does_not_reopen_a_closed_session(member: type[Member]) -> None:
+    a, b = Node("a@127.0.0.1:0", COOKIE), member("b", MESH_NET_HEAL="0")
+    b.tell("main", "connect", a.name.text)
+    # The dial waits in the accept queue, while a session in the other direction opens and closes.
+    assert wait(a.listener._sockets, TIMEOUT)
+    assert dial_as(a.name.text, b.name) is None
+    b.expect("main: connect -3")
+
+    async def accept_dial() -> None:
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(a.serve)
+            while not a.asked or a.listener.unauthenticated_count:
+                await trio.sleep(0.001)
+            nursery.cancel_scope.cancel()
+
+    run(accept_dial)
+    assert a.connections == []

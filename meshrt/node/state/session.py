@@ -247,6 +247,10 @@ class Sessions:
         relation = self._relations.get(name)
         return State.ABSENT if relation is None else relation.state
 
+    def is_dialling(self, name: str, attempt: int) -> bool:
+        """Return whether the dial `attempt` is current: no session has opened since it began."""
+        return self.state(name) is State.DIALLING and self._relations[name].attempt == attempt
+
     def connecting(self) -> list[str]:
         """Return the sorted names of the peers to which a connection is being set up."""
         return sorted(

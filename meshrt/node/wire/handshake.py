@@ -169,7 +169,7 @@ class SelfConnection(HandshakeFailed):
 
 
 class RejectedPeer(HandshakeFailed):
-    """The initiator's `inspect` callback rejected the node at a discovered address."""
+    """The initiator's `inspect` callback rejected the peer."""
 
 
 class _Machine:
