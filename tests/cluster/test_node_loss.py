@@ -52,7 +52,7 @@ def test_suspended_node_does_not_drop_its_peers_on_resume(member: type[Member]) 
 
     The peer has a long tick time, so only the suspended node could close the connection.
     """
-    a, b = member("a", ticktime=1.0), member("b", ticktime=60.0)
+    a, b = member("a", ticktime=1.5), member("b", ticktime=60.0)
     assert a.call("connect", b.name) == "0"
     a.watch(b)
     a.process.send_signal(signal.SIGSTOP)
