@@ -149,6 +149,7 @@ def _report(failure: BaseException, summary: str, file: str, line: int) -> None:
     )
     kept = {"time": time.time(), "file": file, "line": line, "count": 1, "text": text}
     kept |= {"full_text": full_text, "process": safe_line(named.process)}
+    kept["cause"] = safe_line(cause)[:_KEPT_LENGTH]
     HISTORY.add(f"{file}:{line}", kept | {"summary": text.partition("\n")[0]})
     fields: dict[str, Any] = {"file": file, "line": line}
     if mode == "short":
@@ -201,8 +202,9 @@ def recent_reports() -> list[dict[str, Any]]:
     """Return the last 100 reports of this run, oldest first, with escaped and redacted text.
 
     Each has `time` (Unix seconds), `file`, `line`, `process`, `summary` (the first line), `text`
-    (message and state by name only), `full_text` (with their values in the mode `full`) and `count`
-    (one more than the number of later reports at this position that were suppressed).
+    (message and state by name only), `full_text` (with their values in the mode `full`), `count`
+    (one more than the number of later reports at this position that were suppressed) and `cause`
+    (the `crash_site` behind a failed call, or "").
     """
     return [each.copy() for each in HISTORY.reports]
 

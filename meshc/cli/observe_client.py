@@ -49,6 +49,7 @@ _PROCESS = {
 _METRIC = {"name": str, "kind": str, "help": str, "labels": [str], "buckets": [float]}
 _HISTOGRAM = {"counts": [float], "sum": (float,)}
 _CRASH = {"time": float, "position": str, "process": str, "summary": str, "text": str, "count": int}
+_CRASH["cause"] = str
 
 
 def query_processes(

@@ -82,7 +82,7 @@ async def _snapshot(shows_values: bool) -> dict[str, Any]:
     enable_timing(_TIMING_SECONDS)
     crashes = [
         {
-            **{field: report[field] for field in ("time", "process", "summary", "count")},
+            **{field: report[field] for field in ("time", "process", "summary", "count", "cause")},
             "position": f"{report['file']}:{report['line']}",
             "text": report["full_text" if shows_values else "text"],
         }

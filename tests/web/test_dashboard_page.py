@@ -23,9 +23,13 @@ PROGRAM = f"""\
 service Till do
   fn init() = 5
 
-  cast Jam(by :: Int) do |cents|
-    cents / by
+  call Jam(by :: Int) :: Int do |cents|
+    (cents, cents / by)
   end
+end
+
+actor customer(shop :: Pid) do
+  println("${{Till.jam(Supervisor.child(shop, "till"), 0)}}")
 end
 
 supervisor Shop do
@@ -53,7 +57,7 @@ fn main() do
   send(hoarder, "unread")
   println("ready")
   for _ in IO.lines() do
-    Till.jam(Supervisor.child(shop, "till"), 0)
+    let _ = spawn(customer, shop)
   end
 end
 """
@@ -118,9 +122,13 @@ def test_page_follows_a_cluster_through_a_crash_and_a_node_loss(nodes: dict[str,
         page.wait("document.querySelectorAll('.topology :is(.node.up, line.up)').length === 3 + 3")
 
         nodes[b].write("crash")
+        # The caller crashes last, but the page puts the cause first.
+        wait_for_text(page, "nav .badge", "2")
+        wait_for_text(page, ".notice", "main.mpl:5,")
         click(page, ".notice", "Crash on b")
-        wait_for_text(page, ".crash h2", "division by zero")
-        wait_for_text(page, ".crash pre", "in Till.Jam")
+        wait_for_text(page, ".crash:first-child h2", "division by zero")
+        wait_for_text(page, ".crash:first-child pre", "in Till.Jam")
+        wait_for_text(page, ".crash:last-child .badge", "caused by main.mpl:5")
 
         click(page, ".crash a", "b")
         wait_for_text(page, "tbody tr:first-child", MARKUP)

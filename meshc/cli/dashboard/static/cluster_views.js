@@ -45,12 +45,12 @@ function notices() {
   const notice = (level, href, title, text) =>
     html(`a.notice.${level}`, {href, "data-key": title}, html("b", title), html("span", text))
   const each = make => state.nodes.map(make)
-  const [recent] = crashGroups().filter(([last]) => state.time - last.time < 600)
+  const [recent] = allCrashes().filter(crash => state.time - crash.time < 600).map(origin)
   return [
     each(node => node.state === "down" && notice("bad", processesLink(node), `${node.label} is down`,
       node.last_seen ? `Last seen ${duration(state.time - node.last_seen)} ago` : node.error)),
-    recent && notice("warning", viewLink("crashes"), `Crash on ${recent[0].node.label}`,
-      `${shortPath(recent[0].position)}, ${duration(state.time - recent[0].time)} ago`),
+    recent && notice("warning", viewLink("crashes"), `Crash on ${recent.label}`,
+      `${shortPath(recent.position)}, ${duration(state.time - recent.time)} ago`),
     each(node => steadyGrowth(FIGURES.mailbox, node) >= 50 && notice("warning", processesLink(node, "mailbox"),
       `Growing mailbox on ${node.label}`, plural(latest(FIGURES.mailbox, node), "message"))),
     each(node => steadyGrowth(FIGURES.memory, node) >= 2e7 && notice("warning", processesLink(node, "memory"),
@@ -124,10 +124,20 @@ export function entities() {
 
 export const shortPath = path => path.split("/").at(-1)
 
-/** Return the crashes of all nodes, grouped by position. Groups and crashes are newest first. */
+const allCrashes = () => state.nodes.flatMap(node => node.crashes.map(crash => ({...crash, node})))
+  .sort((a, b) => b.time - a.time)
+
+/** Locate the original crash behind a failed call, or else the crash itself. Its report may be lost. */
+function origin({cause, position, node, time}) {
+  const [, site = position, name = node.name] = cause.match(/^(.*?:\d+)(?: on (\S+))?$/) ?? []
+  return {position: site, label: state.nodes.find(each => each.name === name)?.label ?? name, time}
+}
+
+/** Return the crashes of all nodes, grouped by position. They are newest first, but a cause precedes its effects. */
 function crashGroups() {
-  const all = state.nodes.flatMap(node => node.crashes.map(crash => ({...crash, node})))
-  return [...Map.groupBy(all.sort((a, b) => b.time - a.time), crash => crash.position).values()]
+  const all = allCrashes(), groups = Map.groupBy(all, crash => crash.position)
+  const positions = new Set(all.flatMap(crash => [origin(crash).position, crash.position]))
+  return [...positions].map(position => groups.get(position)).filter(Boolean)
 }
 
 export function crashes() {
@@ -138,6 +148,7 @@ export function crashes() {
       html("h2", group[0].summary.replace(/^Mesh panic at .*?:\d+: /, "")),
       html("code", {title: group[0].position}, shortPath(group[0].position)),
       html("span.badge.down", plural(crashCount(group), "crash", "crashes")),
+      group[0].cause !== "" && html("span.badge", `caused by ${shortPath(origin(group[0]).position)}`),
       html("span.where", [...new Set(group.map(crash => crash.node))].map(node => html("span", dot(node), node.label)),
         html("span.muted", `${duration(state.time - group[0].time)} ago`))),
     html("pre", group[0].text),
