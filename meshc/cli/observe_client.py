@@ -52,6 +52,10 @@ _CRASH = {"time": float, "position": str, "process": str, "summary": str, "text"
 _CRASH["cause"] = str
 
 
+class NoSuchProcess(AdminRequestError):
+    """The node has no live process with the requested pid or name."""
+
+
 def query_processes(
     order: str, limit: int, target: str, cookie: str, timeout: float
 ) -> dict[str, Any]:
@@ -67,15 +71,24 @@ def query_process(wanted: str, target: str, cookie: str, timeout: float) -> dict
     """Return the details of the process with the pid, local name or global name `wanted`.
 
     A global name can lead to another `node`. `messages` is None unless that node shows them.
+    Raises `NoSuchProcess` if the process does not exist.
     """
-    reply = query_subject("process", wanted, _STACK_DEPTH, target, cookie, timeout)
+
+    def ask(subject: str, key: str, limit: int, node: str) -> dict[str, Any]:
+        try:
+            return query_subject(subject, key, limit, node, cookie, timeout)
+        except AdminRequestError as error:
+            if str(error).startswith(f"{node}: no such process"):
+                raise NoSuchProcess(str(error)) from None
+            raise
+
+    reply = ask("process", wanted, _STACK_DEPTH, target)
     if isinstance(home := reply.get("home"), str):
-        target, reply = home, query_subject("process", wanted, _STACK_DEPTH, home, cookie, timeout)
+        target, reply = home, ask("process", wanted, _STACK_DEPTH, home)
     found = {"node": target, **_validated(reply, _PROCESS, target), "messages": None}
     if found.pop("shows_messages"):
         pid = found["process"].get("pid", wanted)
-        reply = query_subject("messages", pid, 1, target, cookie, timeout)
-        found |= _validated(reply, {"messages": [str]}, target)
+        found |= _validated(ask("messages", pid, 1, target), {"messages": [str]}, target)
     return found
 
 

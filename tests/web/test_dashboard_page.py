@@ -146,6 +146,8 @@ def test_page_follows_a_cluster_through_a_crash_and_a_node_loss(nodes: dict[str,
         wait_for_text(page, "aside dd", MARKUP)
         wait_for_text(page, "aside dd", "about 3 MB")
         assert page.value("document.querySelectorAll('main img').length") == 0
+        page.value("location.hash = location.hash.replace(/process=[^&]*/, 'process=absent')")
+        wait_for_text(page, "aside h2", "No such process")
 
         page.resize(360, 700)
         for view, selector, text in [

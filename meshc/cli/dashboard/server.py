@@ -18,9 +18,10 @@ from urllib.parse import parse_qsl
 
 from meshc.cli.dashboard.monitor import Monitor
 from meshc.cli.node_client import cookie_source, exit_on_interrupt, failure, written
-from meshc.cli.observe_client import query_process, query_processes
+from meshc.cli.observe_client import NoSuchProcess, query_process, query_processes
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire.cookies import NoCookie
+from meshrt.observe.overview import ORDERS
 
 _PROCESS_LIMIT = 200
 _LOCAL_HOST = re.compile(r"(127\.0\.0\.1|localhost)(:[0-9]{1,5})?", re.IGNORECASE | re.ASCII)
@@ -116,6 +117,8 @@ class _Handler(BaseHTTPRequestHandler):
         else:
             try:
                 self._send_json(*self._data(path, dict(parse_qsl(query))))
+            except NoSuchProcess as error:
+                self.send_error(404, str(error))
             except AdminRequestError as error:
                 self.send_error(502, str(error))
 
@@ -127,15 +130,17 @@ class _Handler(BaseHTTPRequestHandler):
             return 200, monitor.view(float(since))
         if path not in ("/api/processes", "/api/process"):
             return 404, {"error": "no such route"}
+        if (order := query.get("by", "mailbox")) not in ORDERS:
+            return 400, {"error": f"by= must be one of {', '.join(ORDERS)}"}
+        if path == "/api/process" and "process" not in query:
+            return 400, {"error": "process= must be a pid or a name"}
         # The browser only selects a node. It cannot make the tool connect to a new address.
         address = monitor.address_of(query.get("node", ""))
         if address is None:
             return 404, {"error": "no such node"}
         if path == "/api/process":
-            return 200, monitor.ask(query_process, query.get("process", ""), address)
-        return 200, monitor.ask(
-            query_processes, query.get("by", "mailbox"), _PROCESS_LIMIT, address
-        )
+            return 200, monitor.ask(query_process, query["process"], address)
+        return 200, monitor.ask(query_processes, order, _PROCESS_LIMIT, address)
 
     def send_error(self, code: int, message: str | None = None, explain: str | None = None) -> None:
         """Send an error as JSON."""

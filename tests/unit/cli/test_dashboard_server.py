@@ -100,6 +100,28 @@ def test_browser_cannot_name_a_file_or_an_address(server: Server, path: str, sta
     assert status_of(server, f"GET {path}", HOST, "Authorization: Bearer TOKEN") == status
 
 
+@pytest.mark.parametrize(
+    ("path", "error", "status"),
+    [
+        ("/api/process?node=a&process=gone", "a@h:1: no such process gone", 404),
+        ("/api/process?node=a&process=gone", "node is unreachable", 502),
+        ("/api/process?node=a&process=", "", 400),
+        ("/api/processes?node=a&by=size", "", 400),
+        ("/api/processes?node=a&by=definitions", "", 400),
+        ("/api/processes?node=a&by=memory", "node is unreachable", 502),
+    ],
+)
+def test_only_a_failure_of_the_node_is_a_bad_gateway(
+    server: Server, monkeypatch: pytest.MonkeyPatch, path: str, error: str, status: int
+) -> None:
+    def fail(*_: object) -> None:
+        raise AdminRequestError(error)
+
+    monkeypatch.setattr(observe_client, "query_subject", fail)
+    monkeypatch.setattr(server.monitor, "address_of", {"a": "a@h:1"}.get)
+    assert status_of(server, f"GET {path}", HOST, "Authorization: Bearer TOKEN") == status
+
+
 def snapshot_of(monkeypatch: pytest.MonkeyPatch, *metrics: object) -> dict[str, Any]:
     reply = {"metrics": list(metrics), "crashes": []}
     monkeypatch.setattr(observe_client, "query_subject", lambda *_: reply)

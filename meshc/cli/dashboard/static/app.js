@@ -85,7 +85,7 @@ function query(repeat) {
     if (!path || node.state !== "up" || reply.pending || (reply.sent && name !== repeat)) continue
     reply.pending = reply.sent = true
     get(path, 120_000)
-      .then(data => ({data, error: null}), error => ({error: error.message}))
+      .then(data => ({data, error: null}), error => ({error}))
       .then(result => { Object.assign(reply, result, {pending: false}); render() })
   }
 }

@@ -5,7 +5,7 @@ import {card, dot, empty, html, table} from "./dom.js"
 import {bytes, number, percent, plural} from "./format.js"
 import {link, route, selectedNode, state, viewLink} from "./state.js"
 
-export const order = () => ["time", "restarts", "memory"].find(by => by === route().by) ?? "mailbox"
+export const order = () => route().by || "mailbox"
 
 // A name can come from a client, so it must not fill the page or reverse the text around it.
 const printable = (text, limit) => (text.length > limit ? `${text.slice(0, limit)}…` : text)
@@ -22,7 +22,8 @@ function nodeView(tools, content) {
     {href: viewLink(route().view, {node: each.name}), "aria-current": each === node, title: each.name},
     dot(each), each.label)))
   const body = node.state === "down" ? empty(`${node.label} is down`, node.error)
-    : error ? empty("The query failed", error)
+    : error?.status === 400 ? empty("Unknown sort order", `${error.message}. `, html("a", {href: link({by: null})}, "Sort by mailbox"))
+    : error ? empty("The query failed", error.message)
     : data ? content(data)
     : empty(order() === "memory" ? "Measuring memory…" : "Loading…", `Waiting for ${node.name}.`)
   return [html("div.toolbar", picker, tools),
@@ -66,6 +67,7 @@ export function processes() {
 
 function details() {
   const {data, error, pending} = state.details
+  const missing = error?.status === 404
   const field = (name, value) => value && [html("dt", name), html("dd", value)]
   const pids = list => list && list.split(", ").map(pid => [processLink(pid, data.node), " "])
   const content = ({process, memory, stack, messages}) => [
@@ -89,10 +91,12 @@ function details() {
       : "Messages are shown only for a node that runs with MESH_REPL=allow."),
   ]
   return html("aside.card", {"aria-label": "Process details", tabindex: -1},
-    html("div.heading", html("h2", data?.process.function || route().process), html("span.actions",
+    html("div.heading", html("h2", missing ? "No such process" : data?.process.function || route().process), html("span.actions",
       html("button.button", {type: "button", "data-reload": "details"}, pending ? "Loading…" : "Refresh"),
       html("a.button", {href: link({process: null})}, "Close"))),
-    error ? html("p", error) : data && content(data))
+    missing ? html("p.muted", `${selectedNode().label} has no process with the pid or name `,
+      html("code", printable(route().process, 80)), ". It may have exited, and a restarted process has a new pid.")
+    : error ? html("p", error.message) : data && content(data))
 }
 
 export const supervisors = () => nodeView(null, data => data.supervisors.length
