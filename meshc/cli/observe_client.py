@@ -33,11 +33,18 @@ _ROW = {
     "file": str,
     "line": int,
 }
+_ENTITY_TYPE = {
+    "type": str,
+    "active": int,
+    "state": int,
+    "largest": [{"key": str, "state": int}],
+}
 _PROCESSES = {
     "total": int,
     "runnable": int,
     "unmeasured": (int,),
     "processes": [_ROW],
+    "entities": ([_ENTITY_TYPE],),
     "supervisors": [{"name": str, "pid": str, **_RULES}],
 }
 _PROCESS = {

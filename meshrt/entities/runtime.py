@@ -11,12 +11,13 @@ import os
 import time
 from collections.abc import Iterator
 from contextlib import suppress
-from typing import Final
+from typing import Any, Final
 
 import trio
 
 from meshrt import log
 from meshrt.entities.driver import Driver, SystemClock
+from meshrt.entities.memory import measure_entities
 from meshrt.entities.metrics import host_samples
 from meshrt.entities.settings import Settings
 from meshrt.entities.store.opening import configured_store, memory_store
@@ -149,6 +150,12 @@ def _samples() -> Iterator[Sample | None]:
         yield from host_samples(driver.host)
 
 
+async def _measure_memory(meter: Any) -> list[dict[str, Any]]:
+    driver = running_driver()
+    entities = list(dict.values(driver.host.owner.entities)) if driver else []
+    return await measure_entities(entities, meter)
+
+
 def _is_busy() -> bool:
     driver = running_driver()
     return driver is not None and driver.is_busy
@@ -173,4 +180,5 @@ entity_hooks.node_stopping = _leave
 entity_hooks.connections_changed = _connections_changed
 entity_hooks.received = _received
 entity_hooks.reset_test = _reset_test
+entity_hooks.measure_memory = _measure_memory
 scheduler.add_wait_check(_is_busy)

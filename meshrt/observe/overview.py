@@ -21,6 +21,7 @@ from meshrt.observe.runtime_metrics import batches
 from meshrt.process.behaviours.definitions import qualified_definition
 from meshrt.process.behaviours.restart_policy import Child
 from meshrt.process.behaviours.supervisor import SupervisorState, supervisor_state
+from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.scheduler import QUEUE, scheduler
@@ -37,9 +38,14 @@ async def processes(
 
     `time` is a fraction of a CPU core, or None if it has not been measured yet. `memory` is None
     unless it is the order. `unmeasured` counts the newest processes, for whose memory there was no
-    time. `names` returns the names of a process.
+    time. `entities` has the memory of each entity type, and is empty for the other orders. `names`
+    returns the names of a process.
     """
-    sizes, unmeasured = await _sizes() if order == "memory" else ({}, 0)
+    meter = Meter()
+    measure_entities = entity_hooks.measure_memory if order == "memory" else None
+    # Entities are first, because they are sampled, whereas the processes can use up the time.
+    entities = await measure_entities(meter) if measure_entities else []
+    sizes, unmeasured = await _sizes(meter) if order == "memory" else ({}, 0)
     used = shares()
     supervisors = await _supervisors()
     restarts = await _restarts(supervisors)
@@ -74,6 +80,7 @@ async def processes(
         "runnable": len(QUEUE) + len(scheduler.background),
         "unmeasured": unmeasured,
         "processes": listed,
+        "entities": entities,
         "supervisors": _trees(supervisors, restarts, limit),
     }
 
@@ -96,9 +103,8 @@ async def definitions() -> dict[str, dict[str, int]]:
     return found
 
 
-async def _sizes() -> tuple[dict[Process, dict[str, int]], int]:
+async def _sizes(meter: Meter) -> tuple[dict[Process, dict[str, int]], int]:
     """Measure the processes, oldest first. Return their sizes, and the number that are left."""
-    meter = Meter()
     everyone = list(PROCESSES.values())
     sizes = {}
     for process in everyone:

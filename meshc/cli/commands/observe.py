@@ -57,7 +57,7 @@ def _query(
 
 
 def overview_lines(found: dict[str, Any], target: str) -> list[str]:
-    """Format the process table and the supervision trees, separated by an empty line."""
+    """Format the process table, the entity table and the supervision trees."""
     lines = [f"{target}: {found['total']} processes, {found['runnable']} runnable"]
     if found.get("unmeasured"):
         lines[0] += f" (no time to measure the newest {found['unmeasured']})"
@@ -67,6 +67,8 @@ def overview_lines(found: dict[str, Any], target: str) -> list[str]:
         cells = [("state size", "mailbox size"), *map(_sizes, sizes)]
         rows = [(*row[:-1], *more, row[-1]) for row, more in zip(rows, cells, strict=True)]
     lines += table(rows)
+    if found.get("entities"):
+        lines += ["", *_entity_lines(found["entities"])]
     trees = [line for root in found["supervisors"] for line in _tree(root)]
     return [*lines, "", *trees] if trees else lines
 
@@ -84,6 +86,14 @@ def _row(process: dict[str, Any]) -> tuple[str, ...]:
         str(process["restarts"]),
         f"{process['file']}:{process['line']}" if process["file"] else "",
     )
+
+
+def _entity_lines(types: list[dict[str, Any]]) -> list[str]:
+    rows = [("entity", "active", "state size")]
+    for each in types:
+        rows.append((each["type"].removeprefix("Main."), str(each["active"]), _size(each["state"])))
+        rows += [(f"  {at['key']}", "", _size(at["state"])) for at in each["largest"] if at["key"]]
+    return table(rows)
 
 
 def _sizes(memory: dict[str, int] | None) -> tuple[str, str]:

@@ -29,6 +29,7 @@ class EntityHooks:
         connections_changed: Called after a connection to a node has opened or closed.
         received: Called with a message for `ENTITY_RECEIVER`.
         reset_test: Called before and after each test.
+        measure_memory: Awaited with a `Meter`. It returns the memory usage of each entity type.
     """
 
     def __init__(self) -> None:
@@ -40,6 +41,7 @@ class EntityHooks:
         self.connections_changed: Callable[[], None] = _nothing
         self.received: Callable[[object], None] = _nothing
         self.reset_test: Callable[[], None] = _nothing
+        self.measure_memory: Callable[[Any], Awaitable[list[dict[str, Any]]]] | None = None
 
 
 entity_hooks: Final = EntityHooks()

@@ -46,7 +46,7 @@ export function processes() {
     const note = `${rows.length} of ${number(data.total)} shown, ${measured ? "sizes are approximate" : `${number(data.runnable)} runnable`}`
     const incomplete = data.unmeasured > 0 && html("p.muted",
       `The measurement reached its time limit and skipped ${plural(data.unmeasured, "process", "processes")}.`)
-    return card("Processes", note, incomplete, table([
+    return [data.entities?.length > 0 && entityMemory(data.entities), card("Processes", note, incomplete, table([
       ["Pid", ({pid}) => processLink(pid)],
       ["Process", ({definition, names}) => [
         definition ? html("b", definition.replace(/^Main\./, "")) : html("span.muted", "runtime"),
@@ -61,8 +61,19 @@ export function processes() {
       ] : [],
       ["Location", position, "muted.wide"],
     ], rows, ({pid}) => pid),
-    !rows.length && html("p.muted", "No listed process matches. Press Enter to look up a pid or a name on the node."))
+    !rows.length && html("p.muted", "No listed process matches. Press Enter to look up a pid or a name on the node."))]
   })
+}
+
+function entityMemory(types) {
+  const entity = ({key, state: size}) => key !== "" &&
+    html("span.badge", `${printable(key, 40)}: `, html("b", bytes(size)))
+  return card("Entities", "Sizes are approximate", table([
+    ["Type", ({type}) => html("b", type.replace(/^Main\./, ""))],
+    ["Active", ({active}) => number(active), "number"],
+    ["State size", type => bytes(type.state), "number"],
+    ["Largest", ({largest}) => html("div.badges", largest.map(entity)), "fill"],
+  ], types, ({type}) => type))
 }
 
 function details() {

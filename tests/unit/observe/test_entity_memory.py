@@ -1,0 +1,56 @@
+"""Memory estimation for the states of entities."""
+
+from __future__ import annotations
+
+import json
+import sys
+from typing import Any, cast
+
+import pytest
+import trio
+
+from meshc.cli import observe_client
+from meshc.cli.commands.observe import overview_lines
+from meshrt.entities.activation import Activation
+from meshrt.entities.memory import measure_entities
+from meshrt.entities.store.interface import Key, encode_key
+from meshrt.entities.turn import Behaviour, State
+from meshrt.node.observe_queries import answer
+from meshrt.observe import overview
+from meshrt.observe.memory import Meter
+from meshrt.process.core.entity_hooks import entity_hooks
+
+
+def entity(name: str, key: Key, size: int) -> Activation:
+    found = Activation(Behaviour(name, str, None, "String", {}), encode_key(key))
+    found.state, found.size = State("x" * size, True), size
+    return found
+
+
+def test_one_large_entity_is_found_among_many() -> None:
+    entities = [entity("Main.Cart", number, 100 + number % 7) for number in range(3000)]
+    entities[1234] = entity("Main.Cart", 1234, 500_000)
+    total = sum(each.size + sys.getsizeof("") for each in entities)
+    cart, clock = trio.run(measure_entities, [entity("Main.Clock", None, 9), *entities], Meter(600))
+    assert (cart["type"], cart["active"], len(cart["largest"])) == ("Main.Cart", 3000, 5)
+    assert cart["state"] == pytest.approx(total, rel=0.02)
+    assert cart["largest"][0] == {"key": "1234", "state": sys.getsizeof("x" * 500_000)}
+    assert clock["largest"] == [{"key": "", "state": clock["state"]}]
+
+
+def test_entity_that_is_still_loading_or_has_an_invalid_key_is_listed() -> None:
+    loading = Activation(Behaviour("Main.Cart", str, None, "String", {}), b"?")
+    (cart,) = trio.run(measure_entities, [loading], Meter(600))
+    assert cart["largest"] == [{"key": "(invalid)", "state": 0}]
+
+
+def test_overview_lists_types_and_keys(monkeypatch: pytest.MonkeyPatch) -> None:
+    entities = [entity("Main.Cart", "ann", 1 << 20)]
+    monkeypatch.setattr(entity_hooks, "measure_memory", lambda m: measure_entities(entities, m))
+    monkeypatch.setattr(overview, "shares", lambda: None)
+    monkeypatch.setattr(overview, "PROCESSES", {})
+    reply = trio.run(answer, cast("Any", None), "processes", ("memory", 1), False)
+    monkeypatch.setattr(observe_client, "query_subject", lambda *_: json.loads(reply))
+    lines = overview_lines(observe_client.query_processes("memory", 1, "a", "cookie", 1), "a")
+    rows = [" ".join(line.split()) for line in lines]
+    assert rows[3:6] == ["entity active state size", "Cart 1 1.0 MiB", '"ann" 1.0 MiB']
