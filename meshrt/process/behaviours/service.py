@@ -569,7 +569,7 @@ def _failed(reason: str) -> Panic:
 def _not_served(process: Process, service: str) -> str:
     """Return the reason why `process` cannot handle a request for `service`."""
     if not process.alive:
-        return NOPROC.text
+        return with_crash_site(NOPROC.text, getattr(process.exit_reason, "crash_site", ""))
     if service == STOP[0]:
         return "noproc: the process is not a service"
     return f"noproc: the process is not an instance of {_shown(service)}"

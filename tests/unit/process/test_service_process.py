@@ -184,6 +184,20 @@ def main(me):
     assert ran.log == [f"service call failed: {text}"] * 3 + ["service call failed: noproc"]
 
 
+def test_call_to_a_crashed_service_names_the_original_crash(till: Program) -> None:
+    ran = till("""
+def main(me):
+    pid = Till.start(0)
+    for _ in range(2):
+        try:
+            yield from fail(me, pid, "empty")
+        except Panic as panic:
+            log.append((panic.message, panic.crash_site))
+""")
+    (_, site), later = ran.log
+    assert site and later == ("service call failed: noproc", site)
+
+
 def test_call_fails_if_the_service_is_killed_before_handling_it(till: Program) -> None:
     ran = till("""
 def main(me):
