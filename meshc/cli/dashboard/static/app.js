@@ -8,7 +8,8 @@ import {order, processes, supervisors} from "./node_views.js"
 import {link, route, selectedNode, state, viewLink} from "./state.js"
 
 const VIEWS = {overview, charts, processes, supervisors, entities, crashes}
-const POLL_MS = 1000
+// The page asks twice as often as the command polls the nodes, so an event appears within 2 seconds.
+const POLL_MS = 500
 const HISTORY_SECONDS = 600
 const COLORS = 8
 
@@ -49,7 +50,7 @@ function merge({time, nodes}) {
   })
 }
 
-let polling = false
+let polling = false, polls = 0
 
 async function poll() {
   setTimeout(poll, POLL_MS)
@@ -62,8 +63,9 @@ async function poll() {
     state.connection = error.status === 401 ? "unauthorized" : "disconnected"
   }
   polling = false
-  // Measuring memory is expensive for the node, so only the user repeats it.
-  query(order() === "memory" ? null : "listing")
+  // Measuring memory is expensive for the node, so only the user repeats it. Other listings
+  // are repeated once a second.
+  query(order() === "memory" || polls++ % 2 ? null : "listing")
   render()
 }
 
