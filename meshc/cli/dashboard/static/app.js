@@ -11,6 +11,7 @@ const VIEWS = {overview, charts, processes, supervisors, entities, crashes}
 // The page asks twice as often as the command polls the nodes, so an event appears within 2 seconds.
 const POLL_MS = 500
 const HISTORY_SECONDS = 600
+const LISTED_PER_SECOND = 20_000
 const COLORS = 8
 
 const main = document.querySelector("main")
@@ -63,9 +64,10 @@ async function poll() {
     state.connection = error.status === 401 ? "unauthorized" : "disconnected"
   }
   polling = false
-  // Measuring memory is expensive for the node, so only the user repeats it. Other listings
-  // are repeated once a second.
-  query(order() === "memory" || polls++ % 2 ? null : "listing")
+  // Measuring memory is expensive for the node, so only the user repeats it. Any other listing
+  // scans all processes, so a large node is asked less often.
+  const seconds = Math.ceil((state.listing.data?.total || 1) / LISTED_PER_SECOND)
+  query(order() === "memory" || polls++ % (seconds * 1000 / POLL_MS) ? null : "listing")
   render()
 }
 
