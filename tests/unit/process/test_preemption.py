@@ -299,7 +299,7 @@ def test_process_that_yields_voluntarily_is_not_forcibly_preempted(
     tries = 0
     set_timer = signal.setitimer
 
-    def counted(which: int, seconds: float, interval: float) -> object:
+    def counted(which: int, seconds: float, interval: float = 0) -> object:
         nonlocal tries
         tries += seconds == preemption._RETRY
         return set_timer(which, seconds, interval)
@@ -327,7 +327,8 @@ def main(me):
 """,
         library_code=library_code,
     )
-    assert ran.log == ["slept"]
+    assert (ran.status, ran.error, ran.log) == (0, "", ["slept"])
+    assert signal.getitimer(signal.ITIMER_REAL) == (0.0, 0.0)
     # A loaded machine causes some retries. Forced preemption causes 100,000 or more.
     assert tries < 5000
 
