@@ -23,7 +23,10 @@ actor second(url :: String) do
   end
 end
 
+@python("signal_clock.install") fn use_signal_clock()
+
 fn main() do
+  use_signal_clock()
   let base = Env.get("BASE", "")
   let http = client()
   spawn(second, "${base}/trio")

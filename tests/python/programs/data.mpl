@@ -39,7 +39,10 @@ actor receiver(boss :: Pid<Int>) do
   end
 end
 
+@python("signal_clock.install") fn use_signal_clock()
+
 fn main() do
+  use_signal_clock()
   let a = linspace(0.0, 1.0, 3)
   println("${shape(a)} ${dot(a, a)} ${at(a, 1)} ${floats(scaled(a, 2.0))} ${any_large(a)}")
   println("${a} ${sum_as_int(a)}")
