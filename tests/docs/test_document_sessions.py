@@ -75,7 +75,8 @@ class Shell:
 
 def as_pattern(text: str) -> str:
     text = re.sub(r"\d+\.\d+(?= ?s\b)", "…", text)
-    return re.escape(text).replace("…", "(?s:.*?)")
+    # pytest centres its summary, so the padding depends on the number of digits in the duration.
+    return re.sub("={10,}", "=+", re.escape(text)).replace("…", "(?s:.*?)")
 
 
 def play(shell: Shell, session: Block, here: Callable[[str], str]) -> None:
