@@ -125,3 +125,34 @@ def test_built_program_shows_values_only_on_request(tmp_path: Path) -> None:
     assert "  message: Tuple\n  state: own = Cart, seen = Map\n" in reports
     assert "  message: Till.sell(…), from PID\n  state: Map\n" in reports
     assert run(["./shop"], tmp_path, MESH_CRASH="full") == FULL
+
+
+SUPERVISED = """\
+actor till() do
+  receive do
+    n -> println("${1 / n}")
+  end
+end
+supervisor Shop do
+  child till do
+    start: fn -> spawn(till) end
+  end
+end
+fn main() do
+  let shop = spawn(Shop)
+  let child = Supervisor.child(shop, "till")
+  send(child, 0)
+  while Process.alive(child) do
+    Timer.sleep(1)
+  end
+  println("${shop}")
+  exit(0)
+end
+"""
+
+
+@pytest.mark.slow
+def test_report_names_the_supervisor(tmp_path: Path) -> None:
+    (tmp_path / "main.mpl").write_text(SUPERVISED)
+    done = forking.meshc(["run", "main.mpl"], tmp_path, {**os.environ, "MESH_CRASH": "stack"})
+    assert f"  supervisor: Shop {done.stdout}" in done.stderr
