@@ -151,7 +151,7 @@ def _report(failure: BaseException, summary: str, file: str, line: int) -> None:
     kept |= {"full_text": full_text, "process": safe_line(named.process)}
     kept["cause"] = safe_line(cause)[:_KEPT_LENGTH]
     HISTORY.add(f"{file}:{line}", kept | {"summary": text.partition("\n")[0]})
-    fields: dict[str, Any] = {"file": file, "line": line}
+    fields: dict[str, Any] = {"file": file, "line": line, **getattr(failure, "mesh_log_fields", {})}
     if mode == "short":
         _write(summary, [], fields)
         return

@@ -11,10 +11,12 @@ import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
+from functools import partial
 from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
+from urllib.parse import quote
 
 import pytest
 
@@ -112,18 +114,15 @@ class Shop:
     def __init__(self, directory: Path, stack: ExitStack, traced: tuple[str, ...]) -> None:
         self.collector = stack.enter_context(closing(Collector()))
         self.directory = directory
-        self.port, self.ws_port, *ports = free_ports(4)
+        self.port, self.ws_port, stock_port, *ports = free_ports(5)
         names = {"stock": f"stock@127.0.0.1:{ports[0]}", "shop": f"shop@127.0.0.1:{ports[1]}"}
         for node, name in names.items():
             env = {"NAME": name, "OTEL_SERVICE_NAME": node, "MESH_LOG_FORMAT": "json"}
+            env["PORT"] = f"{self.port if node == 'shop' else stock_port}"
             if node in traced:
                 env["OTEL_EXPORTER_OTLP_ENDPOINT"] = self.collector.url
             if node == "shop":
-                env |= {
-                    "PEER": names["stock"],
-                    "PORT": f"{self.port}",
-                    "WS_PORT": f"{self.ws_port}",
-                }
+                env |= {"PEER": names["stock"], "WS_PORT": f"{self.ws_port}"}
             with (directory / node).open("w") as output:
                 process = forking.Popen(
                     [*forking.MESHC, "run", str(PROGRAM)],
@@ -134,7 +133,7 @@ class Shop:
                 )
             stack.callback(process.wait)
             stack.callback(process.kill)
-            self._await_output(process, node, "ready" if node == "stock" else "HTTP server")
+            self._await_output(process, node, "HTTP server")
 
     def _await_output(self, process: subprocess.Popen[Any], node: str, text: str) -> None:
         eventually(lambda: text in self.output(node) or process.poll() is not None)
@@ -217,6 +216,63 @@ def test_panic_of_a_handler_is_an_exception_event(shop: Shop) -> None:
     assert attributes(span.events[0])["exception.message"] == "division by zero"
 
 
+def test_crash_report_of_a_service_has_the_span_of_the_call(shop: Shop) -> None:
+    shop.get("/crash", 5)
+    span = named(shop.collector.trace(5, 2), "Till.share")
+
+    def reports() -> list[dict[str, Any]]:
+        # The last line may be incomplete.
+        lines = [each for each in shop.output("shop").split("\n")[:-1] if "Till.Share" in each]
+        return [each for each in map(json.loads, lines) if each["process"] == "Till"]
+
+    (report,) = eventually(reports)
+    assert (report["trace_id"], report["span_id"]) == (f"{5:032x}", span.span_id.hex())
+
+
+def test_trio_and_asyncio_functions_see_the_current_span(shop: Shop) -> None:
+    seen = shop.get("/awaited", 6).split()
+    spans = shop.collector.trace(6, 3)
+    assert seen == [named(spans, name).span_id.hex() for name in ("trio", "asyncio")]
+
+
+def test_trace_follows_a_streamed_request(shop: Shop) -> None:
+    assert shop.get("/streamed", 7) == "true"
+    assert outline(shop.collector.trace(7, 3)) == [
+        "GET /streamed SERVER shop",
+        "  GET CLIENT shop error",
+        "    GET SERVER shop",
+    ]
+
+
+@pytest.mark.external
+def test_postgres_statements_are_spans_without_their_parameters(shop: Shop, postgres: str) -> None:
+    assert shop.get(f"/postgres?url={quote(postgres, safe='')}", 8) == "Ok(0)"
+    spans = shop.collector.trace(8, 3)
+    assert outline(spans)[1:] == ["  CREATE CLIENT shop", "  SELECT CLIENT shop error"]
+    assert attributes(named(spans, "SELECT")) == {
+        "db.system.name": "postgresql",
+        "db.query.text": "select $1::int",
+    }
+    assert "secret" not in str(spans)
+
+
+def test_trace_follows_a_clustered_route_to_either_node(shop: Shop) -> None:
+    trace_ids = iter(range(200_000, 300_000))
+
+    def trace_on(node: str) -> int:
+        trace_id = next(trace_ids)
+        return trace_id if shop.get("/anywhere", trace_id) == node else 0
+
+    # Until `stock` offers the route, `shop` runs the handler without a call.
+    for node in ("stock", "shop"):
+        assert outline(shop.collector.trace(eventually(partial(trace_on, node)), 4)) == [
+            "GET /anywhere SERVER shop",
+            "  HTTP.clustered CLIENT shop",
+            f"    HTTP.clustered SERVER {node}",
+            f"      anywhere INTERNAL {node}",
+        ]
+
+
 def test_trace_follows_local_and_remote_entity_calls(shop: Shop) -> None:
     trace_ids = iter(range(1000, 100_000))
 
@@ -242,11 +298,12 @@ def test_trace_follows_clustered_work(shop: Shop) -> None:
     )
 
 
-def test_websocket_message_starts_a_trace(shop: Shop) -> None:
+@pytest.mark.parametrize("message", ["text", b"binary"])
+def test_websocket_message_starts_a_trace(shop: Shop, message: str | bytes) -> None:
     from websockets.sync.client import connect
 
     with connect(f"ws://127.0.0.1:{shop.ws_port}", proxy=None, open_timeout=60) as connection:
-        connection.send("hello")
+        connection.send(message)
         trace_id = int(str(connection.recv(60)).split("-")[1], 16)
     assert outline(shop.collector.trace(trace_id, 1), "") == ["WebSocket message CONSUMER shop"]
 

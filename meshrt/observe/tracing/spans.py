@@ -89,6 +89,11 @@ class Span:
         trace_id, is_sampled, state = self.trace
         return f"00-{trace_id:032x}-{self.id:016x}-{is_sampled:02x} {state}".rstrip()
 
+    @property
+    def log_fields(self) -> dict[str, str]:
+        """The fields that identify the span in a log record."""
+        return {"trace_id": f"{self.trace[0]:032x}", "span_id": f"{self.id:016x}"}
+
     def set(self, name: str, value: str | int) -> None:
         """Set an attribute. Long strings are abbreviated, and excess attributes are ignored."""
         if self.end or not self.trace[1]:
@@ -100,6 +105,9 @@ class Span:
 
     def fail(self, failure: BaseException | str) -> None:
         """Mark the span as an error, unless it already is one. A normal exit is not an error."""
+        if isinstance(failure, Exception):
+            # A crash is reported after the process has left its spans. The innermost one counts.
+            vars(failure).setdefault("mesh_log_fields", self.log_fields)
         if self.end or self.error is not None:
             return
         if isinstance(failure, str):

@@ -63,6 +63,4 @@ def _trio(self: Process, function: Callable[..., Any], *arguments: Any) -> Gener
 def _log_fields() -> dict[str, Any]:
     # Another thread has nothing to do with the process that happens to be running.
     span = CURRENT.get(scheduler.running) if get_ident() == scheduler.thread else None
-    if span is None:
-        return {}
-    return {"trace_id": f"{span.trace[0]:032x}", "span_id": f"{span.id:016x}"}
+    return {} if span is None else span.log_fields

@@ -1,8 +1,11 @@
 # A shop whose requests pass through each traced part of the runtime. It serves on PORT, and uses the
-# node PEER. With PEER unset, it is that node.
+# node PEER. With PEER unset, it is that node, and serves only the clustered route.
 
-@python("format(opentelemetry.trace.get_current_span().get_span_context().span_id, '016x')")
-fn python_span() -> String
+@python("current_span.span_id") fn python_span() -> String
+
+@python("current_span.async_span_id", :trio) fn trio_span() -> String
+
+@python("current_span.async_span_id", :asyncio) fn asyncio_span() -> String
 
 @entity service Account do
   fn init(_owner :: String) = 0
@@ -44,6 +47,10 @@ service Till do
   call Count() :: Int do |count|
     (count, count)
   end
+
+  call Share(parts :: Int) :: Int do |count|
+    (count, count / parts)
+  end
 end
 
 fn half(n :: Int) -> Int = 10 / n
@@ -79,6 +86,32 @@ fn deposits() -> String do
   String.join(contexts, ",")
 end
 
+fn awaited(_request :: Request) -> Response do
+  let by_trio = Trace.span("trio", trio_span)
+  HTTP.response(200, "${by_trio} ${Trace.span("asyncio", asyncio_span)}")
+end
+
+fn streamed(_request :: Request) -> Response do
+  let request = Http.build(:get, "http://127.0.0.1:${Env.get("PORT", "")}/none")
+  HTTP.response(200, "${Http.stream(request, fn _chunk -> "" end) > 0}")
+end
+
+fn statements(url :: String) -> Int ! String do
+  let pool = Pool.open(url, 1, 1, 60000)?
+  let _ = Pool.query(pool, "select $1::int", ["secret"])
+  let count = Pool.execute(pool, "create table sales (item text)", [])
+  Pool.close(pool)
+  count
+end
+
+fn postgres(request :: Request) -> Response do
+  HTTP.response(200, "${statements(Request.query(request, "url").unwrap_or(""))}")
+end
+
+pub fn anywhere(_request :: Request) -> Response do
+  HTTP.response(200, Trace.span("anywhere", fn -> Env.get("OTEL_SERVICE_NAME", "") end))
+end
+
 fn on_message(connection :: Int, _text :: String) do
   Ws.send(connection, Trace.context())
 end
@@ -98,7 +131,8 @@ fn shop(peer :: String) do
   let stock = await_stock()
   let till = Till.start()
   let audit = Audit.start()
-  Ws.serve(fn _id -> 1 end, on_message, fn _id -> () end, Env.get_int("WS_PORT", 0))
+  let options = Ws.on_bytes(Ws.options(), fn id, _ -> Ws.send(id, Trace.context()) end)
+  Ws.serve(fn _id -> 1 end, on_message, fn _id -> () end, Env.get_int("WS_PORT", 0), options)
   HTTP.router()
     |> HTTP.on_get("/sell/:item", fn _ ->
       HTTP.response(200, "${Till.sell(till, "tea", stock, audit)}")
@@ -109,6 +143,11 @@ fn shop(peer :: String) do
       HTTP.response(200, "${Continuity.submit_declared_work("ship", "a", "tea").is_ok()}")
     end)
     |> HTTP.on_get("/panic", fn _ -> HTTP.response(200, "${half(0)}") end)
+    |> HTTP.on_get("/crash", fn _ -> HTTP.response(200, "${Till.share(Till.start(), 0)}") end)
+    |> HTTP.on_get("/awaited", awaited)
+    |> HTTP.on_get("/streamed", streamed)
+    |> HTTP.on_get("/postgres", postgres)
+    |> HTTP.on_get("/anywhere", HTTP.clustered(anywhere))
     |> HTTP.serve(Env.get_int("PORT", 0))
 end
 
@@ -117,7 +156,9 @@ fn main() do
   let peer = Env.get("PEER", "")
   if peer == "" do
     Global.register("stock", Stock.start())
-    println("ready")
+    HTTP.router()
+      |> HTTP.on_get("/anywhere", HTTP.clustered(anywhere))
+      |> HTTP.serve(Env.get_int("PORT", 0))
   else
     shop(peer)
   end
