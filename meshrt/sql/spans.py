@@ -8,6 +8,7 @@ from typing import Any, Final
 
 from meshrt.observe.tracing.spans import CLIENT, CURRENT, Span, run_in
 from meshrt.values import Err
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 _OPERATION: Final = re.compile(r"\s*([A-Za-z]{1,20})\b")
 
@@ -28,6 +29,7 @@ def _traced(plain: Callable[..., Any], system: str) -> Callable[..., Any]:
         span.set("db.system.name", system)
         span.set("db.query.text", sql)
 
+        @preemptible_in_callback
         def steps() -> Generator[Any, Any, Any]:
             result = yield from plain(session, me, sql, parameters)
             if isinstance(result, Err):

@@ -16,7 +16,6 @@ from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
-from urllib.parse import quote
 
 import pytest
 
@@ -142,11 +141,10 @@ class Shop:
     def output(self, node: str) -> str:
         return (self.directory / node).read_text()
 
-    def get(self, path: str, trace_id: int) -> str:
+    def get(self, path: str, trace_id: int, **headers: str) -> str:
+        headers["TraceParent"] = f"00-{trace_id:032x}-{PARENT}-01"
         with closing(HTTPConnection("127.0.0.1", self.port, timeout=60)) as connection:
-            connection.request(
-                "GET", path, headers={"TraceParent": f"00-{trace_id:032x}-{PARENT}-01"}
-            )
+            connection.request("GET", path, headers=headers)
             return connection.getresponse().read().decode()
 
 
@@ -222,8 +220,8 @@ def test_crash_report_of_a_service_has_the_span_of_the_call(shop: Shop) -> None:
 
     def reports() -> list[dict[str, Any]]:
         # The last line may be incomplete.
-        lines = [each for each in shop.output("shop").split("\n")[:-1] if "Till.Share" in each]
-        return [each for each in map(json.loads, lines) if each["process"] == "Till"]
+        lines = [each for each in shop.output("shop").split("\n")[:-1] if "mesh.crash" in each]
+        return [each for each in map(json.loads, lines) if each.get("process") == "Till"]
 
     (report,) = eventually(reports)
     assert (report["trace_id"], report["span_id"]) == (f"{5:032x}", span.span_id.hex())
@@ -246,13 +244,16 @@ def test_trace_follows_a_streamed_request(shop: Shop) -> None:
 
 @pytest.mark.external
 def test_postgres_statements_are_spans_without_their_parameters(shop: Shop, postgres: str) -> None:
-    assert shop.get(f"/postgres?url={quote(postgres, safe='')}", 8) == "Ok(0)"
-    spans = shop.collector.trace(8, 3)
-    assert outline(spans)[1:] == ["  CREATE CLIENT shop", "  SELECT CLIENT shop error"]
-    assert attributes(named(spans, "SELECT")) == {
-        "db.system.name": "postgresql",
-        "db.query.text": "select $1::int",
-    }
+    assert shop.get("/postgres", 8, database=postgres) == "Ok(0)"
+    spans = shop.collector.trace(8, 4)
+    # The successful query reads the settings of the new connection.
+    assert outline(spans)[1:] == [
+        "  CREATE CLIENT shop",
+        "  SELECT CLIENT shop",
+        "  SELECT CLIENT shop error",
+    ]
+    (failed,) = (attributes(span) for _, span in spans if span.status.code)
+    assert failed == {"db.system.name": "postgresql", "db.query.text": "select $1::int"}
     assert "secret" not in str(spans)
 
 
@@ -279,11 +280,16 @@ def test_trace_follows_local_and_remote_entity_calls(shop: Shop) -> None:
     def nodes_of_turns() -> set[str]:
         trace_id = next(trace_ids)
         contexts = shop.get("/deposits", trace_id).split(",")
-        spans = shop.collector.trace(trace_id, 81)
-        turns = {span.span_id.hex() for _, span in spans if KINDS[span.kind] == "SERVER"}
         assert len(contexts) == 40
-        assert {context.split("-")[2] for context in contexts} <= turns
-        lines = outline(spans)
+        turns = {context.split("-")[2] for context in contexts}
+
+        # A turn may run again while its shard moves, so the number of spans is not known.
+        def complete_outline() -> list[str]:
+            spans = shop.collector.trace(trace_id, 81)
+            found = {span.span_id.hex() for _, span in spans if KINDS[span.kind] == "SERVER"}
+            return outline(spans) if turns <= found else []
+
+        lines = eventually(complete_outline)
         assert lines.count("  Account.deposit CLIENT shop") == 40
         return {line.split()[2] for line in lines if line.startswith("    Account.deposit SERVER")}
 

@@ -105,7 +105,7 @@ fn statements(url :: String) -> Int ! String do
 end
 
 fn postgres(request :: Request) -> Response do
-  HTTP.response(200, "${statements(Request.query(request, "url").unwrap_or(""))}")
+  HTTP.response(200, "${statements(Request.header(request, "database").unwrap_or(""))}")
 end
 
 pub fn anywhere(_request :: Request) -> Response do
