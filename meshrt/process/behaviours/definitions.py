@@ -91,7 +91,7 @@ def _name_of(frame: FrameType | None) -> tuple[str, str, CodeType]:
         # Several functions were merged into one loop, so the name depends on the line.
         found = module, title(code, frame.f_lineno), code
     else:
-        found = _NAMES[id(code)] = module, title(code), code
+        found = _NAMES[id(code)] = module, _name(code), code
     return found
 
 
@@ -100,7 +100,12 @@ def entry_definition(entry: Callable[..., Any], arguments: tuple[Any, ...]) -> t
     function = function_of(entry, arguments)
     if function is None:
         return "", ""
-    return function.__globals__["__mesh__"], title(function.__code__)
+    return function.__globals__["__mesh__"], _name(function.__code__)
+
+
+def _name(code: CodeType) -> str:
+    """Return the name of a function. Closures, such as HTTP handlers, differ by their line."""
+    return f"closure:{code.co_firstlineno}" if code.co_name == "<lambda>" else title(code)
 
 
 def _outermost(frame: FrameType | None) -> tuple[str, str]:

@@ -121,7 +121,8 @@ actor scenario() do
   let _ = Service.attempt(fn -> Till.divide(Till.start(), 0) end)
   let _ = Service.attempt(fn -> Till.hang(Till.start(), timeout: 1) end)
   let quitter = spawn(give_up)
-  while Process.alive(quitter) do
+  let anonymous = spawn(fn -> println("${1 / List.length(List.tail([0]))}") end)
+  while Process.alive(quitter) or Process.alive(anonymous) do
     Timer.sleep(1)
   end
   for count in [2, 3] do
@@ -146,7 +147,9 @@ def test_process_metrics_are_labelled_by_definition(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text(PROGRAM)
     done = forking.meshc(["run", "main.mpl"], tmp_path, dict(os.environ), late_preemption=True)
     assert done.returncode == 0, done.stderr
+    line = PROGRAM.partition("let anonymous")[0].count("\n") + 1
     expected = {
+        f"mesh_crashes_total Main.closure:{line}": 1,
         "mesh_crashes_total Main.worker": 1,
         "mesh_crashes_total Main.Till": 1,
         "mesh_crashes_total Main.give_up": 1,
@@ -156,7 +159,7 @@ def test_process_metrics_are_labelled_by_definition(tmp_path: Path) -> None:
         "mesh_processes Main.deaf": 2,
         "mesh_mailbox_messages Main.deaf": 5,
         "mesh_mailbox_longest Main.deaf": 3,
-        "mesh_spawned_total": 10,
+        "mesh_spawned_total": 11,
         "packing_seconds": 1,
     }
     found = flattened(json.loads(done.stdout))
