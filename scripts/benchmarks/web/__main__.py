@@ -102,10 +102,12 @@ class Served(NamedTuple):
 
 
 @contextmanager
-def serving(side: str, task: Task, *, pinned: bool = True) -> Iterator[Served]:
-    """Run a server for the duration of the block, on one CPU if `pinned`."""
+def serving(
+    side: str, task: Task, *, pinned: bool = True, variables: dict[str, str] | None = None
+) -> Iterator[Served]:
+    """Run a server with extra environment `variables` during the block, on one CPU if `pinned`."""
     port, other = free_ports(2)
-    environment = dict(os.environ)
+    environment = os.environ | (variables or {})
     if side == "mesh":
         command = [sys.executable, "-m", "meshc", "run", str(HERE / "web.mpl"), "--"]
         command += [str(port), str(other), *(["busy"] if task.latency else [])]
