@@ -272,9 +272,10 @@ def test_output_is_written_in_call_order(tmp_path: Path) -> None:
         child.send("much")
         assert child.first() == b"a"
         # The counter blocks on its first line, and the next print is queued after that line.
+        # Main sleeps to let each process start, because Trio starts new ones in any order.
         for what in ("count", "little"):
-            child.send(what, "ping")
-            assert child.read_stderr_line() == "ping"
+            child.send(what, "sleep")
+            assert child.read_stderr_line() == "slept"
         text = child.rest()[LARGE_SIZE - 1 :].split("\n")
         assert text[:3] == ["", "line 1", "b"]
         assert [line for line in text if "line" in line] == COUNTED.split("\n")[:-1]
