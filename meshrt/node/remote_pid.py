@@ -84,6 +84,9 @@ class RemotePid(Pid):
     def __hash__(self) -> int:
         return hash(self.triple)
 
+    def mesh_hashed_parts(self) -> tuple[str]:
+        return (str(self),)
+
     @property
     def maybe_alive(self) -> bool:
         return self.router.cluster.session_with(self.triple) is not None

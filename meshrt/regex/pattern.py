@@ -247,6 +247,9 @@ class Regex:
     def __hash__(self) -> int:
         return hash((self.source, self.flags))
 
+    def mesh_hashed_parts(self) -> tuple[str, str]:
+        return self.source, self.flags
+
     def mesh_display(self) -> str:
         return f"~r/{self.source}/{self.flags}"
 

@@ -59,6 +59,9 @@ class Changeset:
     def __hash__(self) -> int:
         return hash(self._parts())
 
+    def mesh_hashed_parts(self) -> tuple[Map, Map, Map]:
+        return self.data, self.changes, self.errors
+
     def _parts(self) -> tuple[Map, Map, Map, frozenset[str], frozenset[str]]:
         nulls = frozenset(name for name, value in self.changes.pairs() if value is NULL)
         return (self.data, self.changes, self.errors, nulls, self.booleans)

@@ -169,6 +169,9 @@ class SqlValue:
     def __hash__(self) -> int:
         return hash(self.text())
 
+    def mesh_hashed_parts(self) -> tuple[str]:
+        return (render(self.text())[0],)
+
     def mesh_display(self) -> str:
         sql, parameters = render(self.text())
         return f"{sql} -- [{', '.join(map(_shown, parameters))}]" if parameters else sql

@@ -4,6 +4,10 @@ The language defines these values, unlike the hash that dicts use (`structural_h
 value starts with the hash of its first part, or of its tag for a variant. FNV-1a then continues
 over the eight bytes of each further part's hash. Maps and sets sum the hashes of their entries,
 because their equality ignores order. The traversal uses an explicit stack, so it handles any depth.
+
+A value has the same hash in every run. A class without `mesh_parts` whose `__hash__` involves
+strings therefore defines `mesh_hashed_parts`, and all values that are compared by identity have the
+same hash. Only a Python object with its own `__hash__` is outside this guarantee.
 """
 
 from __future__ import annotations
@@ -55,6 +59,9 @@ def _leaf(value: Any) -> int:
         data = value
     elif cls is NoneType:
         data = b""
+    elif cls.__hash__ is object.__hash__ or callable(value):
+        # Python would hash the address, which differs between runs.
+        data = b""
     else:
         data = (hash(value) & _MASK).to_bytes(8, "little")
     return _continue(_BASIS, data)
@@ -74,7 +81,7 @@ def _parts(value: Any) -> tuple[int | None, Any] | None:
         for item in items:
             total += hash_value(item)
         return total & _MASK, ()
-    parts_of = getattr(cls, "mesh_parts", None)
+    parts_of = getattr(cls, "mesh_parts", None) or getattr(cls, "mesh_hashed_parts", None)
     if parts_of is None:
         return None
     tag = getattr(cls, "mesh_tag", None)

@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
+import os
+import subprocess
+import sys
 from importlib import import_module
+from pathlib import Path
 from typing import Any
 
 import pytest
 
 from meshrt.json.encode import json_value
 from meshrt.library_types import LIBRARY_TYPES
-from meshrt.node.wire.terms import TermCodec, Unsendable
+from meshrt.node.remote_pid import RemotePid
+from meshrt.node.wire.terms import PidTriple, TermCodec, Unsendable
 from meshrt.observe.metrics import Metric
 from meshrt.regex.pattern import Regex
 from meshrt.sql.changeset import Changeset
@@ -123,6 +128,23 @@ def test_sample_value_supports_the_declared_traits(name: str) -> None:
             codec.pack(value)
     elif name != "Iter":
         assert codec.pack(value)
+
+
+def hashes() -> dict[str, int]:
+    values = {**VALUES, "Pid": RemotePid(PidTriple("a@h", 1, 2), None), "function": lambda: 1}
+    return {name: hash_value(value) for name, value in values.items() if name != "Iter"}
+
+
+def test_hashes_are_the_same_in_another_interpreter() -> None:
+    done = subprocess.run(
+        [sys.executable, "-c", f"from {__name__} import hashes; print(hashes())"],
+        cwd=Path(__file__).parents[3],
+        env={**os.environ, "PYTHONHASHSEED": "39", "PYTHONMALLOC": "malloc"},
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+    assert done.stdout == f"{hashes()}\n"
 
 
 def _defined(full: str) -> str:
