@@ -78,7 +78,7 @@ class _Mapping:
         self.outcomes: list[Any] = [None] * len(items)
         self.next = 0
         self.late: list[tuple[int, Process]] = []
-        self.batches: set[Batch] = set()
+        self.batches: dict[Batch, None] = {}
         self.key = new_key()
 
     def run(self) -> Generator[Any, Any, List]:
@@ -205,7 +205,7 @@ class _Mapping:
         brief = seconds * (last - first) < BRIEF
         batch = Batch(self.key, function, calls, deliver, brief=brief)
         self.next = last
-        self.batches.add(batch)
+        self.batches[batch] = None
         self.cores.submit(batch)
 
     def take(self, batch: Batch, first: int, last: int, sending: float, reply: Any) -> None:
@@ -242,7 +242,7 @@ class _Mapping:
 
     def finish(self, batch: Batch) -> None:
         """Mark a batch as complete and resume the calling process."""
-        self.batches.discard(batch)
+        self.batches.pop(batch, None)
         self.me.answer(self, None)
 
 

@@ -79,15 +79,15 @@ class AdminServer:
 
     def __init__(self, host: Host) -> None:
         self._host = host
-        self._connections: set[TlsConnection] = set()
+        self._connections: dict[TlsConnection, None] = {}
         self._asked: set[Connection] = set()
 
     async def serve(self, connection: TlsConnection) -> None:
         """Serve one connection until it closes or `DEADLINE` expires."""
-        self._connections.add(connection)
+        self._connections[connection] = None
         with trio.move_on_after(DEADLINE):
             await connection.run(self)
-        self._connections.discard(connection)
+        self._connections.pop(connection, None)
 
     def close(self) -> None:
         """Abort all admin connections, because the node is stopping."""

@@ -92,7 +92,7 @@ class Node:
         self.find = PROCESSES.get
         self._attended: set[int] = set()
         # The processes that monitor all nodes.
-        self._all_node_monitors: set[int] = set()
+        self._all_node_monitors: dict[int, None] = {}
         self._flushing = False
         self.is_starting = False
         self._wire: TransportConfig | None = None
@@ -103,7 +103,7 @@ class Node:
         self.started_at = 0.0
         self._connections: set[Connection] = set()
         # The connections with control messages queued since the last `push`.
-        self._unpushed: set[Connection] = set()
+        self._unpushed: dict[Connection, None] = {}
         self._all_closed = trio.Event()
         self._sender = TracedSender(self) if _IS_TRACING else Sender(self)
         self._admin_server = AdminServer(self)
@@ -331,13 +331,13 @@ class Node:
     def monitor_all(self, number: int) -> None:
         """Make a local process monitor all current and future nodes."""
         if self.watch_exit(number):
-            self._all_node_monitors.add(number)
+            self._all_node_monitors[number] = None
             for name in self.cluster.nodes():
                 self.cluster.monitor_node(number, name)
 
     def _process_exited(self, process: Process) -> None:
         self._attended.discard(process.number)
-        self._all_node_monitors.discard(process.number)
+        self._all_node_monitors.pop(process.number, None)
         reason = do.NOPROC
         if process.exit_reason is not None:
             reason = reason_to_wire(process.exit_reason, self.cluster)
@@ -389,7 +389,7 @@ class Node:
     def push(self) -> None:
         """Write queued control messages now, as far as the sockets accept them."""
         while self._unpushed:
-            self._unpushed.pop().push()
+            self._unpushed.popitem()[0].push()
 
     def message_dropped(self, connection: Connection, message: Message, name: str) -> None:
         """Fail the request or reply `message`, which contained the unknown type `name`."""
@@ -410,7 +410,7 @@ class Node:
     def connection_lost(self, connection: Connection, reason: str) -> None:
         """Handle a closed connection. Its task calls this after delivering all messages."""
         self._connections.discard(connection)
-        self._unpushed.discard(connection)
+        self._unpushed.pop(connection, None)
         self.cluster.connection_lost(connection, reason, self.now)
         self.flush()
         entity_hooks.connections_changed()
@@ -463,7 +463,7 @@ class Node:
 
     def _transmit(self, effect: do.Transmit) -> None:
         message = effect.message
-        self._unpushed.add(effect.connection)
+        self._unpushed[effect.connection] = None
         try:
             effect.connection.send(message)
         except Exception as error:

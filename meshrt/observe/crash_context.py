@@ -100,7 +100,7 @@ def _with_activity(
 
 
 def _supervisor(process: Process) -> str:
-    for pid in sorted((pid for pid in process.links if isinstance(pid, Process)), key=hash):
+    for pid in (pid for pid in process.links if isinstance(pid, Process)):
         state = supervisor_state(pid)
         if state is not None and state.supervision.child_of(process) is not None:
             return f"{state.name} {pid}".lstrip()

@@ -43,7 +43,7 @@ def information(pid: Pid) -> list[tuple[str, str]]:
     ]
 
 
-def _listing(pids: list[Pid] | frozenset[Pid]) -> str:
+def _listing(pids: list[Pid]) -> str:
     return ", ".join(sorted(map(str, pids)))
 
 

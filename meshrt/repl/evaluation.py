@@ -155,7 +155,7 @@ class Evaluator:
         if value.__class__ is types.GeneratorType:
             value = yield from value
         self._values[job.module] = value
-        for module in self._values.keys() - job.codes.keys():
+        for module in sorted(self._values.keys() - job.codes.keys()):
             # No later input can refer to this value.
             del self._values[module]
         return value

@@ -64,6 +64,6 @@ def _quoted(text: str) -> str:
         text = text.replace(plain, written)
     text = text.replace("${", "\\${")
     if not text.isprintable():
-        for char in filter(is_control, set(text)):
+        for char in filter(is_control, sorted(set(text))):
             text = text.replace(char, f"\\u{{{ord(char):x}}}")
     return f'"{text}"'

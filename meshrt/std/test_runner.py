@@ -208,13 +208,13 @@ def _wait(me: Process, processes: list[Process], ms: int) -> Generator[Any, Any,
     token = object()
     # Setting `awaiting` disables preemption, so that no exit is missed.
     me.awaiting = token
-    open_ = {process for process in processes if process.alive}
+    open_ = {process: None for process in processes if process.alive}
     if not open_:
         me.awaiting = None
         return True
 
     def ended(process: Process) -> None:
-        open_.discard(process)
+        open_.pop(process, None)
         if not open_:
             me.answer(token, True)
 

@@ -70,7 +70,7 @@ class Snapshots:
 
     def drop_others(self) -> None:
         """Delete the snapshots that no test has used."""
-        for name in self.texts.keys() - self.asked:
+        for name in sorted(self.texts.keys() - self.asked):
             del self.texts[name]
             self.is_changed = True
 

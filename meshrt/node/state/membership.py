@@ -298,7 +298,7 @@ class Membership:
                 self._breaks[pair].due = now + self._grace
         if broken.isdisjoint(due):
             return []
-        for pair in broken:
+        for pair in sorted(broken):
             del self._breaks[pair]
         group = self._whole_group(broken)
         leaving = [session for session in self._sessions.all() if session.name not in group]

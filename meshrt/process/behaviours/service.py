@@ -148,7 +148,7 @@ class Server:
     Attributes:
         handed: A pending call that was handed directly to the idle service. This slot is cheaper
             than an entry in `requests`.
-        requests: The other pending calls.
+        requests: The other pending calls, oldest first.
         is_unwatched: Whether the next call must add the server to the timeout sweep.
         starter: The process that started the service.
         rank: The `next_rank()` of the start. With a `terminate` block, it is taken after `init`.
@@ -175,12 +175,12 @@ class Server:
         self.starter: object = scheduler.running
         self.since = self.rank = next_rank()
         self.handed: Request | None = None
-        self.requests: set[Request] = set()
+        self.requests: dict[Request, None] = {}
         self.is_unwatched = service.limited
 
     def expect(self, request: Request) -> None:
         """Record a call as pending before it is sent."""
-        self.requests.add(request)
+        self.requests[request] = None
         if self.is_unwatched:
             watch(self)
 
@@ -189,7 +189,7 @@ class Server:
         if self.handed is request:
             self.handed = None
         else:
-            self.requests.discard(request)
+            self.requests.pop(request, None)
 
     @property
     def unanswered(self) -> list[Request]:
@@ -210,7 +210,7 @@ class Server:
         reason = process.exit_reason
         assert reason is not None
         process.role = None
-        requests, self.handed, self.requests = self.unanswered, None, set()
+        requests, self.handed, self.requests = self.unanswered, None, {}
         # Only a stop request causes a normal exit, so none of these calls has been handled.
         failure = NOPROC.text if reason is NORMAL else f"exit: {reason.text}"
         for request in requests:
@@ -542,7 +542,7 @@ def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
             if server.handed is message:
                 server.handed = None
             else:
-                server.requests.discard(message)
+                server.requests.pop(message, None)
             if caller.awaiting is message:
                 # `Process.answer` is inlined here. The dispatcher is running and needs no wakeup.
                 caller.awaiting = None
@@ -551,7 +551,7 @@ def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
         elif handler.replies:
             server.state, reply = result
             message.answer(reply)
-            server.requests.discard(message)
+            server.requests.pop(message, None)
         else:
             server.state = result
 

@@ -147,7 +147,7 @@ class Process(Pid):
     role: Role | None
     _timer: Timer | None
     _greenlet: greenlet | None
-    _links: set[Pid] | None
+    _links: dict[Pid, None] | None
     _monitors: Monitors | None
     _callbacks: list[Callable[[Process], object]] | None
 
@@ -376,7 +376,7 @@ class Process(Pid):
             links = self._links
             if not links or sender not in links:
                 return
-            links.discard(sender)
+            del links[sender]
             effect = from_link(sender, reason, self.trap_exit)
         else:
             effect = by_request(reason, self.trap_exit)
@@ -456,10 +456,10 @@ class Process(Pid):
             other.exit(self, NOPROC, linked=True)
             return
         if self._links is None:
-            self._links = set()
+            self._links = {}
         elif other in self._links:
             return
-        self._links.add(other)
+        self._links[other] = None
         other.link(self)
         self.raise_pending()
 
@@ -468,20 +468,20 @@ class Process(Pid):
         if self.mailbox is CLOSED:
             other.exit(self, NOPROC, linked=True)
         elif self._links is None:
-            self._links = {other}
+            self._links = {other: None}
         else:
-            self._links.add(other)
+            self._links[other] = None
 
     def unlink(self, other: Pid) -> None:
         """Remove the link with `other` in both directions."""
         if self._links is not None and other in self._links:
-            self._links.discard(other)
+            self._links.pop(other, None)
             other.unlink(self)
 
     def remove_link(self, other: Pid) -> None:
         """Remove only this side of a link. The caller is responsible for the other side."""
         if self._links is not None:
-            self._links.discard(other)
+            self._links.pop(other, None)
 
     # Names.
 
@@ -490,9 +490,9 @@ class Process(Pid):
         return self.alive and NAMES.register(name, self)
 
     @property
-    def links(self) -> frozenset[Pid]:
-        """The processes linked to this one."""
-        return frozenset(self._links or ())
+    def links(self) -> list[Pid]:
+        """The processes linked to this one, oldest link first."""
+        return [*(self._links or ())]
 
     @property
     def watched(self) -> list[Pid]:

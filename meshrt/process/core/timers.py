@@ -60,7 +60,7 @@ class Timers:
 
     Attributes:
         numbered: The active timers that have a reference, by reference.
-        by_receiver: The active timers that send a message, by receiver. No set is empty.
+        by_receiver: The active timers that send a message, by receiver. No entry is empty.
     """
 
     __slots__ = ("_awaited", "_heap", "_order", "_running", "by_receiver", "numbered")
@@ -70,7 +70,7 @@ class Timers:
         self._order = count()
         self._running = 0
         self._awaited = 0
-        self.by_receiver: dict[Pid, set[Timer]] = {}
+        self.by_receiver: dict[Pid, dict[Timer, None]] = {}
         self.numbered: dict[int, Timer] = {}
 
     def __len__(self) -> int:
@@ -92,7 +92,7 @@ class Timers:
         if awaited:
             self._awaited += 1
         if pid is not None:
-            self.by_receiver.setdefault(pid, set()).add(timer)
+            self.by_receiver.setdefault(pid, {})[timer] = None
         if number:
             self.numbered[number] = timer
         return timer
@@ -160,7 +160,7 @@ class Timers:
             self._awaited -= 1
         if timer.pid is not None:
             timers = self.by_receiver[timer.pid]
-            timers.remove(timer)
+            del timers[timer]
             if not timers:
                 del self.by_receiver[timer.pid]
         if timer.number:

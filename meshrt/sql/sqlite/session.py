@@ -69,7 +69,7 @@ class _Worker:
         self._running: _Request | None = None
         self._lock = Lock()
         self.thread: Final = Thread(target=self._work, name="sqlite", daemon=True)
-        _workers.add(self)
+        _workers[self] = None
         self.thread.start()
 
     def ask(
@@ -139,7 +139,7 @@ class _Worker:
             del request, result
         if self.database is not None:
             self.database.close()
-        _workers.discard(self)
+        _workers.pop(self, None)
 
     def _answer(self, request: _Request, result: outcome.Outcome[Any] | None) -> None:
         self.waiting -= 1
@@ -149,7 +149,7 @@ class _Worker:
 
 
 # The workers whose threads are running.
-_workers: Final[set[_Worker]] = set()
+_workers: Final[dict[_Worker, None]] = {}
 
 
 class SqliteSession:

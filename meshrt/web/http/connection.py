@@ -66,7 +66,7 @@ class Server:
         self.reactor = reactor
         self.parser = parser
         self.secure = secure
-        self.connections: set[HttpConnection] = set()
+        self.connections: dict[HttpConnection, None] = {}
         self.ended: trio.Event | None = None
 
     async def finish(self) -> None:
@@ -103,7 +103,7 @@ class HttpConnection(Connection):
         self._begun = False
         self._expected = False
         self.streaming = False
-        server.connections.add(self)
+        server.connections[self] = None
         # The request has usually arrived already, so read without waiting for an event.
         self.ready(1)
 
@@ -196,7 +196,7 @@ class HttpConnection(Connection):
 
     def _forget(self) -> None:
         server = self.server
-        server.connections.discard(self)
+        server.connections.pop(self, None)
         if server.ended is not None and not server.connections:
             server.ended.set()
 

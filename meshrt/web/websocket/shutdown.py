@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 AWAY: Final = 1001
 """The close code "going away"."""
 
-_connections: Final[set[Any]] = per_run(set())
+_connections: Final[dict[Any, None]] = per_run({})
 # Exists once the shutdown has begun, and is set when the last connection has closed.
 _ended: Final[RunLocal[trio.Event]] = RunLocal()
 
@@ -39,7 +39,7 @@ def begin(connection: ActiveConnection) -> None:
     if _finish not in scheduler.last_hooks:
         # This is the first connection of this program run.
         scheduler.before_shutdown(_finish)
-    _connections.add(connection)
+    _connections[connection] = None
     if _ended.value is not None:
         # The shutdown began during this connection's handshake.
         connection.depart()
@@ -47,7 +47,7 @@ def begin(connection: ActiveConnection) -> None:
 
 def over(connection: ActiveConnection) -> None:
     """Unregister a connection whose callbacks have finished."""
-    _connections.discard(connection)
+    _connections.pop(connection, None)
     if _ended.value is not None and not _connections:
         _ended.value.set()
 

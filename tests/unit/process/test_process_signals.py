@@ -42,6 +42,25 @@ def main(me):
         assert ran.log.count((True, True, "boom")) == 5
         assert ran.error.count("boom") == 1
 
+    def test_exit_signals_follow_the_order_of_the_links(self, program: Program) -> None:
+        ran = program("""
+def trapping(me, number):
+    me.trap_exit = True
+    yield from receive(me)
+    log.append(number)
+
+def hub(me, pids):
+    for number in (3, 0, 4, 2, 1):
+        me.link(pids[number])
+
+def main(me):
+    pids = [spawn(trapping, number) for number in range(5)]
+    yield from settle(me)
+    spawn(hub, pids)
+    yield from settle(me)
+""")
+        assert ran.log == [3, 0, 4, 2, 1]
+
     def test_normal_exit_does_not_affect_linked_processes(self, program: Program) -> None:
         ran = program("""
 def ends(me, parent):
@@ -103,7 +122,7 @@ def main(me):
     me.link(pid)
     me.link(pid)
     me.link(me)
-    log.append((me.links == {pid}, pid.links == {me}))
+    log.append((me.links == [pid], pid.links == [me]))
     Process_.unlink(pid)
     log.append((len(me.links), len(pid.links)))
     pid.send(1)
