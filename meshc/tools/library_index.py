@@ -70,6 +70,7 @@ SUMMARIES: Final = {
     "Service": "stopping services and handling failed calls",
     "Entity": "the current entity, failed entity calls, and tests of entities",
     "Set": "immutable sets, in insertion order",
+    "Sim": "deterministic simulation of a cluster in a test",
     "Sql": "NULL, binary data and timestamps in SQL parameters and rows",
     "Sqlite": "SQLite connections",
     "String": "Unicode strings",

@@ -1,0 +1,253 @@
+"""The discrete-event loop, and the machines that it runs."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable
+from heapq import heappop, heappush
+from itertools import count
+from math import inf
+from random import Random
+from types import FrameType
+from typing import Any, Final, NoReturn, Protocol
+
+from greenlet import getcurrent, greenlet
+
+from meshrt.sim.results import Event, Failure, Fault, Options, Position, Result
+from meshrt.values.preemption_marks import FOREIGN
+
+# The wall-clock time at which every run begins: 2027-01-15 08:00:00 UTC.
+_EPOCH: Final = 1_800_000_000.0
+
+
+class Resource(Protocol):
+    """A resource that the operating system would release when its owner dies."""
+
+    def close(self) -> object:
+        """Release the resource without running any code of the program."""
+
+
+class Machine:
+    """The state of a machine that survives a crash.
+
+    Attributes:
+        name: The host name.
+        function: The serialized `main` function.
+        environment: The variables that `Sim.start` was given.
+        skew: The offset of the wall clock in seconds.
+        incarnation: The latest incarnation, which may be dead.
+        triggers: The callbacks that run once, right after the machine's next note or commit.
+    """
+
+    incarnation: Incarnation
+
+    def __init__(self, name: str, function: bytes, environment: dict[str, str]) -> None:
+        self.name = name
+        self.function = function
+        self.environment = environment
+        self.skew = 0.0
+        self.starts = 0
+        self.triggers: list[Callable[[], object]] = []
+
+
+class Incarnation:
+    """One OS process of a machine, from a start to a crash or an exit.
+
+    Attributes:
+        number: The number of earlier incarnations of the machine.
+        random: The stream for scheduling decisions and delays.
+        entropy: The stream for the random numbers that the program sees.
+        resources: The resources to close when the incarnation dies.
+        inbox: The callbacks that `post` has queued.
+        enter: The function that installs the incarnation's modules and Trio loop.
+        terminate: The function that delivers SIGTERM, once the runtime handles it.
+    """
+
+    def __init__(self, machine: Machine, main: Callable[[], object], enter: Callable[[], object]):
+        self.machine, self.name, self.number = machine, machine.name, machine.starts
+        machine.starts += 1
+        machine.incarnation = self
+        self.random = sim.stream("schedule", self.name, self.number)
+        self.entropy = sim.stream("entropy", self.name, self.number)
+        self.alive, self.paused = True, False
+        self.resources: list[Resource] = []
+        self.inbox: list[Callable[[], object]] = []
+        self.enter = enter
+        self.terminate: Callable[[], object] | None = None
+        self.greenlet = greenlet(main, sim.loop)
+        self._alarm: list[Any] | None = None
+        # Collecting a suspended greenlet would raise GreenletExit in it and run `finally` blocks.
+        sim.incarnations.append(self)
+        self.wake(sim.now)
+
+    def post(self, action: Callable[[], object]) -> None:
+        """Call `action` in this incarnation's Trio loop, outside any task, as soon as it runs."""
+        self.inbox.append(action)
+        self.wake(sim.now)
+
+    def wake(self, time: float) -> None:
+        """Continue the incarnation at `time`, unless it continues earlier."""
+        alarm = self._alarm
+        if time < (inf if alarm is None else alarm[0]):
+            if alarm is not None:
+                alarm[2] = None
+            self._alarm = sim.at(time, self._continue)
+
+    def suspend(self, until: float) -> None:
+        """Let other events happen until the time `until`, or until `wake` or `post` is called.
+
+        Only the running incarnation may call this. None of its processes runs meanwhile.
+        """
+        self.wake(until)
+        self.greenlet = getcurrent()
+        sim.loop.switch()
+
+    def _continue(self) -> None:
+        self._alarm = None
+        if self.alive and not self.paused:
+            self.enter()
+            sim.current = self
+            self.greenlet.switch()
+            sim.current = None
+
+    def kill(self) -> None:
+        """Close the resources and drop the notes. No code of the incarnation runs again."""
+        self.alive = False
+        while self.resources:
+            self.resources.pop(0).close()
+        for notes in sim.notes.values():
+            notes.pop(self.name, None)
+        sim.changed()
+
+
+class Simulation:
+    """The state of the run.
+
+    Attributes:
+        now: The virtual time in seconds.
+        current: The running incarnation. It is None in a scheduled event, before the run, and
+            while a private module is being imported.
+        machines: The machines by name, in the order of their first start, including `TEST`.
+        notes: For each key, the last note of each live machine.
+        observers: The callbacks that run in the event loop after each note and each fault.
+
+    `Result` describes the other attributes.
+    """
+
+    loop: greenlet
+
+    def __init__(self) -> None:
+        self.options = Options(0)
+        self.now = 0.0
+        self.current: Incarnation | None = None
+        self.machines: dict[str, Machine] = {}
+        self.incarnations: list[Incarnation] = []
+        self.notes: dict[str, dict[str, str]] = {}
+        self.observers: list[Callable[[], object]] = []
+        self.trace: list[Event] = []
+        self.faults: list[Fault] = []
+        self.sometimes: dict[str, tuple[bool, Position | None]] = {}
+        self.planned = self.steps = 0
+        self.failure: Failure | None = None
+        self.finished = False
+        self.events: list[list[Any]] = []
+        self._order = count()
+
+    @property
+    def running(self) -> Incarnation:
+        """The running incarnation, for code that only a machine calls."""
+        assert self.current is not None
+        return self.current
+
+    def stream(self, *purpose: str | int) -> Random:
+        """Return a new generator that depends only on the seed and `purpose`."""
+        return Random(repr((self.options.seed, purpose)))
+
+    def at(self, time: float, action: Callable[[], object]) -> list[Any]:
+        """Schedule `action()` in the event loop. Events with the same time run in FIFO order.
+
+        Returns the entry. Setting its last element to None cancels the event.
+        """
+        entry = [time, next(self._order), action]
+        heappush(self.events, entry)
+        return entry
+
+    def run(self) -> None:
+        """Process events until the run has finished or no event is left."""
+        events = self.events
+        while events and not self.finished:
+            time, _, action = heappop(events)
+            if action is not None:
+                if time > self.now:
+                    self.now = time
+                action()
+
+    def wall_time(self, machine: Machine | None) -> float:
+        """Return the wall clock of `machine` in Unix seconds."""
+        return _EPOCH if machine is None else _EPOCH + self.now + machine.skew
+
+    def record(
+        self, machine: str, kind: str, text: str, source: str = "", target: str = ""
+    ) -> None:
+        """Append an `Event` to the trace."""
+        self.trace.append(tuple.__new__(Event, (self.now, machine, kind, text, source, target)))
+
+    def record_fault(self, text: str) -> None:
+        """Record a fault or a repair, and check the invariants before the next event."""
+        self.record("", "fault", text)
+        self.changed()
+
+    def changed(self) -> None:
+        """Run the observers before any other event."""
+        for observer in self.observers:
+            self.at(-inf, observer)
+
+    def fire_triggers(self, machine: Machine) -> None:
+        """Run the triggers of `machine`, which has just made a note or committed a transaction."""
+        while machine.triggers:
+            self.at(-inf, machine.triggers.pop(0))
+        self.yield_to_due_events()
+
+    def yield_to_due_events(self) -> None:
+        """Suspend the running incarnation, if any, until the events that are due have happened."""
+        if self.current is not None and self.events and self.events[0][0] <= self.now:
+            self.current.suspend(self.now)
+
+    def fail(
+        self, kind: str, message: str, *, name: str = "", position: Position | None = None
+    ) -> NoReturn:
+        """Fail the run and abandon the caller's stack, so that no program can catch the failure.
+
+        `position` defaults to the innermost Mesh frame, and `name` to the position.
+        """
+        position = position or mesh_position(sys._getframe())
+        name = name or (f"{position[0]}:{position[1]}" if position else message)
+        machine = "" if self.current is None else self.current.name
+        self.failure = Failure(kind, name, message, position, self.now, machine)
+        self.finish()
+
+    def result(self) -> Result:
+        """Return the result so far. A watchdog in another thread may call this."""
+        counts = self.planned, {**self.sometimes}, self.now, self.steps, len(self.incarnations)
+        return Result(self.failure, [*self.trace], [*self.faults], *counts)
+
+    def finish(self) -> NoReturn:
+        """Finish the run, and continue in the greenlet that started the event loop."""
+        self.finished = True
+        self.current = None
+        self.abandoned = getcurrent()
+        assert self.loop.parent is not None
+        self.loop.parent.switch()
+        raise AssertionError("a finished run was continued")
+
+
+def mesh_position(frame: FrameType | None) -> Position | None:
+    """Return the position of the innermost Mesh frame at or above `frame`."""
+    while frame is not None:
+        if "__mesh__" in frame.f_globals and frame.f_code not in FOREIGN:
+            return frame.f_code.co_filename, frame.f_lineno
+        frame = frame.f_back
+    return None
+
+
+sim: Final = Simulation()

@@ -1,0 +1,54 @@
+"""The registry of patches. They are applied only in the simulator's OS process."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any, Final, TypeVar
+
+if TYPE_CHECKING:
+    from meshrt.sim.kernel import Incarnation
+
+_F = TypeVar("_F", bound=Callable[..., object])
+
+PROCESS: Final[list[Callable[[], object]]] = []
+COPIES: Final[dict[str, list[Callable[[Any], object]]]] = {}
+START: Final[list[Callable[[Incarnation], object]]] = []
+SWITCH: Final[list[Callable[[Incarnation], object]]] = []
+
+
+def once(patch: _F) -> _F:
+    """Register `patch()` to run once, before any module is copied."""
+    PROCESS.append(patch)
+    return patch
+
+
+def each_copy(module: str) -> Callable[[_F], _F]:
+    """Register `patch(copy)` to run after each copy of the private `module` has been executed.
+
+    No machine is running at that time, and the copy may be made before the run begins.
+    """
+
+    def register(patch: _F) -> _F:
+        COPIES.setdefault(module, []).append(patch)
+        return patch
+
+    return register
+
+
+def on_start(hook: _F) -> _F:
+    """Register `hook(incarnation)` to run inside each incarnation, before its runtime starts."""
+    START.append(hook)
+    return hook
+
+
+def on_switch(hook: _F) -> _F:
+    """Register `hook(incarnation)` to run whenever another incarnation continues. Keep it cheap."""
+    SWITCH.append(hook)
+    return hook
+
+
+def replace(owner: object, name: str, value: object) -> Any:
+    """Replace an attribute and return its old value. Raises AttributeError if it does not exist."""
+    old = getattr(owner, name)
+    setattr(owner, name, value)
+    return old

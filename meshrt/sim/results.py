@@ -1,0 +1,100 @@
+"""The options and the result of one simulated run, as plain data that can be pickled."""
+
+from __future__ import annotations
+
+from typing import Final, NamedTuple
+
+Position = tuple[str, int]
+"""A file and a line of the Mesh program."""
+
+TEST: Final = "test"
+"""The name of the machine that runs the function of `Sim.run`. No fault affects it."""
+
+
+class Options(NamedTuple):
+    """The options of one run.
+
+    Attributes:
+        seed: The seed. Even seeds schedule processes uniformly, and odd seeds by priority.
+        faults: The numbers of the faults of `Sim.chaos` that are injected, or None for all.
+    """
+
+    seed: int
+    faults: frozenset[int] | None = None
+
+
+class Event(NamedTuple):
+    """An entry of the trace.
+
+    Attributes:
+        time: The virtual time in seconds.
+        machine: The machine on which the event happened, or "" for a fault.
+        kind: `start`, `exit`, `fault`, `note`, `panic`, `message`, `peer` or `output`.
+        text: The description, such as `role = leader` for a note or `crash a` for a fault.
+        source, target: The sender and the receiver of a message. A note has its key as `source`.
+    """
+
+    time: float
+    machine: str
+    kind: str
+    text: str
+    source: str = ""
+    target: str = ""
+
+
+class Fault(NamedTuple):
+    """A fault or a repair that `Sim.chaos` performed, as a call of `Sim.<function>(*arguments)`.
+
+    A fault and its repair have the same `number`, by which `Options.faults` selects them.
+    """
+
+    time: float
+    number: int
+    function: str
+    arguments: tuple[object, ...]
+
+
+class Failure(NamedTuple):
+    """The reason why a run failed.
+
+    Attributes:
+        kind: `assertion`, `always`, `eventually`, `panic`, `deadlock`, `not simulated`,
+            `CPU limit` or `internal error`.
+        name: The identity of the failure, which does not depend on times or values. Shrinking
+            preserves `kind` and `name`.
+        message: The complete description without the position. It may have several lines.
+        position: The position in the program, if there is one.
+        time: The virtual time in seconds.
+        machine: The machine that was running, or "".
+    """
+
+    kind: str
+    name: str
+    message: str
+    position: Position | None
+    time: float
+    machine: str
+
+
+class Result(NamedTuple):
+    """The result of one run.
+
+    Attributes:
+        failure: The first failure, or None if the run passed.
+        trace: The events in the order in which they happened.
+        faults: The faults and repairs that `Sim.chaos` performed, in order.
+        planned: The number of faults that `Sim.chaos` planned, including the disabled ones.
+        sometimes: For each `Sim.sometimes` that was reached, whether it held, and its position.
+        time: The virtual time at the end of the run, in seconds.
+        steps: The number of steps that processes took.
+        incarnations: The number of times that a machine started, including the test's machine.
+    """
+
+    failure: Failure | None
+    trace: list[Event]
+    faults: list[Fault]
+    planned: int
+    sometimes: dict[str, tuple[bool, Position | None]]
+    time: float
+    steps: int
+    incarnations: int

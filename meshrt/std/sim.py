@@ -1,0 +1,355 @@
+"""`Sim`: deterministic simulation of a cluster in a test.
+
+The implementation is in `meshrt.sim`, which is imported only when a simulation runs.
+"""
+
+from __future__ import annotations
+
+import sys
+
+from meshrt.library import mesh
+from meshrt.values import List, Map, Panic
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
+    from typing import Any
+
+    from meshrt.process import Process
+    from meshrt.sim.kernel import Machine, Simulation
+    from meshrt.values import Variant
+
+
+def active_simulation() -> Simulation | None:
+    """Return the simulation in which the caller runs, or None."""
+    kernel = sys.modules.get("meshrt.sim.kernel")
+    return None if kernel is None or kernel.sim.current is None else kernel.sim
+
+
+def _simulation(function: str) -> Simulation:
+    """Return the simulation in which the caller runs, or panic in the name of `function`."""
+    sim = active_simulation()
+    if sim is None:
+        raise Panic(f"Sim.{function} was called outside a simulation. Call it inside `Sim.run`")
+    return sim
+
+
+def _machine(function: str, name: str) -> Machine:
+    """Return a machine that `Sim.start` has started, or panic in the name of `function`."""
+    machines = _simulation(function).machines
+    # The first machine runs the test.
+    known = [*machines][1:]
+    if name not in known:
+        hint = f"The machines are {', '.join(known)}" if known else "Start it with `Sim.start`"
+        raise Panic(f'Sim.{function}: there is no machine "{name}". {hint}')
+    return machines[name]
+
+
+def _check_duration(function: str, ms: int) -> None:
+    if ms < 0:
+        raise Panic(f"Sim.{function}: the duration must not be negative, but is {ms} ms")
+
+
+# ---------------------------------------------------------------- machines
+
+
+@mesh("Sim.start/2", "(String, () -> T) -> ()", process=True)
+def start(name: str, function: Callable[[], Any]) -> None:
+    """Start a machine with the host name `name`, whose `main` is a copy of `function`.
+
+    The machine evaluates its own top-level `let`s. Its environment is set up so that
+    `Node.start_from_env()` joins the other machines. Panics if the name is taken or is not a host
+    name, or if the function captures a pid or a connection.
+
+    Example: Sim.run(1, fn -> Sim.start("a", Node.start_from_env) end) == ()
+    """
+    start_with(name, Map.from_pairs(()), function)
+
+
+@mesh("Sim.start", "(String, Map<String, String>, () -> T) -> ()", process=True)
+def start_with(name: str, environment: Map, function: Callable[[], Any]) -> None:
+    """Start a machine with additional environment variables.
+
+    Example: Sim.run(1, fn -> Sim.start("a", %{"ROLE" => "primary"}, Node.start_from_env) end) == ()
+    """
+    _simulation("start")
+    from meshrt.sim import machines
+
+    machines.add(name, function, dict(environment.pairs()))
+
+
+@mesh("Sim.on", "(String, () -> T) -> Result<T, String>", suspends=True)
+def on(me: Process, name: str, function: Callable[[], Any]) -> Generator[Any, Any, Variant]:
+    """Call a copy of `function` in a new process on a machine, and return a copy of its result.
+
+    The call does not use the network. Returns `Err("down")` if the machine is down or goes down,
+    `Err("timeout")` after 60 virtual seconds, and `Err(reason)` if the process exits early without
+    failing the run.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env),
+        Test.assert(Sim.on("a", fn -> 1 + 1 end) == Ok(2))] end) == ()
+    """
+    machine = _machine("on", name)
+    from meshrt.sim import machines
+
+    return (yield from machines.call_on(me, machine, function))
+
+
+def _inject(function: str, name: str, *arguments: int) -> None:
+    """Apply the function of `meshrt.sim.machines` with this name, and check the invariants."""
+    machine = _machine(function, name)
+    from meshrt.sim import machines
+
+    getattr(machines, function)(machine, *arguments)
+    _simulation(function).yield_to_due_events()
+
+
+@mesh("Sim.crash", "(String) -> ()", process=True)
+def crash(name: str) -> None:
+    """Kill a machine's program, like `kill -9`.
+
+    No `terminate` clause runs, peers see their connections close, and open transactions roll back.
+    It has no effect on a machine that is down.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.crash("a")] end) == ()
+    """
+    _inject("crash", name)
+
+
+@mesh("Sim.stop", "(String) -> ()", suspends=True)
+def stop(me: Process, name: str) -> Generator[Any, Any, None]:
+    """Shut a machine's program down gracefully, like SIGTERM, and wait until it has exited.
+
+    A paused machine handles the signal when it is resumed, and the call does not wait for that.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.stop("a")] end) == ()
+    """
+    incarnation = _machine("stop", name).incarnation
+    _inject("stop", name)
+    from meshrt.sim import machines
+
+    while incarnation.alive and not incarnation.paused:
+        yield from machines.wait_for_change(me)
+
+
+@mesh("Sim.restart", "(String) -> ()", process=True)
+def restart(name: str) -> None:
+    """Start a machine's program again, with fresh memory and the same files.
+
+    A machine that is still running crashes first.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.restart("a")] end) == ()
+    """
+    _inject("restart", name)
+
+
+@mesh("Sim.pause", "(String) -> ()", process=True)
+def pause(name: str) -> None:
+    """Freeze a machine's program until `Sim.resume`, like SIGSTOP.
+
+    It keeps its locks and connections, and incoming data waits.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.pause("a")] end) == ()
+    """
+    _inject("pause", name)
+
+
+@mesh("Sim.resume", "(String) -> ()", process=True)
+def resume(name: str) -> None:
+    """Continue a paused machine, like SIGCONT. It has no effect on any other machine.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.resume("a")] end) == ()
+    """
+    _inject("resume", name)
+
+
+@mesh("Sim.skew", "(String, Int) -> ()", process=True)
+def skew(name: str, ms: int) -> None:
+    """Move a machine's wall clock forward by `ms` milliseconds, or back if `ms` is negative.
+
+    The offsets add up and survive a restart. They do not affect the monotonic clock or timers.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.skew("a", -500)] end) == ()
+    """
+    _inject("skew", name, ms)
+
+
+# ---------------------------------------------------------------- the network
+
+
+@mesh("Sim.partition", "(List<String>) -> ()", process=True)
+def partition(names: List) -> None:
+    """Cut the network between these machines and all others, in both directions.
+
+    Data waits until `Sim.heal`, as it does in TCP.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.partition(["a"])] end) == ()
+    """
+    raise NotImplementedError
+
+
+@mesh("Sim.cut", "(String, String) -> ()", process=True)
+def cut(source: str, target: str) -> None:
+    """Cut the network from `source` to `target`, in that direction only.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env),
+        Sim.start("b", Node.start_from_env), Sim.cut("a", "b")] end) == ()
+    """
+    raise NotImplementedError
+
+
+@mesh("Sim.heal", "() -> ()", process=True)
+def heal() -> None:
+    """Repair all partitions and cuts.
+
+    Example: Sim.run(1, fn -> Sim.heal() end) == ()
+    """
+    raise NotImplementedError
+
+
+@mesh("Sim.reset", "(String, String) -> ()", process=True)
+def reset(one: str, other: str) -> None:
+    """Break the connections between two machines. Data in flight is lost.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env),
+        Sim.start("b", Node.start_from_env), Sim.reset("a", "b")] end) == ()
+    """
+    raise NotImplementedError
+
+
+@mesh("Sim.chaos/1", "(Int) -> ()", suspends=True)
+def chaos(me: Process, ms: int) -> Generator[Any, Any, None]:
+    """Inject random faults for `ms` virtual milliseconds, and return when all are repaired.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.chaos(1000)] end) == ()
+    """
+    raise NotImplementedError
+    yield
+
+
+@mesh("Sim.chaos", "(Int, List<Atom>) -> ()", suspends=True)
+def chaos_of(me: Process, ms: int, kinds: List) -> Generator[Any, Any, None]:
+    """Inject random faults of the given kinds only.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.chaos(1000, [:skew])] end)
+        == ()
+    """
+    raise NotImplementedError
+    yield
+
+
+# ---------------------------------------------------------------- files
+
+
+@mesh("Sim.shared", "(String) -> String", process=True)
+def shared(file: str) -> str:
+    """Return the path of a file that all machines can read and write, such as an SQLite database.
+
+    Example: Sim.run(1, fn -> File.write(Sim.shared("menu.txt"), "tea") end) == ()
+    """
+    raise NotImplementedError
+
+
+# ---------------------------------------------------------------- notes and invariants
+
+
+@mesh("Sim.note", "(String, String) -> ()")
+def note(key: str, text: str) -> None:
+    """Record a fact about this machine, for `Sim.notes` and `Sim.history`.
+
+    Outside a simulation it does nothing, so it can stay in production code.
+
+    Example: Sim.note("role", "leader") == ()
+    """
+    if active_simulation() is not None:
+        from meshrt.sim import invariants
+
+        invariants.note(key, text)
+
+
+@mesh("Sim.notes", "(String) -> Map<String, String>", process=True, reads=True)
+def notes(key: str) -> Map:
+    """Return the last note with this key of each live machine, by machine name.
+
+    Example: Sim.run(1, fn -> Test.assert(Sim.notes("role").size() == 0) end) == ()
+    """
+    sim = _simulation("notes")
+    last = sim.notes.get(key, {})
+    return Map.from_pairs((name, last[name]) for name in sim.machines if name in last)
+
+
+@mesh("Sim.history", "(String) -> List<(String, String)>", process=True, reads=True)
+def history(key: str) -> List:
+    """Return all notes with this key as `(machine, text)`, oldest first.
+
+    It includes the notes of machines that have crashed since.
+
+    Example: Sim.run(1, fn -> Test.assert(Sim.history("role") == []) end) == ()
+    """
+    _simulation("history")
+    from meshrt.sim import invariants
+
+    return List.adopt([*invariants.HISTORY.get(key, ())])
+
+
+@mesh("Sim.always", "(String, () -> Bool) -> ()", process=True)
+def always(name: str, condition: Callable[[], bool]) -> None:
+    """Fail the run if `condition` is false now, or after any later note or fault.
+
+    Only the function of `Sim.run` and its processes may call this. The condition must not wait.
+
+    Example: Sim.run(1, fn -> Sim.always("one leader", fn -> Sim.notes("leader").size() <= 1 end)
+        end) == ()
+    """
+    _simulation("always")
+    from meshrt.sim import invariants
+
+    invariants.always(name, condition)
+
+
+@mesh("Sim.eventually", "(String, Int, () -> Bool) -> ()", suspends=True)
+def eventually(
+    me: Process, name: str, ms: int, condition: Callable[[], bool]
+) -> Generator[Any, Any, None]:
+    """Wait until `condition` is true, and fail the run if that takes over `ms` virtual milliseconds.
+
+    The condition is checked after each note, after each fault and once per virtual second. It may
+    wait, for example in `Sim.on`.
+
+    Example: Sim.run(1, fn -> Sim.eventually("later", 9000, fn -> Timer.now_ms() > 5000 end) end)
+        == ()
+    """
+    _simulation("eventually")
+    _check_duration("eventually", ms)
+    from meshrt.sim import invariants
+
+    yield from invariants.eventually(me, name, ms, condition)
+
+
+@mesh("Sim.sometimes", "(String, Bool) -> ()")
+def sometimes(name: str, condition: bool) -> None:
+    """Fail the test unless `condition` is true at least once in at least one seed.
+
+    Use it to check that the seeds reach the situation under test. Outside a simulation it does
+    nothing.
+
+    Example: Sim.run(20, fn -> Sim.sometimes("heads", Random.int(0..2) == 0) end) == ()
+    """
+    if active_simulation() is not None:
+        from meshrt.sim import invariants
+
+        invariants.sometimes(name, condition)
+
+
+@mesh("Sim.allow_panic", "(String) -> ()", process=True)
+def allow_panic(text: str) -> None:
+    """Let the run continue after later panics whose message contains `text`, on any machine.
+
+    A failed assertion, or a panic of the function of `Sim.run` itself, still fails the run.
+
+    Example: Sim.run(1, fn -> Sim.allow_panic("database is locked") end) == ()
+    """
+    _simulation("allow_panic")
+    from meshrt.sim import failures
+
+    failures.ALLOWED.append(text)
