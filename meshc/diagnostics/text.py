@@ -15,7 +15,7 @@ from dataclasses import dataclass
 
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source, Span
-from meshrt.system.terminal import escape_controls, hide_passwords, is_control, styled
+from meshrt.system.terminal import cell_width, escape_controls, hide_passwords, is_control, styled
 
 _TAB = 4
 _BAR_WIDTH = 4  # Width of the column for multi-line labels.
@@ -62,14 +62,6 @@ def clamp(span: Span, text: str) -> Span:
     return Span(start, end)
 
 
-def _cell_width(char: str) -> int:
-    if " " <= char <= "~":
-        return 1
-    if unicodedata.combining(char) or unicodedata.category(char) in ("Mn", "Me", "Cf"):
-        return 0
-    return 2 if unicodedata.east_asian_width(char) in ("W", "F") else 1
-
-
 def _mask_passwords(line: str) -> str:
     """Hide the credentials of URLs in a source line. Interpolations are code, and stay visible."""
     masked = list(hide_passwords(line, keep_length=True))
@@ -89,7 +81,7 @@ def _expand(line: str) -> tuple[str, list[int]]:
             width = _TAB - at % _TAB
             shown.append(" " * width)
         elif char.isprintable():
-            width = _cell_width(char)
+            width = cell_width(char)
             shown.append(char)
         elif is_control(char):
             shown.append(escape_controls(char))
@@ -318,7 +310,7 @@ def _coloured(
             row[-1] = (style, row[-1][1] + char)
         else:
             row.append((style, char))
-        at += _cell_width(char)
+        at += cell_width(char)
     return row
 
 

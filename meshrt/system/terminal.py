@@ -80,6 +80,17 @@ def redacted(text: str, limit: int = MAX_LINE) -> str:
     return line + (f"… ({missing} more characters)" if missing else "")
 
 
+def cell_width(char: str) -> int:
+    """Return the number of terminal cells that a printable character occupies: 0, 1 or 2."""
+    if " " <= char <= "~":
+        return 1
+    import unicodedata
+
+    if unicodedata.combining(char) or unicodedata.category(char) in ("Mn", "Me", "Cf"):
+        return 0
+    return 2 if unicodedata.east_asian_width(char) in ("W", "F") else 1
+
+
 def styled(text: str, style: str) -> str:
     """Return `text` in a style, given as SGR parameters (ECMA-48): `"1;31"` is bold red.
 
