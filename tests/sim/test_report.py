@@ -1,0 +1,167 @@
+"""Tests of the failure report. `MESH_UPDATE=1` regenerates the snapshots in `reports`."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from meshc.cli.options.test import add_options
+from meshc.cli.parser import Parser
+from meshrt.sim import diagram, report
+from meshrt.sim.results import Event, Failure, Fault, Result
+from meshrt.system.terminal import cell_width
+from tests.support.hostile_text import HOSTILE, assert_harmless
+
+REPORTS = Path(__file__).parent / "reports"
+
+
+def message(time: float, source: str, target: str, text: str) -> Event:
+    return Event(time, target.split()[0], "message", text, source, target)
+
+
+def failed(trace: list[Event], text: str, faults: list[Fault] | None = None) -> Result:
+    time = trace[-1].time if trace else 0.0
+    failure = Failure("always", text, text, ("a.test.mpl", 9), time, "")
+    return Result(failure, trace, faults or [], 10 if faults else 0, {}, time, 0, 0)
+
+
+def described(result: Result, width: int = 80, ascii_only: bool = False) -> str:
+    replay = report.replay_command("a.test.mpl", "one leader", "--sim-seed", "9:4")
+    files = ["target/sim/a-9.txt", "target/sim/a-9.mmd"]
+    return report.describe(
+        result, seed=9, passed=9, replay=replay, files=files, width=width, ascii_only=ascii_only
+    )
+
+
+def two_leaders() -> Result:
+    trace = [Event(0, name, "start", "started") for name in ("test", "a", "b", "c")]
+    trace.append(Event(1, "a", "note", "role = leader", "role"))
+    for second in range(2, 154):
+        if second == 95:
+            trace.append(Event(94.1, "", "fault", "partition c"))
+        for name in "bc" if second < 95 else "b":
+            trace.append(message(second, name, "a <0.2>", f"(:ping, {second})"))
+            trace.append(message(second, "a <0.2>", "a <0.3>", ":local"))
+            trace.append(message(second + 0.01, "a", f"{name} <0.2>", f"{second}"))
+    trace.append(Event(154, "c", "peer", "lost a: no data has arrived for 60 seconds"))
+    trace.append(Event(154.172, "c", "note", "role = leader", "role"))
+    faults = [Fault(5, -1, "chaos", (180000,)), Fault(94.1, 4, "partition", (("c",),))]
+    return failed(trace, 'invariant "at most one leader" violated', faults)
+
+
+def lost_update() -> Result:
+    counter, one, other = "test Counter<0.2>", "test <0.3>", "test <0.4>"
+    sent = [(one, counter, "Get()"), (counter, one, "0"), (other, counter, "Get()")]
+    sent += [(counter, other, "0"), (one, counter, "Set(1)"), (other, counter, "Set(1)")]
+    sent += [(one, one, ":done")]
+    trace = [message(at / 1000, *row) for at, row in enumerate(sent)]
+    return failed(trace, "assert_eq failed\n  left:  1\n  right: 2")
+
+
+def ring(machines: int, text: str = "token") -> Result:
+    names = [f"node{number}" for number in range(machines)]
+    trace = [Event(0, name, "start", "started") for name in names]
+    trace.append(Event(0.5, "", "fault", text))
+    trace += [message(1, names[at - 1], name, text) for at, name in enumerate(names)]
+    trace += [Event(2, name, "output", text) for name in (names[0], names[-1])]
+    return failed(trace, "deadlock")
+
+
+def long_run() -> Result:
+    trace = [Event(0, name, "note", "role = follower", "role") for name in "ab"]
+    for second, letter in enumerate("abcdefghijklmnopqrstuvwxyz" * 2):
+        if second == 9:
+            trace.append(Event(second, "", "fault", "pause b"))
+        trace.append(message(second, "a", "b", letter))
+    return failed(trace, "deadlock")
+
+
+MARKUP = '<b>"x"</b>; #35; %% $$a$$ `c` wrap: end %%{init: {}}%% 漢字 e\u0301'
+SNAPSHOTS = {
+    "two_leaders.txt": lambda: described(two_leaders()) + "\n",
+    "two_leaders.mmd": lambda: report.mermaid(two_leaders()),
+    "lost_update.txt": lambda: described(lost_update(), ascii_only=True) + "\n",
+    "lost_update.trace.txt": lambda: "\n".join(report.trace_lines(lost_update().trace)) + "\n",
+    "many_machines.txt": lambda: described(ring(8)) + "\n",
+    "long_run.txt": lambda: described(long_run()) + "\n",
+    "markup.txt": lambda: described(ring(3, MARKUP)) + "\n",
+    "markup.mmd": lambda: report.mermaid(ring(2, MARKUP + HOSTILE)),
+}
+
+
+@pytest.mark.parametrize("name", SNAPSHOTS)
+def test_report_matches_its_snapshot(name: str) -> None:
+    text = SNAPSHOTS[name]()
+    if os.environ.get("MESH_UPDATE"):
+        (REPORTS / name).write_text(text, encoding="utf-8")
+    assert text == (REPORTS / name).read_text(encoding="utf-8")
+
+
+@pytest.mark.parametrize("text", ["", "x" * 9000, "漢" * 99, "a漢 e\u0301" * 40], ids=len)
+@pytest.mark.parametrize("machines", [2, 3, 6, 40])
+def test_diagram_fits_the_terminal(machines: int, text: str) -> None:
+    trace = ring(machines, text).trace
+    for width in (40, 41, 79, 80, 200):
+        for line in diagram.draw(trace, width):
+            assert sum(map(cell_width, line)) <= width, line
+        for line in diagram.draw(trace, width, ascii_only=True):
+            assert line.isascii() and len(line) <= width, line
+
+
+def test_text_of_the_program_cannot_control_the_terminal() -> None:
+    result = ring(2, HOSTILE)
+    assert_harmless(described(result, 200))
+    assert_harmless(report.mermaid(result))
+    assert_harmless("\n".join(report.trace_lines(result.trace)))
+    assert "\x1b" not in described(failed([], HOSTILE))
+
+
+def test_passwords_in_urls_are_hidden() -> None:
+    result = ring(2, "postgres://ann:secret@db")
+    texts = [described(result, 200), report.mermaid(result), *report.trace_lines(result.trace)]
+    assert "postgres" in texts[0] and "secret" not in "".join(texts)
+
+
+def test_diagram_of_a_run_with_many_faults_and_notes_is_short() -> None:
+    trace = []
+    for second in range(500):
+        trace.append(Event(second, "", "fault", "crash a"))
+        trace.append(Event(second, "ab"[second % 2], "note", "x", f"key {second}"))
+    assert len(diagram.draw(trace, 80)) < 75
+
+
+def test_faults_are_printed_for_each_call_of_chaos() -> None:
+    faults = [
+        Fault(1, -1, "chaos", (1000,)),
+        Fault(1.2504, 0, "cut", ("a", 'b"${')),
+        Fault(1.5008, 0, "heal", ()),
+        Fault(1.5008, 1, "skew", ("a", -300)),
+        Fault(7, -1, "chaos", (50,)),
+    ]
+    assert report.faults_as_mesh(faults) == [
+        "# In place of call 1 of Sim.chaos:",
+        "Timer.sleep(250)",
+        r'Sim.cut("a", "b\"\${")',
+        "Timer.sleep(251)",
+        "Sim.heal()",
+        'Sim.skew("a", -300)',
+        "Timer.sleep(499)",
+        "# In place of call 2 of Sim.chaos:",
+        "Timer.sleep(50)",
+    ]
+
+
+@pytest.mark.parametrize("name", ['it\'s $HOME `id` "x" *!', "-1 is odd", "-k", "a\nlong\x1b", ""])
+def test_replay_command_survives_the_shell_and_selects_the_test(name: str) -> None:
+    command = report.replay_command("-my tests/a.test.mpl", name)
+    assert command.isprintable()
+    script = f"meshc() {{ shift; printf '%s\\n' \"$@\"; }}; {command}"
+    words = subprocess.check_output(["sh", "-c", script], text=True).splitlines()
+    parser = Parser()
+    add_options(parser)
+    options = parser.parse_args(words)
+    assert options.path == "./-my tests/a.test.mpl"
+    assert options.only == (name if name.isprintable() else "long")
