@@ -6,7 +6,7 @@ import gc
 import logging
 import os
 import signal
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from typing import Any
 
 import pytest
@@ -14,7 +14,7 @@ from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
 
 from meshrt.log.handler import HANDLER
-from tests.support import tiers
+from tests.support import assertion_cache, tiers
 
 # A shell starts background jobs with SIGINT ignored, and the tests' subprocesses would inherit
 # that. Several tests need to interrupt a subprocess.
@@ -64,6 +64,17 @@ def pytest_configure(config: pytest.Config) -> None:
         suppress_health_check=[HealthCheck.too_slow],
     )
     settings.load_profile("mesh")
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_collection(session: pytest.Session) -> Generator[None, object, object]:
+    # Collecting allocates millions of objects, and few of them become garbage in cycles.
+    gc.disable()
+    try:
+        assertion_cache.fill_share(session.config)
+        return (yield)
+    finally:
+        gc.enable()
 
 
 @pytest.hookimpl(tryfirst=True)
