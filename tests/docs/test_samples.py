@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import forking
 from tests.support.free_ports import free_ports
 
 ROOT = Path(__file__).parents[2]
@@ -44,7 +45,7 @@ def test_local_sample_prints_the_documented_output(sample: str, runs: list[list[
     outputs = documented_output(sample)
     assert len(outputs) == len(runs)
     for arguments, output in zip(runs, outputs, strict=True):
-        done = subprocess.run(
+        done = forking.run(
             command(sample, *arguments), capture_output=True, text=True, timeout=60, check=False
         )
         assert (done.stdout, done.stderr, done.returncode) == (output, "", 0)
@@ -54,7 +55,7 @@ def test_cluster_samples_print_the_documented_output() -> None:
     worker_port, client_port = map(str, free_ports(2))
     (worker_output,) = documented_output("cluster/worker.mpl")
     (client_output,) = documented_output("cluster/client.mpl")
-    worker = subprocess.Popen(
+    worker = forking.Popen(
         command("cluster/worker.mpl", worker_port),
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
@@ -63,7 +64,7 @@ def test_cluster_samples_print_the_documented_output() -> None:
     try:
         assert worker.stdout is not None
         ready = worker.stdout.readline()
-        client = subprocess.run(
+        client = forking.run(
             command("cluster/client.mpl", worker_port, client_port),
             capture_output=True,
             text=True,

@@ -239,13 +239,14 @@ CHECKED_VIA_CLI = (
 @pytest.mark.parametrize("name", CHECKED_VIA_CLI)
 def test_check_command_reports_expected_diagnostics(name: str, tmp_path: Path) -> None:
     program = PROGRAMS / name
-    result = _meshc(["check", "--json", program.name], program.parent, tmp_path)
+    environment = _environment(tmp_path)
+    result = forking.meshc(["check", "--json", program.name], program.parent, environment)
     assert result.stdout == ""
     reports = [json.loads(line) for line in result.stderr.splitlines()]
     fatal = any(report["severity"] == "error" for report in reports)
     assert result.returncode == (1 if fatal else 0)
     assert [report["code"] for report in reports].count("C0001") == result.returncode
-    rendered = _meshc(["check", "--no-color", program.name], program.parent, tmp_path)
+    rendered = forking.meshc(["check", "--no-color", program.name], program.parent, environment)
     assert rendered.returncode == result.returncode
     assert "Traceback" not in rendered.stderr
     _compare(program, [report for report in reports if report["code"] != "C0001"], rendered.stderr)

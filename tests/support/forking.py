@@ -4,9 +4,10 @@ Importing the compiler and Trio takes about half a second, which is most of the 
 program. The server imports them once and forks for each command. The command still gets its own OS
 process, working directory, environment, standard streams and exit status.
 
-Only `python -m meshc ...` is forked. Any other command, and any option or environment variable that
-a fork cannot reproduce, starts a new process as `subprocess` does. Set `MESH_TEST_FORK=0` to start
-a new process for every command. Tests of start-up and of lazy imports must use `subprocess`.
+Only `python -m meshc ...` and `python -c SCRIPT ...` are forked. Any other command, and any option
+or environment variable that a fork cannot reproduce, starts a new process as `subprocess` does. Set
+`MESH_TEST_FORK=0` to start a new process for every command. Tests of start-up and of lazy imports
+must use `subprocess`, and so must a script that patches a module before another one imports it.
 """
 
 from __future__ import annotations
@@ -53,7 +54,7 @@ _SERVER_ENVIRONMENT = dict(os.environ)
 
 
 class Popen(subprocess.Popen[Any]):
-    """A `subprocess.Popen` that forks `python -m meshc` from the server where it can.
+    """A `subprocess.Popen` that forks its command from the server where it can.
 
     The forked process is not a child of this one, so its exit status arrives over a socket. With
     `finalize=False` it exits without destroying its modules, which saves a third of a short run.
@@ -68,12 +69,13 @@ class Popen(subprocess.Popen[Any]):
         environment = os.environ if options.get("env") is None else options["env"]
         self._request = None
         if (
-            list(command[:3]) == MESHC
+            (list(command[:3]) == MESHC or list(command[:2]) == [sys.executable, "-c"])
             and options.keys() <= _FORKABLE_OPTIONS
             and _interpreter_settings(environment) == _interpreter_settings(_SERVER_ENVIRONMENT)
             and os.environ.get("MESH_TEST_FORK") != "0"
         ):
             self._request = {
+                "script": command[2] if command[1] == "-c" else None,
                 "arguments": [os.fsdecode(argument) for argument in command[3:]],
                 "directory": os.path.abspath(options.get("cwd") or "."),
                 "environment": dict(environment),
@@ -209,8 +211,8 @@ def _preload() -> None:
     gc.freeze()
 
 
-def _serve() -> bool:
-    """Fork for each request. In the process that is to run the command, return `finalize`."""
+def _serve() -> dict[str, Any]:
+    """Fork for each request. In the process that is to run the command, return the request."""
     from meshrt.process.scheduling import preemption
     from tests.support.late_preemption import late_tick_handler
 
@@ -251,7 +253,7 @@ def _serve() -> bool:
     sys.argv[1:] = request["arguments"]
     if request["late_preemption"]:
         preemption._on_tick = late_tick
-    return bool(request["finalize"])
+    return request
 
 
 def _adopt_streams(descriptors: list[int]) -> None:
@@ -274,18 +276,23 @@ def _adopt_streams(descriptors: list[int]) -> None:
         setattr(sys, f"__{name}__", stream)
 
 
-def _run_meshc(finalize: bool) -> None:
-    """Run the command in `sys.argv` and exit with its status."""
+def _run(request: dict[str, Any]) -> None:
+    """Run the requested script or `meshc`, and exit with its status."""
     try:
-        runpy.run_module("meshc", run_name="__main__", alter_sys=True)
-    except SystemExit as request:
-        if finalize or not isinstance(request.code, int):
+        if request["script"] is None:
+            runpy.run_module("meshc", run_name="__main__", alter_sys=True)
+        else:
+            sys.argv[0] = "-c"
+            code = compile(request["script"], "<string>", "exec", dont_inherit=True)
+            exec(code, {"__name__": "__main__"})
+    except SystemExit as status:
+        if request["finalize"] or not isinstance(status.code, int):
             raise
         sys.stdout.flush()
         sys.stderr.flush()
-        os._exit(request.code)
+        os._exit(status.code)
 
 
 if __name__ == "__main__":
     _preload()
-    _run_meshc(finalize=_serve())
+    _run(_serve())

@@ -7,6 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+from tests.support import forking
+
 PLANTED = "planted"
 """The name of the additional pass, which runs last."""
 
@@ -18,8 +20,13 @@ def planted(module, body):
     for node in [node for statement in body for node in ast.walk(statement)]:
         {statement}
 
-pipeline.PASSES += (pipeline.Pass({name!r}, "a pass for tests", planted),)
-pipeline.ALL_PASSES |= {{{name!r}}}
+passes, names = pipeline.PASSES, pipeline.ALL_PASSES
+# In the fork server, other modules have already imported these two constants.
+for module in [module for name, module in sys.modules.items() if name.startswith("meshc.")]:
+    if vars(module).get("PASSES") is passes:
+        module.PASSES += (pipeline.Pass({name!r}, "a pass for tests", planted),)
+    if vars(module).get("ALL_PASSES") is names:
+        module.ALL_PASSES |= {{{name!r}}}
 from meshc.cli import main
 sys.exit(main())
 """
@@ -34,7 +41,7 @@ def run_with_pass(
     statement: str, directory: Path, *arguments: str
 ) -> subprocess.CompletedProcess[str]:
     """Run `meshc_with_pass` in `directory`, with a code cache that is private to the directory."""
-    return subprocess.run(
+    return forking.run(
         meshc_with_pass(statement, *arguments),
         cwd=directory,
         env={**os.environ, "XDG_CACHE_HOME": str(directory / ".cache")},
@@ -42,5 +49,5 @@ def run_with_pass(
         capture_output=True,
         text=True,
         timeout=120,
-        check=False,
+        finalize=False,
     )

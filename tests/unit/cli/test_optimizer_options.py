@@ -109,7 +109,7 @@ def test_test_command_honours_no_optimize(project: Path, options: list[str]) -> 
 
 def test_watch_keeps_passes_disabled_after_a_change(project: Path) -> None:
     command = meshc_with_pass(REWRITE, "test", "--watch", "--disable-pass", PLANTED)
-    with subprocess.Popen(command, cwd=project, stdout=subprocess.PIPE, bufsize=0) as process:
+    with forking.Popen(command, cwd=project, stdout=subprocess.PIPE, bufsize=0) as process:
         assert process.stdout is not None
         try:
             for _ in range(2):

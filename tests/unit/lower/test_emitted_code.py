@@ -10,6 +10,7 @@ import ast
 import dis
 import os
 from collections.abc import Collection
+from functools import cache
 from pathlib import Path
 from types import CodeType
 from typing import Any
@@ -52,13 +53,18 @@ def test_emitted_code_matches_the_snapshot(program: Path, monkeypatch: pytest.Mo
     assert text == ast.unparse(ast.parse(expected.read_text())) + "\n"
 
 
+@cache
+def emitted_program(program: Path) -> ast.Module:
+    return emitted_module(program.read_text())
+
+
 @pytest.mark.parametrize("program", sorted(EMITTED.glob("*.mpl")), ids=lambda p: p.stem)
 def test_loops_have_no_conditional_backward_jumps(program: Path) -> None:
     """CPython 3.11 does not specialize a running loop whose backward jumps are all conditional.
 
     Comprehensions are exempt, because their filters compile to such a jump.
     """
-    codes = [compile(emitted_module(program.read_text()), str(program), "exec")]
+    codes = [compile(emitted_program(program), str(program), "exec")]
     for code in codes:
         codes += [constant for constant in code.co_consts if isinstance(constant, CodeType)]
         jumps = {i.opname for i in dis.get_instructions(code) if "JUMP_BACKWARD_IF" in i.opname}
@@ -81,9 +87,8 @@ end
 
 def test_every_node_has_a_valid_source_line() -> None:
     for program in EMITTED.glob("*.mpl"):
-        text = program.read_text()
-        lines = text.count("\n") + 1
-        for node in ast.walk(emitted_module(text)):
+        lines = program.read_text().count("\n") + 1
+        for node in ast.walk(emitted_program(program)):
             if isinstance(node, ast.expr | ast.stmt):
                 assert 1 <= node.lineno <= lines, ast.dump(node)
 

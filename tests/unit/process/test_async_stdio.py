@@ -17,6 +17,8 @@ from typing import Any
 
 import pytest
 
+from tests.support import forking
+
 # 2 MiB exceeds the buffer of a pipe, socket or terminal.
 DOUBLINGS = 21
 LARGE_SIZE = 1 << DOUBLINGS
@@ -219,7 +221,7 @@ def running(directory: Path, kind: Any = _pipe, *flags: str, before: str = "") -
     path = directory / "printing.mpl"
     path.write_text(PROGRAM.replace("DOUBLINGS", str(DOUBLINGS)))
     reading, writing = kind(directory)
-    with subprocess.Popen(
+    with forking.Popen(
         [sys.executable, *flags, "-c", before + MESHC, "run", "--no-color", str(path)],
         env={**os.environ, "XDG_CACHE_HOME": str(directory / "cache")},
         stdin=subprocess.PIPE,
