@@ -74,6 +74,7 @@ def test_tables_show_medians_ratios_and_goals() -> None:
     assert local.markdown(shares).splitlines()[1] == "|---|---:|---:|---:|"
 
 
+@pytest.mark.slow
 def test_missing_and_failing_peers_are_skipped(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -111,7 +112,7 @@ def test_command_prints_help_and_rejects_zero_rounds(capsys: pytest.CaptureFixtu
     assert ended.value.code == 2
 
 
-@pytest.mark.parametrize("task", collections.TASKS, ids=lambda task: task.title)
+@pytest.mark.parametrize("task", sampled(collections.TASKS, 5), ids=lambda task: task.title)
 def test_collections_task_produces_positive_results(task: collections.Task) -> None:
     outcome = collections.compare(task, collections.load(), 20, 1)
     assert outcome.mesh > 0 and outcome.python > 0 and outcome.ratio > 0

@@ -10,6 +10,7 @@ import pytest
 from scripts.benchmarks.data import __main__ as data
 
 
+@pytest.mark.slow
 def test_sqlite_query_rate_is_positive(tmp_path: Path) -> None:
     with sqlite3.connect(tmp_path / "items") as connection:
         connection.execute(data._TABLE)

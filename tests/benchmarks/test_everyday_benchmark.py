@@ -32,6 +32,7 @@ def test_table_shows_times_ratios_and_summary() -> None:
     ]
 
 
+@pytest.mark.slow
 def test_command_runs_a_named_program_and_rejects_an_unknown_one(
     capsys: pytest.CaptureFixture[str],
 ) -> None:

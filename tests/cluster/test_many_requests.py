@@ -7,11 +7,12 @@ from collections.abc import Callable
 import pytest
 
 from tests.cluster.mesh_programs import Program
+from tests.support.tiers import slow
 
 Run = Callable[..., Program]
 
 
-@pytest.mark.parametrize("what", ["names", "links"])
+@pytest.mark.parametrize("what", ["names", *slow("links")])
 def test_4000_concurrent_requests_all_succeed(run: Run, what: str) -> None:
     other = run("many")
     many = run("many", what, other.first_line(), "4000")

@@ -109,6 +109,7 @@ def test_authentication_bypass_is_detected(monkeypatch: pytest.MonkeyPatch) -> N
     assert any("authenticated a peer" in text for text in failures_of("handshake", 300))
 
 
+@pytest.mark.slow
 def test_leaked_state_of_a_lost_peer_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
         "meshrt.node.state.name_registration.GlobalNames.closed", lambda self, session, now: None

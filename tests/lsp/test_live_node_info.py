@@ -63,6 +63,7 @@ def test_hover_shows_process_statistics_while_the_node_runs(editor: Editor, tmp_
             pass
 
 
+@pytest.mark.slow
 def test_hover_does_not_wait_for_an_unresponsive_node(editor: Editor, tmp_path: Path) -> None:
     cursor = editor.open(MAIN)
     static = hover(editor, cursor)

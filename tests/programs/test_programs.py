@@ -13,8 +13,8 @@ Test cases may be in any directory under `tests/programs`:
 * A directory with `main.mpl` and `expected.out`, `expected.err`, `expected.status`,
   `expected.args`, `expected.in` or `expected.codes`: the same for a multi-file project.
 
-One program in each directory is run a second time, from the code cache. With `--all`, every program
-also runs with `--no-optimize`.
+One program in each directory is run a second time, from the code cache. The default tier does this
+in a fifth of the directories. With `--all`, every program also runs with `--no-optimize`.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ import pytest
 from meshc.build.pipeline import CompilationFailed, analyse_program
 from meshc.diagnostics import render, render_json
 from meshc.discovery import discover
-from tests.support import forking
+from tests.support import forking, tiers
 
 PROGRAMS = Path(__file__).parent
 TIMEOUT = 60
@@ -89,8 +89,9 @@ def _meshc(
     )
 
 
-RERUN_FROM_CACHE = {program.parent: program for program in reversed(_programs(".out"))}.values()
-"""One program per directory that is also run from the cache in a fresh Python interpreter."""
+_FIRST_PROGRAMS = {program.parent: program for program in reversed(_programs(".out"))}
+RERUN_FROM_CACHE = sorted(_FIRST_PROGRAMS.values())[:: 1 if tiers.ALL else 5]
+"""The programs that are also run from the cache in a fresh Python interpreter."""
 
 PRINTS_MODULES = PROGRAMS / "python/without_processes.mpl"
 """A program that prints which modules are loaded, so it cannot run in a forked interpreter."""

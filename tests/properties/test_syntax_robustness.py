@@ -270,7 +270,7 @@ def test_long_constructs_are_accepted(name: str) -> None:
     assert check(LONG[name])
 
 
-@pytest.mark.parametrize("name", LONG)
+@pytest.mark.parametrize("name", sampled(LONG, 4))
 def test_long_constructs_with_an_error_are_rejected(name: str) -> None:
     assert not check(LONG_AND_BROKEN[name] + " )")
     assert not check("let a = = \n" + LONG_AND_BROKEN[name])
@@ -283,7 +283,7 @@ LONG_CHAINS = {
 }
 
 
-@pytest.mark.parametrize("name", LONG_CHAINS)
+@pytest.mark.parametrize("name", sampled(LONG_CHAINS, 3))
 def test_long_right_nested_chains(name: str) -> None:
     check(LONG_CHAINS[name])
 

@@ -54,6 +54,7 @@ def test_runs_execute_in_parallel() -> None:
     assert "12 of 12 runs in " in stdout and " 0 failed; up to " in stdout
 
 
+@pytest.mark.slow
 def test_interrupt_prints_a_summary() -> None:
     process = start("--runs=100000", "--seed=1", "--jobs=2", "--nodes=3-4")
     assert process.stdout is not None

@@ -231,6 +231,7 @@ def test_unsafe_or_corrupt_archive_is_rejected(
     assert not (app / ".mesh" / "packages" / "shapes@1.0.0").exists()
 
 
+@pytest.mark.slow
 def test_locally_modified_packages_are_restored(tmp_path: Path) -> None:
     """The locked contents are restored without network access."""
     origin = package(tmp_path / "shapes", "shapes")

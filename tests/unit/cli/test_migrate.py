@@ -250,6 +250,7 @@ def test_concurrent_runs_apply_each_migration_once(
     assert project.migrate("down")[0] == project.migrate("down")[0] == 0
 
 
+@pytest.mark.slow
 def test_compiler_is_loaded_only_for_pending_migrations(project: Project) -> None:
     project.add("1_users", USERS)
     script = (

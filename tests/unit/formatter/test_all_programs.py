@@ -30,7 +30,7 @@ FILES = sorted(
     path for folder in ("samples", "scripts", "tests") for path in (ROOT / folder).rglob("*.mpl")
 )
 STYLES = (Style(), Style(60, 4), Style(30, 3))
-SHARDS = 12
+SHARDS = 24
 
 _INSIDE_STRINGS = kind_set("STEXT IOPEN SEND")
 _COMMENTS = (" # {}\n", "\n# {}\n", "\n\n# {}\n\n# and {}\n\n", "#= {} =#", "\n#= {}\n  =#\n")
@@ -68,7 +68,7 @@ def test_invariants_hold_for_repository_programs(shard: int) -> None:
         check(source, STYLES[number % len(STYLES)])
         for number, source in enumerate(sources()[shard::SHARDS])
     ]
-    assert sum(parsed) > 100
+    assert sum(parsed) > 50
 
 
 @pytest.mark.slow
@@ -94,16 +94,16 @@ def test_invariants_hold_for_random_programs() -> None:
         assert check(Source("random.mpl", text), STYLES[seed % len(STYLES)])
 
 
-@pytest.mark.parametrize("seed", sampled(range(4), 4))
+@pytest.mark.parametrize("seed", sampled(range(8), 8))
 def test_invariants_hold_with_comments_at_random_positions(seed: int) -> None:
     rng = random.Random(seed)
     short = [source for source in sources() if len(source.text) < 2500]
     parsed = 0
-    for _ in range(150):
+    for _ in range(75):
         source = with_comments(rng.choice(short), rng)
         parsed += check(source, rng.choice(STYLES))
     # The newlines inserted with the comments cause syntax errors in some programs.
-    assert parsed > 60
+    assert parsed > 25
 
 
 @pytest.mark.parametrize(

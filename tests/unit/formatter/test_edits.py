@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from meshc.source import Source
 from meshc.tools.formatter import Edit, Style, edits, formatted
-from tests.support.tiers import examples
+from tests.support.tiers import examples, sampled
 from tests.unit.formatter.test_all_programs import sources
 
 TEXT = "fn a() do\n  1\nend\n\nfn b()do\n  2\nend\n\nfn c() do\n  3\nend\n"
@@ -49,9 +50,10 @@ def test_applying_the_edits_produces_the_formatted_source(lines: list[str]) -> N
         assert applied(text, found) == formatted(Source("a.mpl", text))
 
 
-def test_edits_for_repository_programs_are_correct_and_small() -> None:
+@pytest.mark.parametrize("first", sampled(range(0, 60, 20), 3))
+def test_edits_for_repository_programs_are_correct_and_small(first: int) -> None:
     style = Style(60)
-    for source in sources()[::20]:
+    for source in sources()[first::60]:
         text, found = formatted(source, style), edits(source, style)
         if text is None or found is None:
             continue

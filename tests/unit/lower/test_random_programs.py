@@ -24,6 +24,7 @@ def test_random_programs_match_the_model(first: int) -> None:
         mixed_program(Random(seed))
 
 
+@pytest.mark.slow
 def test_each_seed_generates_a_different_program() -> None:
     texts = {random_program(seed, waits=False)[0] for seed in SEEDS}
     assert len(texts) == len(SEEDS)

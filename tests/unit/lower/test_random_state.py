@@ -18,11 +18,12 @@ from tests.unit.lower.state_model import LIBRARY, output
 SEEDS = range(*map(int, os.environ.get("MESH_SEEDS", "0:150").split(":")))
 
 
-@pytest.mark.parametrize("seed", sampled(SEEDS, 8))
+@pytest.mark.parametrize("seed", sampled(SEEDS, 16))
 def test_program_matches_the_copying_interpreter(seed: int) -> None:
     check(*random_state(seed))
 
 
+@pytest.mark.slow
 def test_only_programs_with_hazards_observe_in_place_updates(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -16,7 +16,7 @@ from time import monotonic, sleep
 import pytest
 
 from tests.support import forking
-from tests.support.tiers import sampled
+from tests.support.tiers import slow
 
 ROOT = Path(__file__).parents[3]
 PROGRAMS = ROOT / "tests/programs/actors/cores"
@@ -86,7 +86,7 @@ def printed(process: subprocess.Popen[str]) -> list[str]:
 
 @pytest.mark.parametrize(
     "program",
-    sampled(sorted([*PROGRAMS.glob("*.mpl"), PROGRAMS / "modules"]), 4),
+    [PROGRAMS / "modules", *slow(*sorted(PROGRAMS.glob("*.mpl")))],
     ids=lambda path: path.stem,
 )
 def test_output_is_independent_of_core_count(program: Path) -> None:
@@ -137,6 +137,7 @@ end
     assert printed(start(source)) == ["true"]
 
 
+@pytest.mark.slow
 def test_built_executable_uses_workers(start: Start, tmp_path: Path) -> None:
     source = 'fn main() do println("${workers().length()}") end'
     start(source).communicate()

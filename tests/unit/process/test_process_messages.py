@@ -432,8 +432,8 @@ def main(me):
     assert max(ran.log) < 50
 
 
-@pytest.mark.parametrize("count", [100_000])
-def test_runs_100000_actors(program: Program, count: int) -> None:
+@pytest.mark.parametrize("count", [10_000, pytest.param(100_000, marks=pytest.mark.slow)])
+def test_runs_many_actors(program: Program, count: int) -> None:
     ran = program(
         """
 def waiter(me, parent):

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from meshrt.crash_report import position_of
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled, slow
 
 Start = Callable[..., "subprocess.Popen[str]"]
 
@@ -196,7 +196,7 @@ def main(me):
 
 
 @pytest.mark.skipif(not sys.platform.startswith("linux"), reason="needs Linux stack limits")
-@pytest.mark.parametrize("megabytes", [1, 8])
+@pytest.mark.parametrize("megabytes", [1, *slow(8)])
 @pytest.mark.parametrize("name", ["suspending", "through C code"])
 def test_overflow_panics_under_a_hard_stack_size_limit(
     in_own_process: Start, name: str, megabytes: int

@@ -44,6 +44,7 @@ def test_requires_must_be_a_list_of_strings() -> None:
         problems('"trio"')
 
 
+@pytest.mark.slow
 def test_install_reads_requirements_from_the_manifest(
     tmp_path: Path, capfd: pytest.CaptureFixture[str]
 ) -> None:

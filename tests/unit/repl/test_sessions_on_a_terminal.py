@@ -9,8 +9,11 @@ from pathlib import Path
 import pytest
 
 from tests.support.terminal import Terminal
+from tests.support.tiers import slow
 
-ALSO_ON_A_DUMB_TERMINAL = pytest.mark.parametrize("terminal", ["xterm", "dumb"], indirect=True)
+ALSO_ON_A_DUMB_TERMINAL = pytest.mark.parametrize(
+    "terminal", ["xterm", *slow("dumb")], indirect=True
+)
 
 
 @pytest.fixture

@@ -102,6 +102,7 @@ def test_arguments_and_environment_variables_may_be_invalid_utf8(tmp_path: Path)
     assert done.stdout.decode() == "[a\U0010feff, é] 1\U0010feff 7\n"
 
 
+@pytest.mark.slow
 def test_trim_and_regex_agree_on_whitespace() -> None:
     """`trim` and `\\s` agree on every scalar."""
     spaces = [scalar for scalar in SCALARS if not string.trim(scalar)]

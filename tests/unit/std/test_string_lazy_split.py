@@ -11,9 +11,10 @@ import pytest
 
 from meshrt.std import file, string, string_lazy_split
 from meshrt.values import Err, Ok, Panic
+from tests.support.tiers import slow
 
 
-@pytest.mark.parametrize("part", [1, 2, 3, 7, 20])
+@pytest.mark.parametrize("part", [1, 7, *slow(2, 3, 20)])
 def test_results_do_not_depend_on_chunk_boundaries(
     part: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -60,6 +61,7 @@ def test_leading_items_can_be_skipped() -> None:
         string_lazy_split.each_but_first([])
 
 
+@pytest.mark.slow
 def test_lazy_split_does_not_hold_all_substrings_in_memory() -> None:
     text = "a few words\n" * 200_000
     tracemalloc.start()

@@ -5,6 +5,8 @@ from __future__ import annotations
 import sys
 from types import FrameType
 
+import pytest
+
 from meshc.modules.scope import ModuleScope
 from meshc.source import Source
 from meshc.syntax import parse
@@ -127,6 +129,7 @@ def test_inference_takes_fewer_than_300_calls_per_line() -> None:
     assert calls(scope) < 300 * scope.source.text.count("\n")
 
 
+@pytest.mark.slow
 def test_inference_cost_is_linear_in_program_size() -> None:
     small, large = scope_of(1000), scope_of(5000)
     infer(small, {})

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.project_files import write_files
+from tests.support.tiers import slow
 
 BUMP = "pub fn bump(xs :: List<Int>, i :: Int) -> List<Int> = xs.set(i, xs.get(i) + 1)\n"
 
@@ -101,7 +102,7 @@ start("mesh.main", uses_processes=True)
 """
 
 
-@pytest.mark.parametrize("optimizer", ["on", "off"])
+@pytest.mark.parametrize("optimizer", ["on", *slow("off")])
 def test_list_set_is_not_quadratic_in_any_context(tmp_path: Path, optimizer: str) -> None:
     write_files(tmp_path, {"main.mpl": MAIN, "cells.mpl": BUMP, "probe.py": PROBE})
     done = subprocess.run(
