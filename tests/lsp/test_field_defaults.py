@@ -39,15 +39,15 @@ def test_rename_edits_a_default(shared: Editor) -> None:
     assert applied(text, found.changes[shared.uri("main.mpl")]) == text.replace("Free", "Trial")
 
 
-def test_quick_fix_adds_only_required_fields(editor: Editor) -> None:
+def test_quick_fix_adds_only_required_fields(shared: Editor) -> None:
     main = TYPES + 'fn main() = println("${Us¦er {}}")\n'
-    assert 'User { name: "" }' in apply_action(editor, main, "Add the missing fields")
+    assert 'User { name: "" }' in apply_action(shared, main, "Add the missing fields")
 
 
-def test_removing_a_default_invalidates_its_users_in_other_files(editor: Editor) -> None:
+def test_removing_a_default_invalidates_its_users_in_other_files(shared: Editor) -> None:
     users = TYPES.replace("struct", "pub struct")
-    editor.open(users, "users.mpl")
-    editor.open('from Users import User\n\nfn main() = println(User { name: "a" }.name)\n')
-    assert editor.diagnostics() == []
-    editor.change(users.replace(" = Free", ""), "users.mpl")
-    assert [found.code for found in editor.diagnostics()] == ["E0009"]
+    shared.open(users, "users.mpl")
+    shared.open('from Users import User\n\nfn main() = println(User { name: "a" }.name)\n')
+    assert shared.diagnostics() == []
+    shared.change(users.replace(" = Free", ""), "users.mpl")
+    assert [found.code for found in shared.diagnostics()] == ["E0009"]

@@ -115,18 +115,18 @@ def test_cancelled_requests_are_dropped(wire: Wire, tmp_path: Path) -> None:
     assert wire.response(3)["error"]["code"] == -32800
 
 
-def test_diagnostics_carry_the_document_version(editor: Editor) -> None:
-    editor.open(PROGRAM)
-    assert [d.code for d in editor.diagnostics()] == ["E0001"]
-    editor.change(PROGRAM.replace("1", '"a"'))
-    assert editor.diagnostics() == []
-    editor.change(PROGRAM.replace("1", '"b"'))
-    assert editor.diagnostics() == []
+def test_diagnostics_carry_the_document_version(shared: Editor) -> None:
+    shared.open(PROGRAM)
+    assert [d.code for d in shared.diagnostics()] == ["E0001"]
+    shared.change(PROGRAM.replace("1", '"a"'))
+    assert shared.diagnostics() == []
+    shared.change(PROGRAM.replace("1", '"b"'))
+    assert shared.diagnostics() == []
 
 
-def test_incremental_changes_are_applied_in_order(editor: Editor) -> None:
-    editor.open('fn main() do\n  println("grüße 🙂")\nend\n')
-    assert editor.diagnostics() == []
+def test_incremental_changes_are_applied_in_order(shared: Editor) -> None:
+    shared.open('fn main() do\n  println("grüße 🙂")\nend\n')
+    assert shared.diagnostics() == []
 
     def change(character: int, length: int, text: str) -> Any:
         start = lsp.Position(line=1, character=character)
@@ -134,8 +134,8 @@ def test_incremental_changes_are_applied_in_order(editor: Editor) -> None:
         return lsp.TextDocumentContentChangePartial(range=lsp.Range(start, end), text=text)
 
     # Replace the string literal with a number. The emoji is two UTF-16 code units long.
-    editor.edit([change(10, 10, ""), change(10, 0, "12")])
-    (found,) = editor.diagnostics()
+    shared.edit([change(10, 10, ""), change(10, 0, "12")])
+    (found,) = shared.diagnostics()
     assert (found.code, found.range.start.character, found.range.end.character) == ("E0001", 10, 12)
 
 
@@ -170,53 +170,53 @@ def test_closing_a_document_clears_its_diagnostics(editor: Editor) -> None:
     assert editor.published.get(timeout=60).diagnostics == ()
 
 
-def test_invalid_manifest_is_reported_in_the_open_file(editor: Editor) -> None:
-    (editor.root / "mesh.toml").write_text("[package]\nversion = 1\n")
-    editor.open(PROGRAM)
-    messages = [d.message for d in editor.diagnostics()]
+def test_invalid_manifest_is_reported_in_the_open_file(shared: Editor) -> None:
+    (shared.root / "mesh.toml").write_text("[package]\nversion = 1\n")
+    shared.open(PROGRAM)
+    messages = [d.message for d in shared.diagnostics()]
     assert "mesh.toml" in messages[0]
     assert messages[1].startswith("expected String")
 
 
-def test_project_modules_resolve_despite_a_missing_package(editor: Editor) -> None:
+def test_project_modules_resolve_despite_a_missing_package(shared: Editor) -> None:
     manifest = '[package]\nname = "a"\nversion = "1"\n[dependencies]\nb = "1.0"\n'
-    (editor.root / "mesh.toml").write_text(manifest)
-    (editor.root / "own.mpl").write_text("pub fn one() = 1\n")
-    editor.open("import Own\n\nfn main() = println(Own.one())\n")
-    messages = [d.message for d in editor.diagnostics()]
+    (shared.root / "mesh.toml").write_text(manifest)
+    (shared.root / "own.mpl").write_text("pub fn one() = 1\n")
+    shared.open("import Own\n\nfn main() = println(Own.one())\n")
+    messages = [d.message for d in shared.diagnostics()]
     assert "the package `b` 1.0 is not installed" in messages[0]
     assert messages[1].startswith("expected String")
 
 
-def test_unsaved_document_gets_diagnostics(editor: Editor) -> None:
-    editor.open(PROGRAM, "elsewhere/new.mpl", save=False)
-    assert [d.code for d in editor.diagnostics("elsewhere/new.mpl")] == ["E0001"]
+def test_unsaved_document_gets_diagnostics(shared: Editor) -> None:
+    shared.open(PROGRAM, "elsewhere/new.mpl", save=False)
+    assert [d.code for d in shared.diagnostics("elsewhere/new.mpl")] == ["E0001"]
 
 
-def test_unsaved_file_is_part_of_its_project(editor: Editor) -> None:
-    editor.open("import Fresh\n\nfn main() = println(Fresh.one())\n")
-    assert [d.code for d in editor.diagnostics()] == ["E0031"]
-    editor.open('import Other\n\npub fn one() = "1"\n', "fresh.mpl", save=False)
-    assert [d.code for d in editor.diagnostics("fresh.mpl")] == ["E0031"]
-    editor.change("import Fresh\n\nfn main() = println(Fresh.one())\n\n")
-    assert editor.diagnostics() == []
+def test_unsaved_file_is_part_of_its_project(shared: Editor) -> None:
+    shared.open("import Fresh\n\nfn main() = println(Fresh.one())\n")
+    assert [d.code for d in shared.diagnostics()] == ["E0031"]
+    shared.open('import Other\n\npub fn one() = "1"\n', "fresh.mpl", save=False)
+    assert [d.code for d in shared.diagnostics("fresh.mpl")] == ["E0031"]
+    shared.change("import Fresh\n\nfn main() = println(Fresh.one())\n\n")
+    assert shared.diagnostics() == []
 
 
-def test_import_cycle_is_reported_and_analysis_continues(editor: Editor) -> None:
-    editor.open("import A\nimport Sound\n\nfn main() = println(Sound.text(1))\n")
-    assert [d.code for d in editor.diagnostics()] == ["E0031", "E0031"]
-    editor.open('pub fn text(n :: Int) = "${n}"\n', "sound.mpl")
-    editor.open("from B import b\n\npub fn a() = b() + 1\n", "a.mpl")
-    editor.diagnostics("a.mpl")
-    editor.open('from A import a\nfrom Sound import text\n\npub fn b() = 1 + "x"\n', "b.mpl")
-    found = editor.diagnostics("b.mpl")
+def test_import_cycle_is_reported_and_analysis_continues(shared: Editor) -> None:
+    shared.open("import A\nimport Sound\n\nfn main() = println(Sound.text(1))\n")
+    assert [d.code for d in shared.diagnostics()] == ["E0031", "E0031"]
+    shared.open('pub fn text(n :: Int) = "${n}"\n', "sound.mpl")
+    shared.open("from B import b\n\npub fn a() = b() + 1\n", "a.mpl")
+    shared.diagnostics("a.mpl")
+    shared.open('from A import a\nfrom Sound import text\n\npub fn b() = 1 + "x"\n', "b.mpl")
+    found = shared.diagnostics("b.mpl")
     assert [(d.range.start.line, d.code) for d in found if d.code != "H0001"] == [
         (0, "E0054"),
         (3, "E0001"),
     ]
     assert found[0].message.startswith("Circular dependency: A -> B -> A")
-    editor.change("import A\nimport Sound\n\nfn main() = println(Sound.text(2))\n")
-    assert [d.code for d in editor.diagnostics() if d.code != "H0001"] == []
+    shared.change("import A\nimport Sound\n\nfn main() = println(Sound.text(2))\n")
+    assert [d.code for d in shared.diagnostics() if d.code != "H0001"] == []
 
 
 def test_client_helper_applies_edits_at_utf16_positions() -> None:
