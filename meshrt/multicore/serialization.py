@@ -35,6 +35,10 @@ _ENCODE_TIMEOUT: Final = 0.02
 class NotPortable(Exception):
     """A value or function that cannot be sent to another OS process."""
 
+    def __init__(self, description: str, value: object = None) -> None:
+        super().__init__(description)
+        self.value = value
+
 
 class _DeadlineBuffer:
     """The output buffer of a pickler. Raises `NotPortable` once its CPU time limit is exceeded."""
@@ -51,12 +55,16 @@ class _DeadlineBuffer:
             raise NotPortable("serialization timed out")
 
 
+def reduce_value(value: Any) -> Any:
+    """Implement `Pickler.reducer_override` for Mesh values. Raises `NotPortable`."""
+    reduce = _REDUCERS.get(value.__class__)
+    if reduce is None:
+        reduce = _reducer(value)
+    return reduce(value)
+
+
 class _Pickler(pickle.Pickler):
-    def reducer_override(self, value: Any) -> Any:
-        reduce = _REDUCERS.get(value.__class__)
-        if reduce is None:
-            reduce = _reducer(value)
-        return reduce(value)
+    reducer_override = staticmethod(reduce_value)
 
 
 def encode(value: object, timeout: float = _ENCODE_TIMEOUT) -> bytes:
@@ -86,7 +94,7 @@ def _reducer(value: Any) -> Callable[[Any], Any]:
         return _as_usual
     if cls.__module__.startswith("meshrt.") and "__reduce__" in cls.__dict__:
         return _as_usual
-    raise NotPortable(f"a value of type {cls.__name__}")
+    raise NotPortable(f"a value of type {cls.__name__}", value)
 
 
 def _composite(cls: type[Struct] | type[Variant]) -> Callable[[Any], Any]:
@@ -121,7 +129,7 @@ def _function(function: FunctionType) -> Any:
     made = written[1], module, 0 if cells is None else len(cells)
     captured = [cell.cell_contents for cell in cells or ()]
     state = captured, function.__defaults__, function.__kwdefaults__
-    return _new_function, made, state, None, None, _complete
+    return _new_function, made, state, None, None, complete_function
 
 
 def _is_portable_stdlib(function: FunctionType) -> bool:
@@ -152,7 +160,8 @@ def _new_function(written: bytes, module: str, cells: int) -> FunctionType:
     return FunctionType(code, names, None, None, tuple(CellType() for _ in range(cells)))
 
 
-def _complete(function: FunctionType, state: tuple[Any, ...]) -> None:
+def complete_function(function: FunctionType, state: tuple[Any, ...]) -> None:
+    """Set the captured values and the default arguments of a deserialized function."""
     captured, function.__defaults__, function.__kwdefaults__ = state
     for cell, value in zip(function.__closure__ or (), captured, strict=True):
         cell.cell_contents = value

@@ -3,18 +3,21 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Generator
 from heapq import heappop, heappush
 from itertools import count
 from math import inf
 from random import Random
 from types import FrameType
-from typing import Any, Final, NoReturn, Protocol
+from typing import TYPE_CHECKING, Any, Final, NoReturn, Protocol
 
 from greenlet import getcurrent, greenlet
 
 from meshrt.sim.results import Event, Failure, Fault, Options, Position, Result
 from meshrt.values.preemption_marks import FOREIGN
+
+if TYPE_CHECKING:
+    from meshrt.process import Process
 
 # The wall-clock time at which every run begins: 2027-01-15 08:00:00 UTC.
 _EPOCH: Final = 1_800_000_000.0
@@ -60,7 +63,7 @@ class Incarnation:
         resources: The resources to close when the incarnation dies.
         inbox: The callbacks that `post` has queued.
         enter: The function that installs the incarnation's modules and Trio loop.
-        terminate: The function that delivers SIGTERM, once the runtime handles it.
+        terminate: The function that delivers SIGTERM.
     """
 
     def __init__(self, machine: Machine, main: Callable[[], object], enter: Callable[[], object]):
@@ -73,7 +76,7 @@ class Incarnation:
         self.resources: list[Resource] = []
         self.inbox: list[Callable[[], object]] = []
         self.enter = enter
-        self.terminate: Callable[[], object] | None = None
+        self.terminate: Callable[[], object] = self.kill
         self.greenlet = greenlet(main, sim.loop)
         self._alarm: list[Any] | None = None
         # Collecting a suspended greenlet would raise GreenletExit in it and run `finally` blocks.
@@ -98,9 +101,11 @@ class Incarnation:
 
         Only the running incarnation may call this. None of its processes runs meanwhile.
         """
-        self.wake(until)
-        self.greenlet = getcurrent()
-        sim.loop.switch()
+        # The event loop itself evaluates invariants in the name of an incarnation.
+        if getcurrent() is not sim.loop:
+            self.wake(until)
+            self.greenlet = getcurrent()
+            sim.loop.switch()
 
     def _continue(self) -> None:
         self._alarm = None
@@ -118,6 +123,30 @@ class Incarnation:
         for notes in sim.notes.values():
             notes.pop(self.name, None)
         sim.changed()
+
+
+class Waiter:
+    """A wait of the running process, which any machine or scheduled event can finish."""
+
+    def __init__(self, process: Process) -> None:
+        self._process, self._incarnation = process, sim.running
+
+    def wake(self, value: object = None) -> None:
+        """Let `wait` return `value`, unless it has returned already."""
+        self._incarnation.post(lambda: self._process.answer(self, value))
+
+    close = wake
+
+    def wait(self, seconds: float) -> Generator[Any, Any, Any]:
+        """Return the argument of the first `wake`, or None after `seconds`."""
+        from meshrt.process import scheduler
+
+        self._process.awaiting = self
+        timer = scheduler.timers.start(sim.now + seconds, lambda _: self.wake(), awaited=True)
+        try:
+            return (yield)
+        finally:
+            scheduler.timers.cancel(timer)
 
 
 class Simulation:
@@ -149,7 +178,6 @@ class Simulation:
         self.sometimes: dict[str, tuple[bool, Position | None]] = {}
         self.planned = self.steps = 0
         self.failure: Failure | None = None
-        self.finished = False
         self.events: list[list[Any]] = []
         self._order = count()
 
@@ -173,9 +201,9 @@ class Simulation:
         return entry
 
     def run(self) -> None:
-        """Process events until the run has finished or no event is left."""
+        """Process events until none is left."""
         events = self.events
-        while events and not self.finished:
+        while events:
             time, _, action = heappop(events)
             if action is not None:
                 if time > self.now:
@@ -210,8 +238,9 @@ class Simulation:
 
     def yield_to_due_events(self) -> None:
         """Suspend the running incarnation, if any, until the events that are due have happened."""
-        if self.current is not None and self.events and self.events[0][0] <= self.now:
-            self.current.suspend(self.now)
+        current, events = self.current, self.events
+        if current is not None and events and events[0][0] <= self.now:
+            current.suspend(self.now)
 
     def fail(
         self, kind: str, message: str, *, name: str = "", position: Position | None = None
@@ -233,7 +262,6 @@ class Simulation:
 
     def finish(self) -> NoReturn:
         """Finish the run, and continue in the greenlet that started the event loop."""
-        self.finished = True
         self.current = None
         self.abandoned = getcurrent()
         assert self.loop.parent is not None

@@ -101,7 +101,9 @@ def _inject(function: str, name: str, *arguments: int) -> None:
     from meshrt.sim import machines
 
     getattr(machines, function)(machine, *arguments)
-    _simulation(function).yield_to_due_events()
+    # This also suspends a machine that has crashed or paused itself.
+    sim = _simulation(function)
+    sim.running.suspend(sim.now)
 
 
 @mesh("Sim.crash", "(String) -> ()", process=True)
@@ -126,10 +128,12 @@ def stop(me: Process, name: str) -> Generator[Any, Any, None]:
     """
     incarnation = _machine("stop", name).incarnation
     _inject("stop", name)
-    from meshrt.sim import machines
+    from meshrt.sim.kernel import Waiter
 
     while incarnation.alive and not incarnation.paused:
-        yield from machines.wait_for_change(me)
+        waiter = Waiter(me)
+        incarnation.resources.append(waiter)
+        yield from waiter.wait(1.0)
 
 
 @mesh("Sim.restart", "(String) -> ()", process=True)

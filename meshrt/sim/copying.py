@@ -1,0 +1,91 @@
+"""Copying of functions and values between machines.
+
+A copy refers to functions and types by name, so it uses the modules of the isolate that unpacks it.
+It is also valid in another OS process that has the same program. Importing this module patches
+nothing.
+"""
+
+from __future__ import annotations
+
+import io
+import marshal
+import pickle
+import sys
+from importlib import import_module
+from types import CellType, FunctionType
+from typing import Any, Final
+
+from meshrt.values import Panic
+
+unpack: Final = pickle.loads
+
+
+class _Pickler(pickle.Pickler):
+    """A pickler for Mesh values, including closures, which are copied as code and variables."""
+
+    def __init__(self, file: io.BytesIO) -> None:
+        super().__init__(file, pickle.HIGHEST_PROTOCOL)
+        # The running machine's copy, because it recognizes values by their classes.
+        self.values = import_module("meshrt.multicore.serialization")
+        self.closures: list[FunctionType] = []
+
+    def reducer_override(self, value: Any) -> Any:
+        if value.__class__ is not FunctionType:
+            return self.values.reduce_value(value)
+        if getattr(sys.modules.get(value.__module__), value.__name__, None) is value:
+            return NotImplemented
+        self.closures.append(value)
+        # A captured value may refer to the function, so the variables are set after its creation.
+        made = marshal.dumps(value.__code__), value.__globals__["__name__"]
+        captured = [cell.cell_contents for cell in value.__closure__ or ()]
+        state = captured, value.__defaults__, value.__kwdefaults__
+        return _new_function, made, state, None, None, self.values.complete_function
+
+
+def _new_function(serialized: bytes, module: str) -> FunctionType:
+    code = marshal.loads(serialized)
+    cells = tuple(CellType() for _ in code.co_freevars)
+    return FunctionType(code, vars(import_module(module)), None, None, cells)
+
+
+def _variables(function: FunctionType) -> dict[str, Any]:
+    """Return the captured variables. The compiler stores some of them as default arguments."""
+    code, defaults = function.__code__, function.__defaults__ or ()
+    names = (*code.co_freevars, *code.co_varnames[code.co_argcount - len(defaults) :])
+    values = (*(cell.cell_contents for cell in function.__closure__ or ()), *defaults)
+    return dict(zip(names, values, strict=False)) | (function.__kwdefaults__ or {})
+
+
+def _try_pack(value: object) -> tuple[bytes, str, list[FunctionType]]:
+    """Return the serialized value or a description of the obstacle, and the closures so far."""
+    file = io.BytesIO()
+    pickler = _Pickler(file)
+    try:
+        pickler.dump(value)
+    except pickler.values.NotPortable as error:
+        is_pid = isinstance(error.value, import_module("meshrt.process").Pid)
+        return b"", "a pid" if is_pid else str(error), pickler.closures
+    except (pickle.PicklingError, RecursionError) as error:
+        return b"", f"a value that cannot be serialized ({error})", pickler.closures
+    return file.getvalue(), "", []
+
+
+def pack(value: object, what: str = "the function") -> bytes:
+    """Serialize a value for `unpack`.
+
+    Panics if it contains a pid, a connection or another value that belongs to one machine. The
+    message names the captured variable, or otherwise `what`.
+    """
+    packed, obstacle, closures = _try_pack(value)
+    if packed:
+        return packed
+    culprits = (
+        f"the captured variable `{name}`"
+        for closure in reversed(closures)
+        for name, captured in _variables(closure).items()
+        if _try_pack(captured)[1]
+    )
+    raise Panic(
+        f"{next(culprits, what)} cannot be copied to another machine, because it contains "
+        f"{obstacle}. Create or look up that value on the machine that uses it"
+    )

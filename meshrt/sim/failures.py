@@ -1,0 +1,117 @@
+"""Panics, failed assertions and deadlocks as failures of a run."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from types import FrameType, GeneratorType
+from typing import TYPE_CHECKING, Any, Final, NoReturn
+
+from meshrt.sim import patches
+from meshrt.sim.kernel import sim
+from meshrt.sim.results import TEST, Position
+from meshrt.values.panic import CallPanic, Panic
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+if TYPE_CHECKING:
+    from meshrt.process import Process
+
+ALLOWED: Final[list[str]] = []
+"""The arguments of `Sim.allow_panic`."""
+
+# The variants of `CallError` and `EntityError` that a fault causes in a correct program.
+_FAULT_ERRORS: Final = ("NoConnection", "NoProcess", "Timeout", "Unavailable", "Unknown")
+
+# The maximum number of processes that the report of a deadlock lists for each machine.
+_LISTED: Final = 20
+
+
+class _AssertionFailed(Panic):
+    """A failed assertion. It is a panic, so that `assert_raises` can expect it."""
+
+
+def fail_with(failure: BaseException) -> NoReturn:
+    """Fail the run with an exception that the running machine has raised."""
+    from meshrt.crash_report import message_of, position_of
+    from meshrt.process import ExitSignal
+
+    where = "" if sim.running.name == TEST else f" on {sim.running.name}"
+    kind = "panic"
+    if isinstance(failure, _AssertionFailed):
+        kind, message = "assertion", failure.message
+    elif isinstance(failure, ExitSignal):
+        message = f"the test received the exit signal {failure.reason.text}"
+    elif isinstance(failure, SystemExit):
+        message = f"the test called exit({failure.code})"
+    else:
+        message = f"panic{where}: {message_of(failure)}"
+    position = position_of(failure)
+    sim.fail(kind, message, position=position if position[1] else None)
+
+
+def _examine(failure: BaseException) -> None:
+    """Fail the run with a panic, unless it is allowed or a fault explains it."""
+    from meshrt.crash_report import message_of
+
+    message = message_of(failure)
+    sim.record(sim.running.name, "panic", message)
+    # A call with a crash site failed because of a panic that has already been examined.
+    is_expected = isinstance(failure, CallPanic) and (
+        failure.error.mesh_name in _FAULT_ERRORS or failure.crash_site or failure.by_shutdown
+    )
+    is_allowed = any(text in message for text in ALLOWED)
+    if isinstance(failure, _AssertionFailed) or not (is_expected or is_allowed):
+        fail_with(failure)
+
+
+@patches.each_copy("meshrt.crash_report")
+def _examine_panics(module: Any) -> None:
+    module.EXAMINE.append(_examine)
+
+
+@patches.each_copy("meshrt.process.core.carrier")
+def _examine_terminate_clauses(module: Any) -> None:
+    """Examine the panics of `terminate` clauses, which the runtime does not report."""
+
+    @preemptible_in_callback
+    def examined(clause: Callable[[], Any]) -> Generator[Any, Any, None]:
+        try:
+            if isinstance(result := clause(), GeneratorType):
+                yield from result
+        except Exception as failure:
+            _examine(failure)
+
+    def terminate(process: Process) -> Any:
+        clause: Any = process.on_terminate
+        process.on_terminate = lambda: examined(clause)
+        return plain(process)
+
+    preemptible_in_callback(module.terminate)
+    plain = patches.replace(module, "terminate", terminate)
+
+
+@patches.each_copy("meshrt.std.test")
+def _raise_failed_assertions(module: Any) -> None:
+    def record_failed(message: str, _frame: FrameType | None, _place: object = None) -> None:
+        raise _AssertionFailed(message)
+
+    patches.replace(module, "record_failed", record_failed)
+
+
+def fail_with_deadlock() -> NoReturn:
+    """Fail the run because no event is left, and list the position of each process."""
+    lines = ["deadlock: every process is waiting, and no timer or message is pending"]
+    positions: list[Position] = []
+    for machine in sim.machines.values():
+        if machine.incarnation.alive:
+            machine.incarnation.enter()
+            from meshrt.observe.process_info import position
+            from meshrt.process import PROCESSES
+
+            state = " (paused)" if machine.incarnation.paused else ""
+            found = [(pid, *at) for pid in PROCESSES.values() if (at := position(pid))[0]]
+            for pid, function, file, line in found[:_LISTED]:
+                lines.append(f"  {pid} on {machine.name}{state} in {function} at {file}:{line}")
+                positions.append((file, line))
+            if len(found) > _LISTED:
+                lines.append(f"  … and {len(found) - _LISTED} more on {machine.name}")
+    sim.fail("deadlock", "\n".join(lines), name="deadlock", position=next(iter(positions), None))

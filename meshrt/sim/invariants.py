@@ -1,0 +1,97 @@
+"""Notes, and the conditions of `Sim.always`, `Sim.eventually` and `Sim.sometimes`."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Generator
+from typing import TYPE_CHECKING, Any, Final
+
+from meshrt.sim import failures
+from meshrt.sim.kernel import Incarnation, Waiter, mesh_position, sim
+from meshrt.sim.results import TEST, Position
+from meshrt.values import Panic
+from meshrt.values.preemption_marks import CALLS_IN_PLACE
+
+if TYPE_CHECKING:
+    from meshrt.process import Process
+
+HISTORY: Final[dict[str, list[tuple[str, str]]]] = {}
+"""For each key, all notes as (machine, text)."""
+
+
+def note(key: str, text: str) -> None:
+    """Record a note of the running machine, and check the invariants before it continues."""
+    machine = sim.running.machine
+    sim.notes.setdefault(key, {})[machine.name] = text
+    HISTORY.setdefault(key, []).append((machine.name, text))
+    sim.record(machine.name, "note", f"{key} = {text}", key)
+    sim.changed()
+    sim.fire_triggers(machine)
+
+
+def _evaluate(owner: Incarnation, condition: Callable[[], bool], position: Position | None) -> bool:
+    """Evaluate a condition from the event loop, in the isolate of the incarnation that made it."""
+    owner.enter()
+    sim.current = owner
+    process = sys.modules["meshrt.process.core.process"]
+    # This process is never stepped. With `CALLS_IN_PLACE`, an attempt to wait panics.
+    running, process.scheduler.running = process.scheduler.running, process.Process(0, None)
+    CALLS_IN_PLACE.append(None)
+    try:
+        return condition()
+    except Exception as failure:
+        if isinstance(failure, Panic) and failure.message == process._CALLED_IN_PLACE:
+            message = "the condition of `Sim.always` must not wait. Use `Sim.notes` to read state"
+            sim.fail("panic", f"panic: {message}", position=position)
+        failures.fail_with(failure)
+    finally:
+        CALLS_IN_PLACE.pop()
+        process.scheduler.running = running
+        sim.current = None
+
+
+def always(name: str, condition: Callable[[], bool]) -> None:
+    """Check `condition` now, and after each later note and fault."""
+    owner, position = sim.running, mesh_position(sys._getframe())
+    if owner.name != TEST:
+        raise Panic(f'Sim.always was called on the machine "{owner.name}". Call it in `Sim.run`')
+
+    def check() -> None:
+        if not _evaluate(owner, condition, position):
+            sim.fail("always", f'the invariant "{name}" is violated', name=name, position=position)
+
+    sim.observers.append(check)
+    sim.changed()
+    sim.yield_to_due_events()
+
+
+def eventually(me: Process, name: str, ms: int, condition: Any) -> Generator[Any, Any, None]:
+    """Wait until `condition` is true. Fail the run if it is still false after `ms` milliseconds."""
+    from meshrt.process.core.suspending import Suspending, call
+
+    owner, position, deadline = sim.running, mesh_position(sys._getframe()), sim.now + ms / 1000
+
+    def check() -> None:
+        # A condition that cannot wait is evaluated at once, so that it sees even a brief state.
+        if isinstance(condition, Suspending):
+            waiter.wake(False)
+        elif owner.alive and not owner.paused and _evaluate(owner, condition, position):
+            waiter.wake(True)
+
+    while not (yield from call(me, condition)):
+        if sim.now >= deadline:
+            message = f'"{name}" did not become true within {ms} ms'
+            sim.fail("eventually", message, name=name, position=position)
+        waiter = Waiter(me)
+        sim.observers.append(check)
+        try:
+            if (yield from waiter.wait(min(1.0, deadline - sim.now))):
+                return
+        finally:
+            sim.observers.remove(check)
+
+
+def sometimes(name: str, condition: bool) -> None:
+    """Record whether the condition with this name has held in this run."""
+    held, position = sim.sometimes.get(name) or (False, mesh_position(sys._getframe()))
+    sim.sometimes[name] = held or condition, position

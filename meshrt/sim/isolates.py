@@ -1,0 +1,134 @@
+"""Isolates: the private copies of the program's and the runtime's modules.
+
+The runtime keeps its state in module globals, so each incarnation needs its own copies. Only the
+modules of the active isolate are in `sys.modules`, and only its types are in `TYPES`. An import
+inside a function therefore finds the running machine's copy.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Sequence
+from importlib.machinery import ModuleSpec
+from types import CodeType, ModuleType
+from typing import Any, Final
+
+from meshrt.sim import patches
+from meshrt.sim.kernel import sim
+from meshrt.values.adt import TYPES
+
+SHARED: Final = (
+    "meshrt.calendar",
+    "meshrt.json",
+    "meshrt.node.state",
+    "meshrt.node.wire.messages",
+    "meshrt.node.wire.names",
+    "meshrt.sim",
+    "meshrt.values",
+)
+"""The packages and modules without the state of a node. All others are private."""
+
+# `logging` is private because the runtime stores its handlers and levels there.
+_ROOTS: Final = ("mesh", "meshrt", "logging")
+
+
+def is_private(name: str) -> bool:
+    """Return whether each isolate has its own copy of the module `name`."""
+    is_shared = any(f"{name}.".startswith(f"{shared}.") for shared in SHARED)
+    return name.partition(".")[0] in _ROOTS and not is_shared
+
+
+class Isolate:
+    """The private modules and the types of one incarnation, or of the simulator itself."""
+
+    def __init__(self) -> None:
+        self.modules: dict[str, ModuleType] = {}
+        # The types of shared modules are the same everywhere.
+        self.types = {**IMPORTER.shared_types}
+
+    def enter(self) -> None:
+        """Make this the active isolate."""
+        old = IMPORTER.active
+        if old is not self:
+            old.types = TYPES.copy()
+            for name in sorted(old.modules.keys() - self.modules.keys()):
+                sys.modules.pop(name, None)
+            sys.modules.update(self.modules)
+            TYPES.clear()
+            TYPES.update(self.types)
+            IMPORTER.active = self
+
+
+class Importer:
+    """The finder and loader that executes cached code objects in the active isolate.
+
+    Attributes:
+        host: The isolate of the simulator itself, whose modules are not patched.
+        depth: The number of private modules that are being executed.
+    """
+
+    active: Isolate
+    host: Isolate
+
+    def __init__(self) -> None:
+        self.shared_types: dict[str, Any] = {}
+        self.depth = 0
+        self._found: dict[str, tuple[ModuleSpec, CodeType | None]] = {}
+
+    def install(self) -> None:
+        """Start to load private modules. All shared modules that define types must be loaded."""
+        for name, entry in TYPES.items():
+            cls = next(iter(entry.values())) if isinstance(entry, dict) else entry
+            if not is_private(cls.__module__):
+                self.shared_types[name] = entry
+        self.active = self.host = Isolate()
+        self.host.modules = {name: each for name, each in sys.modules.items() if is_private(name)}
+        sys.meta_path.insert(0, self)
+
+    def find_spec(
+        self, name: str, path: Sequence[str] | None = None, _target: ModuleType | None = None
+    ) -> ModuleSpec | None:
+        """Return the spec for a copy of a private module, or None for any other module."""
+        if name not in self._found:
+            if not is_private(name):
+                return None
+            others = (each.find_spec(name, path) for each in sys.meta_path if each is not self)
+            found: Any = next(filter(None, others), None)
+            if found is None:
+                return None
+            # Each machine has its own working directory.
+            found.origin = found.origin and os.path.abspath(found.origin)
+            self._found[name] = found, found.loader.get_code(name)
+        original = self._found[name][0]
+        spec = ModuleSpec(name, self, origin=original.origin)  # type: ignore[arg-type]
+        spec.submodule_search_locations = original.submodule_search_locations
+        spec.has_location = original.has_location
+        return spec
+
+    def create_module(self, _spec: ModuleSpec) -> None:
+        """Request the default module object."""
+
+    def exec_module(self, module: ModuleType) -> None:
+        """Execute and patch a copy.
+
+        No machine counts as running meanwhile, so it makes no difference to a run whether a copy
+        was made in advance.
+        """
+        name = module.__name__
+        code = self._found[name][1]
+        running, sim.current = sim.current, None
+        self.depth += 1
+        try:
+            if code is not None:
+                exec(code, vars(module))
+            if self.active is not self.host:
+                for patch in patches.COPIES.get(name, ()):
+                    patch(module)
+            self.active.modules[name] = module
+        finally:
+            self.depth -= 1
+            sim.current = running
+
+
+IMPORTER: Final = Importer()

@@ -1,0 +1,241 @@
+"""Starting machines, calling functions on them, and the faults of a single machine."""
+
+from __future__ import annotations
+
+import re
+import signal
+import sys
+from collections.abc import Callable, Generator, Iterator
+from contextlib import contextmanager, nullcontext
+from importlib import import_module
+from typing import TYPE_CHECKING, Any, Final
+
+from meshrt.sim import failures, patches
+from meshrt.sim.copying import pack, unpack
+from meshrt.sim.isolates import IMPORTER, Isolate
+from meshrt.sim.kernel import Incarnation, Machine, Waiter, mesh_position, sim
+from meshrt.sim.results import TEST
+from meshrt.values import Err, Ok, Panic, Variant
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+if TYPE_CHECKING:
+    from meshrt.process import Process
+
+PROGRAM: Final[list[str]] = []
+"""The Python names of the program's modules, in the order in which their `let`s are evaluated."""
+
+SPARE: Final[list[Isolate]] = []
+"""The isolates that were made in advance."""
+
+# The modules that each isolate imports in advance, if it has imported the key. The list depends only
+# on the program, because the runtime behaves differently once certain modules are loaded.
+_PRELOAD: Final = {
+    "mesh": (
+        *("meshrt.loader", "meshrt.process.lifecycle", "meshrt.process.core.trio_call"),
+        *("meshrt.observe.interception", "meshrt.multicore.serialization"),
+    ),
+    "meshrt.std.node": ("meshrt.node.api", "meshrt.node.bootstrap", "meshrt.node.preload"),
+}
+
+_CALL_SECONDS: Final = 60.0
+
+# The delay of `Sim.on`, in which a machine that has just started gets to run its `main`.
+_CALL_DELAY: Final = 0.001
+
+# For each incarnation that is still evaluating its `let`s, the actions that wait for that.
+_starting: Final[dict[Incarnation, list[Callable[[], object]]]] = {}
+
+
+def new_isolate() -> Isolate:
+    """Create an isolate with the program and the parts of the runtime that it will need."""
+    previous, isolate = IMPORTER.active, Isolate()
+    isolate.enter()
+    try:
+        for name in PROGRAM:
+            import_module(name)
+        for condition, names in _PRELOAD.items():
+            for name in names if condition in sys.modules else ():
+                import_module(name)
+    finally:
+        previous.enter()
+    return isolate
+
+
+def add(name: str, function: Callable[[], Any], environment: dict[str, str]) -> None:
+    """Add a machine and start it. Panics if the name is invalid or the function is not copyable."""
+    if not re.fullmatch(r"[a-z]([a-z0-9-]{0,61}[a-z0-9])?", name) or name in (TEST, "localhost"):
+        raise Panic(
+            f'Sim.start: "{name}" is not a valid machine name. Use lowercase letters, digits and '
+            f'hyphens, and start with a letter. "{TEST}" and "localhost" are reserved'
+        )
+    if name in sim.machines:
+        raise Panic(f'Sim.start: the machine "{name}" already exists. Use `Sim.restart`')
+    boot(Machine(name, pack(function), environment))
+
+
+def boot(machine: Machine) -> None:
+    """Start a new incarnation of `machine`."""
+    isolate = SPARE.pop() if SPARE else new_isolate()
+
+    def enter() -> None:
+        if IMPORTER.active is not isolate:
+            isolate.enter()
+            for hook in patches.SWITCH:
+                hook(incarnation)
+
+    sim.machines[machine.name] = machine
+    incarnation = Incarnation(machine, _run_program, enter)
+    _starting[incarnation] = []
+    if machine.name != TEST:
+        sim.record(machine.name, "start", "started")
+
+
+def _run_program() -> None:
+    """Run the program of the current incarnation, as the loader does in production."""
+    from meshrt.loader import start_logging
+    from meshrt.process import run
+    from meshrt.process.core.entity_hooks import entity_hooks
+
+    incarnation = sim.running
+    entity_hooks.is_testing = incarnation.name == TEST
+    for hook in patches.START:
+        hook(incarnation)
+    status = run(_main, admin=True) if start_logging() else 1
+    if incarnation.name == TEST:
+        sim.fail("panic", f"the test exited with status {status}")
+    exit_program(status)
+
+
+def exit_program(status: int) -> None:
+    """Terminate the running incarnation with an exit status. This does not return."""
+    incarnation = sim.running
+    sim.record(incarnation.name, "exit", f"exited with status {status}")
+    incarnation.kill()
+    incarnation.suspend(sim.now)
+
+
+@preemptible_in_callback
+def _main(me: Process) -> Generator[Any, Any, None]:
+    from meshrt.crash_report import check_end
+    from meshrt.loader import EVALUATING_LETS
+    from meshrt.process import ExitSignal
+    from meshrt.process.core.entry_points import code_of
+    from meshrt.process.core.suspending import call
+
+    incarnation = sim.running
+    try:
+        EVALUATING_LETS.append(None)
+        for name in PROGRAM:
+            vars(sys.modules[name]).get("__mesh_init__", int)()
+        EVALUATING_LETS.pop()
+        for action in _starting.pop(incarnation):
+            _post_when_started(incarnation, action)
+        function = unpack(incarnation.machine.function)
+        check_end((yield from call(me, function)), code_of(function, ()), of_main=True)
+    except (Exception, ExitSignal, SystemExit) as failure:
+        if incarnation.name == TEST:
+            failures.fail_with(failure)
+        raise
+    if incarnation.name == TEST:
+        sim.finish()
+
+
+@patches.each_copy("meshrt.process.lifecycle")
+def _patch_lifecycle(module: Any) -> None:
+    @contextmanager
+    def signals(handler: Callable[[int, None], None]) -> Iterator[None]:
+        sim.running.terminate = lambda: handler(signal.SIGTERM, None)
+        yield
+
+    patches.replace(module, "_signals", signals)
+    # The recursion limit and the garbage collector belong to the whole simulation.
+    patches.replace(module, "_interpreter_settings", nullcontext)
+
+
+def _post_when_started(incarnation: Incarnation, action: Callable[[], object]) -> None:
+    if incarnation in _starting:
+        _starting[incarnation].append(action)
+    else:
+        sim.at(sim.now + _CALL_DELAY, lambda: incarnation.post(action))
+
+
+def call_on(me: Process, machine: Machine, function: Any) -> Generator[Any, Any, Variant]:
+    """Call `function` in a new process on `machine`, as `Sim.on` describes."""
+    packed, target = pack(function), machine.incarnation
+    if not target.alive:
+        return Err("down")
+    waiter = Waiter(me)
+    position = mesh_position(sys._getframe())
+
+    @preemptible_in_callback
+    def run(process: Process) -> Generator[Any, Any, None]:
+        from meshrt.process.core.suspending import call
+
+        result = yield from call(process, unpack(packed))
+        try:
+            waiter.wake(pack(Ok(result), "the result of `Sim.on`"))
+        except Panic as failure:
+            sim.fail("panic", f"panic: {failure.message}", position=position)
+
+    def start() -> None:
+        from meshrt.process import scheduler, spawn
+
+        def exited(process: Any) -> None:
+            if not scheduler.ending:
+                waiter.wake(pack(Err(str(process.exit_reason.text))))
+
+        if not scheduler.ending:
+            spawn(run).at_exit(exited)
+
+    _post_when_started(target, start)
+    target.resources.append(waiter)
+    try:
+        answer = yield from waiter.wait(_CALL_SECONDS)
+    finally:
+        if target.alive:
+            target.resources.remove(waiter)
+    if answer is None:
+        return Err("timeout" if target.alive else "down")
+    result: Variant = unpack(answer)
+    return result
+
+
+def crash(machine: Machine) -> None:
+    """Kill the machine's program, if it is running."""
+    sim.record_fault(f"crash {machine.name}")
+    if machine.incarnation.alive:
+        machine.incarnation.kill()
+
+
+def stop(machine: Machine) -> None:
+    """Send SIGTERM to the machine's program."""
+    sim.record_fault(f"stop {machine.name}")
+    incarnation = machine.incarnation
+    _post_when_started(incarnation, lambda: incarnation.terminate())
+
+
+def restart(machine: Machine) -> None:
+    """Kill the machine's program if it is running, and start it again."""
+    sim.record_fault(f"restart {machine.name}")
+    if machine.incarnation.alive:
+        machine.incarnation.kill()
+    boot(machine)
+
+
+def pause(machine: Machine) -> None:
+    """Freeze the machine's program."""
+    sim.record_fault(f"pause {machine.name}")
+    machine.incarnation.paused = True
+
+
+def resume(machine: Machine) -> None:
+    """Continue the machine's program."""
+    sim.record_fault(f"resume {machine.name}")
+    machine.incarnation.paused = False
+    machine.incarnation.wake(sim.now)
+
+
+def skew(machine: Machine, ms: int) -> None:
+    """Move the machine's wall clock by `ms` milliseconds."""
+    sim.record_fault(f"skew {machine.name} {ms:+} ms")
+    machine.skew += ms / 1000

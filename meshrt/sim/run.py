@@ -1,0 +1,91 @@
+"""Preparation of the simulator's OS process, and one run in a fork of it."""
+
+from __future__ import annotations
+
+import gc
+import random
+import threading
+from collections.abc import Mapping
+from importlib import import_module
+from pkgutil import walk_packages
+from types import CodeType
+from typing import Final
+
+from greenlet import greenlet
+
+from meshrt import loader, values
+from meshrt.sim import failures, machines, patches
+from meshrt.sim.isolates import IMPORTER
+from meshrt.sim.kernel import Machine, sim
+from meshrt.sim.results import TEST, Options, Result
+from meshrt.system.recursion_limit import allow_recursion
+
+# The modules of this package that register patches, in the order in which they are applied.
+_SUBJECTS: Final = (
+    "trio_loop",
+    "clocks",
+    "scheduling",
+)
+
+# The recursion limit of processes in production, and a thread's stack that is large enough for it.
+_DEPTH: Final = 150_000
+_STACK_BYTES: Final = 640 << 20
+
+
+def prepare(codes: Mapping[str, CodeType]) -> None:
+    """Patch this OS process, and load a program (Python name to code, dependencies first).
+
+    Raises `trio_loop.UnsupportedTrio`, or any exception from importing the program.
+    """
+    # A shared module must define its types before the first isolate copies them.
+    for module in walk_packages(values.__path__, f"{values.__name__}."):
+        import_module(module.name)
+    for subject in _SUBJECTS:
+        import_module(f"meshrt.sim.{subject}")
+    loader.install(codes)
+    IMPORTER.install()
+    for patch in patches.PROCESS:
+        patch()
+    machines.PROGRAM.extend(name for name in codes if name.startswith(f"{loader.PACKAGE}."))
+    threading.stack_size(_STACK_BYTES)
+    reserve(1)
+
+
+def reserve(count: int) -> None:
+    """Have at least `count` isolates ready, so that the forks do not each have to create them."""
+    gc.disable()
+    while len(machines.SPARE) < count:
+        machines.SPARE.append(machines.new_isolate())
+    # A collection in a fork would otherwise copy every page that has an object.
+    gc.freeze()
+    gc.enable()
+
+
+def run_seed(function: bytes, options: Options) -> Result:
+    """Run a function from `copying.pack` on the test's machine, in any thread.
+
+    An OS process can do this only once. It must then exit without finalizing the interpreter,
+    because that would run the `finally` blocks of the machines.
+    """
+    sim.options = options
+    random.seed(options.seed)
+    # The scheduler collects garbage at fixed steps. Older garbage must not be finalized then.
+    gc.disable()
+    gc.freeze()
+    allow_recursion(_DEPTH, least=_DEPTH)
+    sim.loop = greenlet(_run_events)
+    machines.boot(Machine(TEST, function, {}))
+    sim.loop.switch()
+    IMPORTER.host.enter()
+    return sim.result()
+
+
+def _run_events() -> None:
+    try:
+        sim.run()
+        failures.fail_with_deadlock()
+    except Exception as error:
+        from traceback import format_exc
+
+        message = f"internal error: {error!r} (this is a bug in Mesh, please report it)"
+        sim.fail("internal error", f"{message}\n{format_exc()}", name=type(error).__name__)

@@ -1,0 +1,156 @@
+"""Seeded scheduling of processes.
+
+Even seeds draw the next process uniformly. Odd seeds run the process with the highest random
+priority and occasionally demote it, which lets one process fall far behind the others (Burckhardt
+et al., "A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs", 2010).
+
+The timer signal is off. Instead, a process may be preempted after each operation that other
+processes can observe.
+"""
+
+from __future__ import annotations
+
+import gc
+import sys
+from collections import deque
+from collections.abc import Callable
+from contextlib import nullcontext
+from functools import wraps
+from types import FrameType
+from typing import Any, Final
+
+from meshrt.sim import patches
+from meshrt.sim.kernel import sim
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+# The virtual seconds that a step of a process takes.
+_STEP: Final = 20e-6
+
+# The number of processes at the front of the run queue from which the next one is drawn.
+_WINDOW: Final = 64
+
+_DEMOTION_PROBABILITY: Final = 0.05
+_PREEMPTION_PROBABILITY: Final = 0.3
+_STEPS_PER_COLLECTION: Final = 50_000
+
+# The modules of the standard library whose functions read or change state outside of the process.
+_OBSERVABLE: Final = (
+    *("datetime", "file", "global_names", "group", "job", "name", "node", "process"),
+    *("sim", "timer"),
+)
+
+# The modules whose frames can lie between a `send` in the program and `Process.send`.
+_INTERCEPTORS: Final = ("meshrt.observe.interception", "meshrt.observe.mailbox_watch")
+
+
+class _RunQueue(deque[Any]):
+    """A run queue that draws the next process. Callbacks of the runtime keep their place."""
+
+    def __init__(self) -> None:
+        self.priorities: dict[int, float] = {}
+
+    @property
+    def popleft(self) -> Callable[[], Any]:  # type: ignore[override]
+        # This is a property, because the dispatcher recognizes an empty queue by an IndexError
+        # that has no Python frame.
+        if self:
+            sim.steps += 1
+            sim.now += _STEP
+            if not sim.steps % _STEPS_PER_COLLECTION:
+                gc.collect()
+            sim.yield_to_due_events()
+            if hasattr(self[0], "budget"):
+                self._draw()
+        return super().popleft
+
+    def _draw(self) -> None:
+        if len(self) > 1:
+            candidates = []
+            for entry in self:
+                if not hasattr(entry, "budget") or len(candidates) == _WINDOW:
+                    break
+                candidates.append(entry.number)
+            index = self._choose(candidates)
+            process = self[index]
+            del self[index]
+            self.appendleft(process)
+        # Without a budget, each `receive` ends the turn.
+        self[0].budget = 0
+
+    def _choose(self, numbers: list[int]) -> int:
+        random, priorities = sim.running.random.random, self.priorities
+        if sim.options.seed % 2 == 0:
+            return int(random() * len(numbers))
+        for number in numbers:
+            if number not in priorities:
+                priorities[number] = random()
+        best = max(numbers, key=priorities.__getitem__)
+        if random() < _DEMOTION_PROBABILITY:
+            priorities[best] = -sim.steps
+        return numbers.index(best)
+
+
+@patches.each_copy("meshrt.process.core.scheduler")
+def _patch_run_queue(module: Any) -> None:
+    queue = module.per_run(_RunQueue())
+    patches.replace(module, "QUEUE", queue)
+    patches.replace(module, "ready", queue.append)
+
+
+@patches.each_copy("meshrt.process.scheduling.preemption")
+def _disable_timer_signal(module: Any) -> None:
+    patches.replace(module, "possible", nullcontext)
+
+
+@patches.each_copy("meshrt.observe.interception")
+def _disable_fast_paths(module: Any) -> None:
+    module.disable_fast_send()
+
+
+def _preempt(frame: FrameType) -> None:
+    """Preempt the running process if the timer signal could do so at `frame`."""
+    while frame.f_globals["__name__"] in _INTERCEPTORS and frame.f_back is not None:
+        frame = frame.f_back
+    preemption = sys.modules["meshrt.process.scheduling.preemption"]
+    if preemption.can_preempt(frame):
+        preemption.scheduler.running.block(True)
+
+
+def _add_preemption(owner: object, name: str) -> None:
+    function = getattr(owner, name)
+
+    @preemptible_in_callback
+    @wraps(function)
+    def call(*arguments: Any, **keywords: Any) -> Any:
+        result = function(*arguments, **keywords)
+        if sim.current is not None and sim.current.random.random() < _PREEMPTION_PROBABILITY:
+            _preempt(sys._getframe(1))
+        return result
+
+    setattr(owner, name, call)
+
+
+@patches.each_copy("meshrt.process.core.process")
+def _preempt_after_local_send(module: Any) -> None:
+    _add_preemption(module.Process, "send")
+
+
+@patches.each_copy("meshrt.node.remote_pid")
+def _preempt_after_remote_send(module: Any) -> None:
+    _add_preemption(module.RemotePid, "send")
+
+
+@patches.each_copy("meshrt.process")
+def _preempt_after_spawn(module: Any) -> None:
+    for name in ("spawn", "spawn_link", "spawn_value", "spawn_value_link"):
+        _add_preemption(module, name)
+
+
+def _preempt_after_library_calls(module: Any) -> None:
+    for entry in sys.modules["meshrt.library"].LIBRARY.values():
+        if entry.python_module == module.__name__ and not (entry.suspends or entry.value):
+            _add_preemption(module, entry.python_name)
+
+
+for _name in _OBSERVABLE:
+    patches.each_copy(f"meshrt.std.{_name}")(_preempt_after_library_calls)
