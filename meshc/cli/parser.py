@@ -70,12 +70,12 @@ def whole_number(wanted: str, maximum: int = 10**9 - 1) -> Callable[[str], int]:
 
 
 def add_jobs(parser: Parser) -> None:
-    """Add `-j`, the number of test files to run in parallel."""
+    """Add `-j`, the number of test files and seeds to run in parallel. It defaults to 0."""
     parser.add_argument(
         "-j",
         dest="jobs",
         type=whole_number("a number of files", 1000),
-        default=1,
+        default=0,
         metavar="N",
-        help="run N test files in parallel (default: 1)",
+        help="run N test files or simulation seeds in parallel (default: 1 file, 1 seed per core)",
     )

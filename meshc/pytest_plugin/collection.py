@@ -20,6 +20,7 @@ import pytest
 from meshc.cli.report import Reporter
 from meshc.cli.testing.results import FileResult, TestResult
 from meshc.cli.testing.runner import Options, Runner
+from meshc.cli.testing.sim_options import sim_options
 from meshc.cli.testing.targets import project_modules, select
 from meshc.confinement import readable
 from meshc.diagnostics import render
@@ -98,8 +99,11 @@ class TestFile(pytest.File):
             project = project_modules(selection.root)
         except ProjectError as error:
             return FileResult(str(self.path), error=str(error))
-        options = Options(no_color=True, chosen=chosen)
-        return Runner(options, Reporter(no_color=True), project).file(selection.files[0])
+        sim = sim_options(self.config.option, self.config.option.sim_shuffle)
+        options = Options(no_color=True, chosen=chosen, sim=sim)
+        runner = Runner(options, Reporter(no_color=True), project)
+        runner.parallel_files = getattr(self.config, "workerinput", {}).get("workercount", 1)
+        return runner.file(selection.files[0])
 
 
 class TestItem(pytest.Item):

@@ -7,10 +7,31 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from meshc.cli.parser import UsageError
+from meshc.cli.testing.sim_options import add_sim_options, sim_options
+
 if TYPE_CHECKING:
     from pathlib import Path
 
     from meshc.pytest_plugin.cluster import Cluster
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    """Add the options of `Sim.run`."""
+    group = parser.getgroup("mesh", "simulations in Mesh tests")
+    add_sim_options(group.addoption)
+    # Other plugins define `--shuffle`.
+    group.addoption(
+        "--sim-shuffle", type=int, metavar="SEED", help="simulate other seeds, chosen by SEED"
+    )
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Reject conflicting options."""
+    try:
+        sim_options(config.option, None)
+    except UsageError as error:
+        raise pytest.UsageError(str(error)) from None
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Collector | None:

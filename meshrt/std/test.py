@@ -45,9 +45,11 @@ class Settings:
         started: Start time for measuring the duration of the file.
         begun: Whether any test has been reached.
         begins: Called with the name and line of each test that is run or listed.
-        tested: Called after each test with its name, duration in seconds, failure messages, number
-            and line.
+        tested: Called after each test with its name, duration in seconds, failure messages, number,
+            line and summary.
         ended: Called after all tests with the numbers of passed and failed tests.
+        simulate: The implementation of `Sim.run`, which takes the calling process, the test's
+            record, the number of seeds and the function.
     """
 
     only = ""
@@ -68,7 +70,8 @@ class Settings:
 
     def __init__(self) -> None:
         self.begins: Callable[[str, int], object] = lambda _name, _line: None
-        self.tested: Callable[[str, float, list[str], int, int], object] = lambda *_: None
+        self.tested: Callable[[str, float, list[str], int, int, str], object] = lambda *_: None
+        self.simulate: Callable[..., Generator[Any, Any, None]] | None = None
         self.ended: Callable[[int, int], object] = lambda _passed, _failed: None
         self.started = monotonic()
 
@@ -87,6 +90,7 @@ class Record:
         is_aborted: Whether the test was aborted before its end.
         called_exit: Whether the test called `exit`.
         snapshots: The number of snapshot assertions so far.
+        summaries: A description of each simulation that has passed.
     """
 
     def __init__(self, name: str, title: str = "", occurrence: int = 1) -> None:
@@ -99,6 +103,7 @@ class Record:
         self.is_aborted = False
         self.called_exit = False
         self.snapshots = 0
+        self.summaries: list[str] = []
 
 
 _running: Record | None = None

@@ -125,11 +125,13 @@ def _run(
     scheduler.hooks.stop = stop
     test.begin(None)
     record.failures[:] = [hide_passwords(text, keep_length=True) for text in record.failures]
-    SETTINGS.tested(name, monotonic() - begun, record.failures, number, line)
+    summary = "; ".join(record.summaries)
+    SETTINGS.tested(name, monotonic() - begun, record.failures, number, line, summary)
     start = "\r  " if SETTINGS.terminal else "  "
     if not record.failures:
         _passed += 1
-        _print(f"{start}{_styled(32, '✓')} {shown}\n")
+        details = _styled(2, f" ({summary})") if summary else ""
+        _print(f"{start}{_styled(32, '✓')} {shown}{details}\n")
         return
     _failed += 1
     _print(f"{start}{_styled(31, '✗')} {shown}\n" + _messages(record))

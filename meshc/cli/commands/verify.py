@@ -10,10 +10,11 @@ from meshc.cli.github_annotations import wants_annotations
 from meshc.cli.report import Reporter
 from meshc.cli.testing.command import run_tests
 from meshc.cli.testing.runner import Options
+from meshc.cli.testing.sim_options import SimOptions
 from meshc.discovery import ProjectError, discover
 
 
-def verify(path: str, *, jobs: int = 1, no_color: bool = False) -> int:
+def verify(path: str, *, jobs: int = 0, no_color: bool = False) -> int:
     """Check, format-check and test the project at `path`, and return the exit status.
 
     The tests are skipped after compile errors, because each test file would repeat them.
@@ -30,5 +31,6 @@ def verify(path: str, *, jobs: int = 1, no_color: bool = False) -> int:
     if checked:
         reporter.status("The tests have not been run.")
         return 1
-    tested = run_tests(path, Options(jobs=jobs, no_color=no_color), reporter)
+    options = Options(jobs=jobs, no_color=no_color, sim=SimOptions(cores=jobs))
+    tested = run_tests(path, options, reporter)
     return 1 if formatted or tested else 0

@@ -8,6 +8,7 @@ from importlib.util import find_spec
 from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes
 from meshc.cli.parser import Parser, UsageError, add_jobs, whole_number
 from meshc.cli.report import Reporter
+from meshc.cli.testing.sim_options import add_sim_options, sim_options
 
 HELP = "run the tests of a project"
 DESCRIPTION = (
@@ -40,7 +41,7 @@ def add_options(parser: Parser) -> None:
         "--shuffle",
         type=int,
         metavar="SEED",
-        help="run files and tests in random order, using the integer SEED",
+        help="run files and tests in random order and simulate other seeds, using the integer SEED",
     )
     parser.add_argument(
         "--failed", action="store_true", help="run only the tests that failed in the last run"
@@ -74,6 +75,7 @@ def add_options(parser: Parser) -> None:
     )
     parser.add_argument("--no-color", action="store_true", help="disable coloured output")
     add_optimizer_options(parser)
+    add_sim_options(parser.add_argument_group("simulation").add_argument)
 
 
 def execute(options: argparse.Namespace) -> int:
@@ -81,6 +83,9 @@ def execute(options: argparse.Namespace) -> int:
         raise UsageError("--html and --lcov require --coverage")
     if options.json and (options.watch or options.quiet):
         raise UsageError("--json cannot be used with --watch or --quiet")
+    if 0 < options.timeout <= 1000 * options.sim_seconds:
+        raise UsageError("--timeout includes all seeds, so it must be longer than --sim-seconds")
+    sim = sim_options(options, options.shuffle, options.jobs)
     if options.coverage and find_spec("coverage") is None:
         return Reporter(json=options.json, no_color=options.no_color).failure(
             "--coverage requires coverage.py: pip install 'mesh-lang-py[coverage]'"
@@ -110,5 +115,6 @@ def execute(options: argparse.Namespace) -> int:
             update=options.update,
             json=options.json,
             disabled_passes=disabled_passes(options),
+            sim=sim,
         ),
     )

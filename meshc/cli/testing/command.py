@@ -108,6 +108,7 @@ def _run_files(run: Runner, files: list[str], started: float) -> int:
     options, reporter = run.options, run.reporter
     if options.jobs > 1 and len(files) > 1:
         run.prepare(files[0])
+        run.parallel_files = min(options.jobs, len(files))
         results = in_parallel(run.captured, files, options.jobs, fail_fast=options.fail_fast)
     else:
         results = []

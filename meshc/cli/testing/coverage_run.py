@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from io import StringIO
 
@@ -48,6 +48,16 @@ def measured(directory: str) -> Iterator[None]:
             # After an interrupt, the runner may already have exited and removed the directory.
             if os.path.isdir(directory):
                 raise
+
+
+def add_lines(directory: str, lines: Iterable[tuple[str, int]]) -> None:
+    """Record in `directory` the lines that ran in a simulation, as (file, line) pairs."""
+    hits: defaultdict[str, set[int]] = defaultdict(set)
+    for file, line in lines:
+        hits[file].add(line)
+    data = CoverageData(os.path.join(directory, "simulation"), suffix=True)
+    data.add_lines({os.path.realpath(file): found for file, found in hits.items()})
+    data.write()
 
 
 def covered_files(

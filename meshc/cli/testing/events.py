@@ -48,6 +48,7 @@ class Events:
                 {"file": file, "line": line, "message": message}
                 for file, line, message in test.placed_failures(self._file)
             ],
+            summary=test.summary,
             output=self._output(written),
         )
 

@@ -31,6 +31,8 @@ def write_junit(path: str, results: Sequence[FileResult], seconds: float) -> Non
                 message = _text(test.failures[0].partition("\n")[0])
                 found = SubElement(case, "failure", message=message)
                 found.text = _text("\n".join(test.failures))
+            if test.summary:
+                SubElement(case, "system-out").text = test.summary
         if result.error:
             case = _case(suite, result.file, result.file, 0.0)
             error = SubElement(case, "error", message=_text(result.error))

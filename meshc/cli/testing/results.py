@@ -17,6 +17,7 @@ class TestResult:
         failures: The failure messages.
         number: The test's index in its file. All cases of a `for` share one index.
         line: The test's first line.
+        summary: The number of seeds and the virtual time of the test's simulations.
     """
 
     name: str
@@ -24,6 +25,7 @@ class TestResult:
     failures: list[str]
     number: int = 0
     line: int = 0
+    summary: str = ""
 
     def placed_failures(self, file: str) -> Iterator[tuple[str, int, str]]:
         """Yield the file, line and message of each failure.

@@ -10,12 +10,13 @@ from __future__ import annotations
 import json
 import os
 import sys
-from collections.abc import Iterator
-from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
+from collections.abc import Callable, Generator, Iterator
+from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext, suppress
 from dataclasses import dataclass
-from functools import partial
+from functools import cache, partial
 from signal import SIGKILL
 from time import monotonic, sleep
+from typing import Any
 
 from meshc.build.module_cache import ModuleCache
 from meshc.build.pipeline import CompilationFailed, analyse_program, compile_program
@@ -25,6 +26,7 @@ from meshc.cli.testing.console import say
 from meshc.cli.testing.events import Events
 from meshc.cli.testing.last_failed import WHOLE, Failed
 from meshc.cli.testing.results import FileResult, TestResult
+from meshc.cli.testing.sim_options import SimOptions
 from meshc.cli.testing.targets import program_of, snapshots_of
 from meshc.diagnostics import Diagnostic, render
 from meshc.discovery import Inputs, ProjectError
@@ -56,6 +58,7 @@ class Options:
         update: Save new snapshots.
         json: Print JSON events instead of text.
         disabled_passes: The optimizer passes that every compilation skips.
+        sim: The options of `Sim.run`.
     """
 
     only: str = ""
@@ -78,6 +81,7 @@ class Options:
     update: bool = False
     json: bool = False
     disabled_passes: frozenset[str] = frozenset()
+    sim: SimOptions = SimOptions()  # noqa: RUF009
 
 
 class Runner:
@@ -90,6 +94,8 @@ class Runner:
         self.shared = ModuleCache()
         self.failed: Failed = {}  # Previous failures, which run first or exclusively.
         self.coverage_directory = ""  # The directory for coverage data, if coverage is on.
+        self.parallel_files = 1  # The number of files that share the cores.
+        self.lifeline = _lifeline()
         self.terminal = sys.stdout.isatty()
         self.color = not options.no_color and wants_colour(os.environ, self.terminal)
 
@@ -205,6 +211,8 @@ class Runner:
         options = self.options
         try:
             nothing = os.open(os.devnull, os.O_RDWR)
+            # Only a replay may read the real standard input, at a breakpoint.
+            stdin = os.dup(0) if options.sim.replay and not (events or options.quiet) else None
             os.dup2(nothing, 0)
             if events is not None or options.quiet:
                 for stream in 1, 2:
@@ -233,7 +241,7 @@ class Runner:
             sys.argv = [file]
             show_values_by_default()
             install(program.codes)
-            with self.measured():
+            with self.measured(), self.simulating(program, file, stdin) as SETTINGS.simulate:
                 status = start(
                     ENTRY_MODULE, uses_processes=program.uses_processes, halt=True, admin=False
                 )
@@ -259,9 +267,48 @@ class Runner:
 
         return measured(self.coverage_directory)
 
+    @contextmanager
+    def simulating(
+        self, program: Program, file: str, stdin: int | None
+    ) -> Iterator[Callable[..., Generator[Any, Any, None]]]:
+        """Provide the implementation of `Sim.run`, which is loaded by its first call."""
+        options = self.options
+        directory = os.getcwd()
+
+        @cache
+        def client() -> Any:
+            from meshc.cli.testing.sim_client import SimClient
+
+            created = SimClient(
+                program.codes,
+                file,
+                options.sim,
+                directory=directory,
+                root=self.project.root,
+                disabled_passes=options.disabled_passes,
+                parallel_files=self.parallel_files,
+                coverage_directory=self.coverage_directory,
+                stdin=stdin,
+                lifeline=self.lifeline,
+            )
+            cleanup.callback(created.stop)
+            return created
+
+        with ExitStack() as cleanup:
+            yield lambda *arguments: client().run(*arguments)
+
     def styled(self, style: str, text: str) -> str:
         """Return `text` with its control characters escaped, in `style` if colours are on."""
         return styled(escape_controls(text), style if self.color else "")
+
+
+@cache
+def _lifeline() -> int:
+    """Return a file descriptor that reaches EOF when this OS process exits, even by SIGKILL."""
+    reading, writing = os.pipe()
+    # Children must not keep the write end open. Replacing it is safe in each generation of forks.
+    os.register_at_fork(after_in_child=partial(os.dup2, reading, writing, inheritable=False))
+    return reading
 
 
 @contextmanager

@@ -1,0 +1,255 @@
+"""The implementation of `Sim.run` in a test process.
+
+It starts the simulator process (`meshrt.sim.simulator`), sends it each function, and turns the
+verdict into the test's failures, its summary and the files in `target/sim`.
+"""
+
+from __future__ import annotations
+
+import marshal
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+from collections.abc import Callable, Generator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+from multiprocessing.connection import Connection, Pipe, wait
+from random import Random
+from tempfile import gettempdir
+from types import CodeType
+from typing import Any, Final
+
+import trio
+
+import meshrt
+from meshc.cli.testing.sim_options import DEFAULT_LIMIT, SimOptions
+from meshc.confinement import writable
+from meshc.discovery import ProjectError
+from meshrt.multicore.driver import available
+from meshrt.process import Process
+from meshrt.sim import report
+from meshrt.sim.copying import pack
+from meshrt.sim.protocol import Request, Verdict
+from meshrt.sim.results import Options, Result
+from meshrt.std import test
+from meshrt.std.prelude import print_text
+from meshrt.system.terminal import escape_controls
+
+_COMMAND: Final = """\
+import sys
+sys.path[:] = {path!r}
+from meshrt.sim.simulator import main
+main(*{arguments!r})
+"""
+
+# The time that the simulator gets to remove its processes and files, in seconds.
+_EXIT_TIMEOUT: Final = 10
+
+
+@dataclass
+class SimClient:
+    """The simulations of one test file.
+
+    Attributes:
+        codes: The program's modules.
+        file: The path of the test file, relative to `directory`.
+        directory: The working directory of the test runner.
+        root: The project root.
+        disabled_passes: The optimizer passes that the program was compiled without.
+        parallel_files: The number of test files that share the cores.
+        coverage_directory: The directory for coverage data, or "".
+        stdin: The file descriptor from which the debugger reads, or None to skip breakpoints.
+        lifeline: A file descriptor that reaches EOF when the test runner exits.
+    """
+
+    codes: Mapping[str, CodeType]
+    file: str
+    options: SimOptions
+    directory: str
+    root: str
+    disabled_passes: frozenset[str]
+    parallel_files: int
+    coverage_directory: str
+    stdin: int | None
+    lifeline: int
+    _simulator: tuple[subprocess.Popen[bytes], Connection, str] | None = None
+    _lock: trio.Lock = field(default_factory=trio.Lock)
+    _saved: set[str] = field(default_factory=set)
+
+    def run(
+        self, me: Process, record: test.Record, seeds: int, function: Callable[[], Any]
+    ) -> Generator[Any, Any, None]:
+        """Simulate `function` with `seeds` seeds, and record the outcome in the running test."""
+        caller = test.caller()
+        here = caller and (caller.f_code.co_filename, caller.f_lineno)
+        request = self._request(pack(function), seeds)
+        verdict: Verdict = yield from me.trio(self._ask, request, record)
+        if verdict.lines:
+            from meshc.cli.testing.coverage_run import add_lines
+
+            add_lines(self.coverage_directory, verdict.lines)
+        result = verdict.result
+        if result is not None and request.replay is not None:
+            print_text(_trace_text(result))
+        seeds_run = f"{verdict.passed} seed{'s' * (verdict.passed != 1)}"
+        if verdict.error:
+            test.record_failed(verdict.error, None, here)
+        elif result is not None and result.failure is not None:
+            failure = result.failure._replace(position=result.failure.position or here)
+            test.fail(self._describe(verdict, result._replace(failure=failure), record.name))
+        elif result is not None and max(verdict.options.faults or [-1]) >= result.planned:
+            message = f"--sim-seed: no such fault. The seed has {result.planned}, numbered from 0"
+            test.record_failed(message, None, here)
+        else:
+            record.summaries.append(f"{seeds_run}, {_duration(verdict.time)} of virtual time")
+            for name, (held, position) in verdict.sometimes.items():
+                if not held:
+                    message = f'Sim.sometimes("{name}") was never true in {seeds_run}'
+                    test.record_failed(message, None, position or here)
+
+    def _request(self, function: bytes, count: int) -> Request:
+        options = self.options
+        seeds = options.seeds or count
+        if isinstance(seeds, int):
+            shuffle = options.shuffle
+            first = 0 if shuffle is None else 1000 * Random(str(shuffle)).randrange(1, 10**6)
+            seeds = range(first, first + seeds)
+        return Request(
+            function,
+            seeds,
+            options.seconds,
+            options.replay and Options(*options.replay),
+            options.shrink,
+            cores=max(1, (options.cores or available()) // self.parallel_files),
+            limit=options.limit,
+            measures=bool(self.coverage_directory),
+            debugs=self.stdin is not None and os.environ.get("PYTHONBREAKPOINT") != "0",
+            traces=os.environ.get("MESH_SIM_TRACES", ""),
+        )
+
+    async def _ask(self, request: Request, record: test.Record) -> Verdict:
+        """Return the verdict. A cancellation, such as a timeout, stops the simulator."""
+        async with self._lock:
+            answer: Verdict | str = "0 seeds"
+            try:
+                connection = self._start() if self._simulator is None else self._simulator[1]
+                connection.send(request)
+                while isinstance(answer, str):
+                    # A replay leaves the line empty for the debugger.
+                    _show_progress("" if request.replay else f"  {answer}: {record.name}")
+                    await trio.lowlevel.wait_readable(connection)
+                    answer = connection.recv()
+            except (EOFError, OSError) as error:
+                if wait([self.lifeline], 0):
+                    # The test runner has been killed, so the remaining tests have no reader.
+                    self.stop()
+                    os._exit(1)
+                answer = Verdict(error=f"the simulator failed: {str(error) or 'it has exited'}")
+            finally:
+                _show_progress("")
+                if isinstance(answer, str) or answer.error:
+                    self.stop()
+                if isinstance(answer, str) and record.is_aborted:
+                    record.failures.append(f"Sim.run was interrupted at: {answer}")
+            return answer
+
+    def _start(self) -> Connection:
+        ours, theirs = Pipe()
+        in_memory = "TMPDIR" not in os.environ and os.access("/dev/shm", os.W_OK)
+        parent = "/dev/shm" if in_memory else gettempdir()
+        scratch = os.path.join(parent, f"mesh-sim-{os.urandom(8).hex()}")
+        # The runtime may have been found by an import hook, which the child does not inherit.
+        path = [*map(os.path.abspath, sys.path), os.path.dirname(meshrt.__path__[0])]
+        descriptors = theirs.fileno(), self.lifeline
+        command = _COMMAND.format(path=path, arguments=(*descriptors, scratch))
+        with theirs:
+            process = subprocess.Popen(
+                [sys.executable, "-P", "-c", command],
+                stdin=subprocess.DEVNULL if self.stdin is None else self.stdin,
+                cwd=self.directory,
+                # Python code may depend on the order of a set.
+                env={**os.environ, "PYTHONHASHSEED": os.environ.get("MESH_SIM_HASH_SEED") or "0"},
+                pass_fds=descriptors,
+                start_new_session=True,
+            )
+        self._simulator = process, ours, scratch
+        ours.send(marshal.dumps(dict(self.codes)))
+        return ours
+
+    def stop(self) -> None:
+        """Stop the simulator, if it is running, and wait until nothing of it is left."""
+        if self._simulator is None:
+            return
+        (process, connection, scratch), self._simulator = self._simulator, None
+        connection.close()
+        with suppress(subprocess.TimeoutExpired):
+            process.wait(_EXIT_TIMEOUT)
+        if process.returncode != 0:
+            # The simulator has not cleaned up.
+            with suppress(ProcessLookupError, PermissionError):
+                os.killpg(process.pid, signal.SIGKILL)
+            process.wait()
+            shutil.rmtree(scratch, ignore_errors=True)
+
+    def _describe(self, verdict: Verdict, result: Result, name: str) -> str:
+        """Save the trace and the diagram of a failed run, and return its report."""
+        seed, faults = verdict.options
+        kept = "" if faults is None else ":" + (",".join(map(str, sorted(faults))) or "none")
+        words = ["--sim-seed", f"{seed}{kept}"]
+        if self.options.limit != DEFAULT_LIMIT:
+            words += ["--sim-limit", str(self.options.limit)]
+        words += [f"--disable-pass={each}" for each in sorted(self.disabled_passes)]
+        try:
+            files, problem = self._save(result, name, seed), ""
+        except (OSError, ProjectError) as error:
+            files, problem = [], f"\nThe trace could not be saved: {error}"
+        text = report.describe(
+            result,
+            seed=seed,
+            passed=verdict.passed,
+            replay=report.replay_command(self.file, name, *words),
+            files=files,
+            width=_columns() - 4 if test.SETTINGS.terminal else 100,
+            ascii_only=not (sys.stdout.encoding or "utf").lower().startswith("utf"),
+        )
+        return text + problem
+
+    def _save(self, result: Result, name: str, seed: int) -> list[str]:
+        root = os.path.join(self.directory, self.root)
+        file = os.path.relpath(os.path.join(self.directory, self.file), root)
+        words = re.findall("[a-z0-9]+", f"{file.removesuffix('.test.mpl')} {name}".lower())
+        stem = f"{'-'.join(words)[:100]}-{seed}"
+        while stem in self._saved:
+            stem += "+"
+        self._saved.add(stem)
+        paths = []
+        for suffix, text in (".txt", _trace_text(result)), (".mmd", report.mermaid(result)):
+            path = writable(root, "target", "sim", stem + suffix)
+            os.makedirs(os.path.dirname(path), exist_ok=True)
+            with open(path, "w", encoding="utf-8") as saved:
+                saved.write(text)
+            paths.append(os.path.relpath(path, self.directory))
+        return paths
+
+
+def _trace_text(result: Result) -> str:
+    return "".join(f"{line}\n" for line in report.trace_lines(result.trace))
+
+
+def _columns() -> int:
+    return shutil.get_terminal_size().columns
+
+
+def _show_progress(text: str) -> None:
+    """Replace the line of the running test on a terminal."""
+    if test.SETTINGS.terminal and not test.SETTINGS.silent:
+        print_text(f"\r{escape_controls(text)[: _columns() - 1]}\x1b[K")
+
+
+def _duration(seconds: float) -> str:
+    if seconds < 120:
+        return f"{seconds:.1f} s"
+    return f"{seconds / 60:.1f} min" if seconds < 7200 else f"{seconds / 3600:.1f} h"

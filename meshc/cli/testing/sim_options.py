@@ -1,0 +1,98 @@
+"""The `--sim-*` options, which `meshc test` and the pytest plugin share."""
+
+from __future__ import annotations
+
+import re
+from argparse import ArgumentTypeError, Namespace
+from collections.abc import Callable
+from typing import NamedTuple
+
+from meshc.cli.parser import UsageError, whole_number
+
+DEFAULT_LIMIT = 10
+
+_NUMBER = "[0-9]{1,18}"
+
+
+class SimOptions(NamedTuple):
+    """The options of each `Sim.run`.
+
+    Attributes:
+        replay: The only seed to run, and the numbers of its enabled faults (None for all).
+        seeds: A number of seeds or a range of seeds, which overrides the test's own number.
+        seconds: The minimum duration of the search, in seconds of real time.
+        limit: The CPU time limit of one run, in seconds.
+        shrink: Whether to remove the faults that a failure does not need.
+        shuffle: The integer that selects the first seed, or None to start at 0.
+        cores: The number of cores for all test files together, or 0 for all available cores.
+    """
+
+    replay: tuple[int, frozenset[int] | None] | None = None
+    seeds: int | range | None = None
+    seconds: int = 0
+    limit: int = DEFAULT_LIMIT
+    shrink: bool = True
+    shuffle: int | None = None
+    cores: int = 0
+
+
+def add_sim_options(add: Callable[..., object]) -> None:
+    """Declare the options by calling `add`, which takes the arguments of `add_argument`."""
+    add(
+        "--sim-seed",
+        type=_replay,
+        metavar="N[:FAULTS]",
+        help="replay seed N and print its trace; 9:2,4 enables only faults 2 and 4",
+    )
+    add(
+        "--sim-seeds",
+        type=_seeds,
+        metavar="N",
+        help="run N seeds in each simulation, or a range such as 100..200",
+    )
+    add(
+        "--sim-seconds",
+        type=whole_number("a time in seconds"),
+        default=0,
+        metavar="N",
+        help="run further seeds until each simulation has taken N seconds",
+    )
+    add(
+        "--sim-limit",
+        type=whole_number("a time in seconds"),
+        default=DEFAULT_LIMIT,
+        metavar="N",
+        help=f"fail a seed after N seconds of CPU time (default: {DEFAULT_LIMIT})",
+    )
+    add("--sim-no-shrink", action="store_true", help="report a failing seed with all its faults")
+
+
+def sim_options(parsed: Namespace, shuffle: int | None, cores: int = 0) -> SimOptions:
+    """Return the options of a parsed command line. Raises UsageError if they conflict."""
+    if parsed.sim_seed and (parsed.sim_seeds or parsed.sim_seconds):
+        raise UsageError("--sim-seed cannot be used with --sim-seeds or --sim-seconds")
+    return SimOptions(
+        parsed.sim_seed,
+        parsed.sim_seeds,
+        parsed.sim_seconds,
+        parsed.sim_limit,
+        not parsed.sim_no_shrink,
+        shuffle,
+        cores,
+    )
+
+
+def _replay(text: str) -> tuple[int, frozenset[int] | None]:
+    if not re.fullmatch(f"{_NUMBER}(:none|:{_NUMBER}(,{_NUMBER})*)?", text):
+        raise ArgumentTypeError(f"not a seed such as 9, 9:2,4 or 9:none: '{text}'")
+    seed, *faults = map(int, re.findall(_NUMBER, text))
+    return seed, frozenset(faults) if ":" in text else None
+
+
+def _seeds(text: str) -> int | range:
+    if ".." not in text:
+        return whole_number("a number of seeds")(text)
+    ends = re.fullmatch(rf"({_NUMBER})\.\.({_NUMBER})", text)
+    if ends is None or int(ends[1]) >= int(ends[2]):
+        raise ArgumentTypeError(f"not a non-empty range of seeds such as 100..200: '{text}'")
+    return range(int(ends[1]), int(ends[2]))

@@ -1,0 +1,62 @@
+"""The messages between a test process and its simulator process.
+
+The test process first sends the marshalled code of the program, and then one `Request` at a time.
+The simulator answers with any number of progress strings, followed by a `Verdict`.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from meshrt.sim.results import Options, Position, Result
+
+
+class Request(NamedTuple):
+    """One call of `Sim.run`.
+
+    Attributes:
+        function: The serialized function.
+        seeds: The seeds to run.
+        seconds: Further seeds run until this much real time has passed.
+        replay: The only run to perform instead of a search, or None.
+        shrink: Whether to remove the faults that a failure does not need.
+        cores: The maximum number of simultaneous runs.
+        limit: The CPU time limit of one run, in seconds.
+        measures: Whether to record the lines that run.
+        debugs: Whether a replay stops at `Debug.break`.
+        traces: The directory in which the trace of every seed is saved, or "".
+    """
+
+    function: bytes
+    seeds: range
+    seconds: int
+    replay: Options | None
+    shrink: bool
+    cores: int
+    limit: int
+    measures: bool
+    debugs: bool
+    traces: str
+
+
+@dataclass
+class Verdict:
+    """The answer to a request.
+
+    Attributes:
+        passed: The number of seeds that passed before any failed.
+        time: The sum of their virtual times, in seconds.
+        options, result: The failing run after shrinking, or the replayed run.
+        sometimes: For each `Sim.sometimes`, whether it held in a passing seed, and its position.
+        lines: The lines that ran, as (file, line) pairs.
+        error: The reason why the simulator could not perform the request, or "".
+    """
+
+    passed: int = 0
+    time: float = 0.0
+    options: Options = Options(0)  # noqa: RUF009
+    result: Result | None = None
+    sometimes: dict[str, tuple[bool, Position | None]] = field(default_factory=dict)
+    lines: set[tuple[str, int]] = field(default_factory=set)
+    error: str = ""

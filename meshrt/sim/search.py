@@ -1,0 +1,148 @@
+"""The search for a failing seed: reproducibility checks, shrinking and `Sim.sometimes`."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Iterator
+from contextlib import closing
+from itertools import count, zip_longest
+from typing import Final
+
+from meshrt.sim.protocol import Request, Verdict
+from meshrt.sim.report import trace_lines
+from meshrt.sim.results import Failure, Options, Result
+from meshrt.sim.run import reserve
+from meshrt.sim.workers import INCOMPLETE, Task, Workers
+
+# One passing seed in this many runs twice.
+_CHECK_INTERVAL: Final = 20
+
+_SHRINKING_RUNS: Final = 100
+
+# Each reserved copy of the modules makes every fork slower.
+_MAX_RESERVED: Final = 32
+
+
+def search(request: Request, workers: Workers, progress: Callable[[str], object]) -> Verdict:
+    """Run the seeds in order until one fails. The verdict does not depend on the number of cores.
+
+    `progress` is called with a description of the state after each run.
+    """
+    verdict = Verdict()
+    with closing(workers.map(_tasks(request))) as results:
+        for result in results:
+            options = Options(request.seeds.start + verdict.passed)
+            is_checked = verdict.passed % _CHECK_INTERVAL == 0
+            if request.traces:
+                _save(request.traces, options.seed, result)
+            if is_checked and result.failure is None:
+                result = _compared(result, next(results))
+            if result.failure is not None:
+                break
+            if not verdict.passed and len(request.seeds) > 2:
+                reserve(min(2 * result.incarnations, _MAX_RESERVED))
+            verdict.passed += 1
+            verdict.time += result.time
+            for name, (held, position) in result.sometimes.items():
+                if held or name not in verdict.sometimes:
+                    verdict.sometimes[name] = held, position
+            total = "" if request.seconds else f"/{len(request.seeds)}"
+            progress(f"{verdict.passed}{total} seeds")
+        else:
+            return verdict
+    if _is_repeatable(result):
+        result = _compared(result, workers.run(Task(options, with_trace=True)))
+    if request.shrink and _is_repeatable(result):
+        progress(f"shrinking seed {options.seed}")
+        options, result = _shrunk(options, result, workers)
+    verdict.options, verdict.result = options, result
+    return verdict
+
+
+def replay(options: Options, workers: Workers, *, debugs: bool) -> Verdict:
+    """Run one seed twice, and once more in the debugger if `debugs` and it has a breakpoint.
+
+    The verdict comes from the runs without the debugger, whose commands can change a run.
+    """
+    task = Task(options, with_trace=True)
+    result = _compared(*workers.map([task, task]))
+    if debugs and workers.has_breakpoint:
+        workers.run(task._replace(debugs=True))
+    return Verdict(int(result.failure is None), result.time, options, result)
+
+
+def _tasks(request: Request) -> Iterator[Task]:
+    # `time.monotonic` is virtual in this process.
+    end = os.times().elapsed + request.seconds
+    for index in count():
+        if index >= len(request.seeds) and os.times().elapsed >= end:
+            return
+        is_checked = index % _CHECK_INTERVAL == 0
+        task = Task(Options(request.seeds.start + index), is_checked or bool(request.traces))
+        yield from [task] * (1 + is_checked)
+
+
+def _save(directory: str, seed: int, result: Result) -> None:
+    os.makedirs(directory, exist_ok=True)
+    with open(os.path.join(directory, f"{seed}.txt"), "w", encoding="utf-8") as file:
+        file.writelines(f"{line}\n" for line in trace_lines(result.trace))
+
+
+def _is_repeatable(result: Result) -> bool:
+    return result.failure is None or result.failure.kind not in (*INCOMPLETE, "not reproducible")
+
+
+def _compared(first: Result, second: Result) -> Result:
+    """Return the result of a seed that has run twice. It is a failure if the two runs differ."""
+    for result in first, second:
+        if not _is_repeatable(result):
+            return result
+    if first == second:
+        return first
+    pairs = enumerate(zip_longest(first.trace, second.trace))
+    at = next((at for at, (one, other) in pairs if one != other), len(first.trace))
+    one, other = _line(first, at), _line(second, at)
+    message = (
+        f"not reproducible: two runs of this seed differ at line {at + 1} of the trace\n"
+        f"  first:  {one}\n  second: {other}\n"
+        "  Look for Python code that reads a real clock, random numbers or memory addresses."
+    )
+    if failure := first.failure or second.failure:
+        message += f"\n  One run failed with: {failure.message}"
+    time = first.trace[at].time if at < len(first.trace) else first.time
+    failure = Failure("not reproducible", "", message, None, time, "")
+    return first._replace(failure=failure, trace=first.trace[: at + 1])
+
+
+def _line(result: Result, index: int) -> str:
+    """Return a line of the trace, or the outcome of the run if the trace is shorter."""
+    if index < len(result.trace):
+        return " ".join(trace_lines([result.trace[index]])).strip()
+    held = [name for name, (is_true, _) in result.sometimes.items() if is_true]
+    outcome = "passed" if result.failure is None else f"failed: {result.failure.message}"
+    sometimes = f", sometimes: {', '.join(held)}" if held else ""
+    return f"{result.time:.6f} {outcome} ({result.steps} steps{sometimes})"
+
+
+def _shrunk(options: Options, result: Result, workers: Workers) -> tuple[Options, Result]:
+    """Remove one fault at a time while the run fails in the same way, and return the last such run.
+
+    Candidates run in parallel, but are judged in order.
+    """
+    assert result.failure is not None
+    kind, name = result.failure[:2]
+    injected = {fault.number for fault in result.faults if fault.function != "chaos"}
+    faults = sorted(injected, reverse=True)
+    runs = _SHRINKING_RUNS
+    while True:
+        candidates = [Options(options.seed, frozenset(faults) - {fault}) for fault in faults[:runs]]
+        with closing(workers.map(map(Task, candidates))) as results:
+            for index, tried in enumerate(results):
+                runs -= 1
+                if tried.failure is not None and tried.failure[:2] == (kind, name):
+                    options, result = candidates[index], tried
+                    # The faults that were needed so far are tried again last.
+                    faults = faults[index + 1 :] + faults[:index]
+                    break
+            else:
+                return options, result

@@ -1,0 +1,247 @@
+"""Execution of runs in forked OS processes, with a limit on their CPU time.
+
+Each run gets its own process and its own empty directory, so no run can affect a later one. The
+simulation runs in a second thread, where neither Trio nor the runtime handles signals. The main
+thread is the watchdog.
+"""
+
+from __future__ import annotations
+
+import os
+import shutil
+import signal
+import sys
+import threading
+import traceback
+from collections.abc import Generator, Iterable, Sequence
+from itertools import count, islice
+from multiprocessing.connection import Connection, Pipe, wait
+from os import _exit
+from types import FrameType
+from typing import Any, Final, NamedTuple, NoReturn
+
+from meshrt.crash_report import is_part, title
+from meshrt.sim.kernel import mesh_position, sim
+from meshrt.sim.results import Failure, Options, Result
+from meshrt.sim.run import run_seed
+
+INCOMPLETE: Final = ("CPU limit", "killed")
+"""The kinds of failure that interrupt a run at an arbitrary point, which no rerun can match."""
+
+# The CPU seconds beyond the limit after which the OS kills a run whose C code blocks the watchdog.
+_GRACE: Final = 5
+
+# The number of times that the watchdog samples the stack in search of a Mesh frame.
+_SAMPLES: Final = 100
+
+_SHOWN_FRAMES: Final = 10
+
+# This is read early, because a machine has its own environment.
+_SHOWS_TRACEBACKS: Final = os.environ.get("MESH_CRASH") == "full"
+
+
+class Task(NamedTuple):
+    """One run.
+
+    Attributes:
+        with_trace: Whether the result needs its trace even if the run passes.
+        debugs: Whether `Debug.break` stops in a debugger, which uses the real standard streams.
+    """
+
+    options: Options
+    with_trace: bool = False
+    debugs: bool = False
+
+
+class Workers:
+    """Runs one function of `Sim.run` in forks of this process.
+
+    Args:
+        function: The serialized function.
+        directory: The parent of the runs' directories.
+        lifelines: The connections whose EOF tells that the results are no longer needed.
+        cores: The maximum number of simultaneous runs.
+        limit: The CPU time limit of one run, in seconds.
+        measures: Whether to record `lines`.
+
+    Attributes:
+        lines: The lines of Mesh code that have run, as (file, line) pairs.
+        has_breakpoint: Whether a run has called `Debug.break`.
+    """
+
+    def __init__(
+        self,
+        function: bytes,
+        directory: str,
+        lifelines: Sequence[Connection],
+        *,
+        cores: int,
+        limit: int,
+        measures: bool,
+    ) -> None:
+        self._function, self._directory, self._lifelines = function, directory, lifelines
+        self._cores, self._limit, self._measures = cores, limit, measures
+        self.lines: set[tuple[str, int]] = set()
+        self.has_breakpoint = False
+
+    def run(self, task: Task) -> Result:
+        """Return the result of one task."""
+        (result,) = self.map([task])
+        return result
+
+    def map(self, tasks: Iterable[Task]) -> Generator[Result]:
+        """Run the tasks in parallel, and yield their results in the order of the tasks.
+
+        Closing the generator kills the unfinished runs. Raises EOFError if a lifeline is closed.
+        """
+        waiting = enumerate(tasks)
+        running: dict[Any, tuple[int, int]] = {}
+        finished: dict[int, Result] = {}
+        try:
+            for wanted in count():
+                while wanted not in finished:
+                    for index, task in islice(waiting, self._cores - len(running)):
+                        reading, writing = Pipe(duplex=False)
+                        if not (pid := os.fork()):
+                            self._child(task, writing)
+                        writing.close()
+                        running[reading] = index, pid
+                    if not running:
+                        return
+                    for ready in wait([*self._lifelines, *running]):
+                        if ready not in running:
+                            raise EOFError
+                        index, pid = running.pop(ready)
+                        finished[index] = self._collect(ready, pid)
+                yield finished.pop(wanted)
+        finally:
+            for reading, (_, pid) in running.items():
+                os.kill(pid, signal.SIGKILL)
+                self._reap(reading, pid)
+
+    def _collect(self, reading: Any, pid: int) -> Result:
+        result: Result
+        try:
+            result, lines, has_breakpoint = reading.recv()
+        except (EOFError, OSError):
+            return self._death(self._reap(reading, pid))
+        self._reap(reading, pid)
+        self.lines |= lines
+        self.has_breakpoint |= has_breakpoint
+        return result
+
+    def _reap(self, reading: Connection, pid: int) -> int:
+        reading.close()
+        code = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
+        shutil.rmtree(os.path.join(self._directory, str(pid)), ignore_errors=True)
+        return code
+
+    def _death(self, code: int) -> Result:
+        """Return the result of a run whose process has exited with `code` without sending one."""
+        if code == -signal.SIGPROF:
+            return _failed("CPU limit", f"{self._exceeded()} in a call of C code")
+        cause = f"status {code}" if code >= 0 else f"signal {-code}, {signal.strsignal(-code)}"
+        return _failed("killed", f"the OS process of the run died ({cause})")
+
+    def _exceeded(self) -> str:
+        return f"the run exceeded its limit of {self._limit} s of CPU time (--sim-limit)"
+
+    def _child(self, task: Task, writing: Connection) -> NoReturn:
+        try:
+            for lifeline in self._lifelines:
+                lifeline.close()
+            signal.setitimer(signal.ITIMER_PROF, self._limit + _GRACE)
+            self.lines = set()
+            sys.breakpointhook = _debugger_hook() if task.debugs else self._note_breakpoint
+            results: list[Result] = []
+            thread = threading.Thread(target=lambda: results.append(self._simulate(task)))
+            thread.start()
+            # A thread cannot use more CPU time than real time, so no wait overshoots the limit.
+            while thread.is_alive() and (left := self._limit - sum(os.times()[:2])) > 0:
+                thread.join(left + 0.01)
+            result = results[0] if results else self._interrupted(thread)
+            signal.setitimer(signal.ITIMER_PROF, 0)
+            if result.failure is None and not task.with_trace:
+                result = result._replace(trace=[])
+            writing.send((result, {*self.lines}, self.has_breakpoint))
+            _exit(0)
+        finally:
+            _exit(1)
+
+    def _simulate(self, task: Task) -> Result:
+        try:
+            directory = os.path.join(self._directory, str(os.getpid()))
+            os.mkdir(directory)
+            os.chdir(directory)
+            if self._measures:
+                sys.settrace(self._trace)
+            return run_seed(self._function, task.options)
+        except BaseException as defect:
+            return _failed("internal error", describe_defect(defect))
+
+    def _trace(self, frame: FrameType, event: str, _argument: object) -> Any:
+        if event == "line":
+            self.lines.add((frame.f_code.co_filename, frame.f_lineno))
+        return self._trace if "__mesh__" in frame.f_globals else None
+
+    def _note_breakpoint(self) -> None:
+        self.has_breakpoint = True
+
+    def _interrupted(self, thread: threading.Thread) -> Result:
+        """Return the result of a run that has reached the limit, with the current Mesh stack."""
+        # From now on, the simulation continues only while this thread waits.
+        interval = sys.getswitchinterval()
+        for _ in range(_SAMPLES):
+            sys.setswitchinterval(interval)
+            thread.join(0.001)
+            sys.setswitchinterval(_GRACE)
+            frame = sys._current_frames().get(thread.ident or 0)
+            if position := mesh_position(frame):
+                break
+        machine = sim.current
+        stack = [
+            f"\n  in {title(each.f_code, line)} at {each.f_code.co_filename}:{line}"
+            for each, line in (traceback.walk_stack(frame) if frame else ())
+            if "__mesh__" in each.f_globals and not is_part(each.f_code)
+        ]
+        hint = "\n  The function of `Sim.run` may be waiting for something that never happens."
+        message = self._exceeded() + ("".join(stack[:_SHOWN_FRAMES]) or hint)
+        failure = Failure(
+            "CPU limit", "", message, position, sim.now, machine.name if machine else ""
+        )
+        return sim.result()._replace(failure=failure)
+
+
+def describe_defect(defect: BaseException) -> str:
+    """Return the message for an exception in the simulator itself."""
+    if _SHOWS_TRACEBACKS:
+        return "internal error: " + "".join(traceback.format_exception(defect))
+    return f"internal error: {defect!r}. Set MESH_CRASH=full to see Python's traceback"
+
+
+def _failed(kind: str, message: str) -> Result:
+    """Return the result so far with a failure. It is empty in a process that has not simulated."""
+    return sim.result()._replace(failure=Failure(kind, message, message, None, sim.now, ""))
+
+
+def _debugger_hook() -> Any:
+    """Return a `sys.breakpointhook` that stops all machines and reads commands from the user."""
+    import cmd
+    from functools import partial
+
+    start = os.getcwd()
+    streams = open(0, closefd=False), open(1, "w", closefd=False)  # noqa: SIM115
+
+    def hook() -> None:
+        from meshrt.debugger import Debugger
+
+        debugger: Any = Debugger()
+        debugger.stdin, debugger.stdout = streams
+        debugger.use_rawinput = False
+        debugger.cmdloop = partial(cmd.Cmd.cmdloop, debugger)
+        # The paths of source files are relative to the user's directory, not to the machine's.
+        debugger.canonic = partial(os.path.join, start)
+        # The frames above are this function and `Debug.break`.
+        debugger.set_trace(sys._getframe(2))
+
+    return hook

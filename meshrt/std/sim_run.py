@@ -1,0 +1,43 @@
+"""`Sim`: the entry point of a simulation. The test runner provides the simulator."""
+
+from __future__ import annotations
+
+from meshrt.library import mesh
+from meshrt.std.test import SETTINGS, running
+from meshrt.values import Panic
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
+    from typing import Any
+
+    from meshrt.process import Process
+
+
+@mesh("Sim.run/1", "(() -> T) -> ()", suspends=True)
+def run(me: Process, function: Callable[[], Any]) -> Generator[Any, Any, None]:
+    """Run `function` in a deterministic simulation, once for each of 100 seeds.
+
+    The function runs on a machine of its own, in virtual time, with a copy of the values that it
+    captures. The lowest failing seed is recorded as a failure, and the test continues. Panics
+    outside a test and inside another simulation.
+
+    Example: (if 1 > 2 do Sim.run(fn -> Timer.sleep(60000) end) else () end) == ()
+    """
+    return (yield from run_seeds(me, 100, function))
+
+
+@mesh("Sim.run", "(Int, () -> T) -> ()", suspends=True)
+def run_seeds(me: Process, seeds: int, function: Callable[[], Any]) -> Generator[Any, Any, None]:
+    """Run `function` in a deterministic simulation, once for each of `seeds` seeds.
+
+    `meshc test --sim-seeds N` overrides the number. Panics if it is less than 1.
+
+    Example: (if 1 > 2 do Sim.run(1000, fn -> Timer.sleep(60000) end) else () end) == ()
+    """
+    record = running()
+    if SETTINGS.simulate is None or record is None:
+        raise Panic("Sim.run must be called in a test of `meshc test`, outside any other Sim.run")
+    if seeds < 1:
+        raise Panic(f"Sim.run: the number of seeds must be at least 1, but it is {seeds}")
+    yield from SETTINGS.simulate(me, record, seeds, function)

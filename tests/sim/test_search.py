@@ -1,0 +1,111 @@
+"""The search for a failing seed, with scripted results in place of simulations."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from typing import Any
+
+import pytest
+
+from meshrt.sim import search
+from meshrt.sim.protocol import Request, Verdict
+from meshrt.sim.results import Event, Failure, Fault, Options, Result
+from meshrt.sim.workers import Task
+
+REQUEST = Request(b"", range(100), 0, None, True, 1, 10, False, False, "")
+
+
+@pytest.fixture(autouse=True)
+def no_module_copies(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(search, "reserve", lambda _count: None)
+
+
+class Scripted:
+    """A stand-in for `Workers` that calls `script` for each run."""
+
+    def __init__(self, script: Callable[[Options], Result]) -> None:
+        self.script = script
+        self.runs: list[Options] = []
+
+    def run(self, task: Task) -> Result:
+        self.runs.append(task.options)
+        return self.script(task.options)
+
+    def map(self, tasks: Iterable[Task]) -> Iterator[Result]:
+        yield from map(self.run, tasks)
+
+
+def searched(script: Callable[[Options], Result], **changes: Any) -> tuple[Verdict, list[Options]]:
+    workers: Any = Scripted(script)
+    return search.search(REQUEST._replace(**changes), workers, lambda _text: None), workers.runs
+
+
+def result(
+    name: str = "", kind: str = "always", faults: Iterable[int] = (), notes: Iterable[str] = ()
+) -> Result:
+    """Return a result that has failed if it has a `name`."""
+    failure = Failure(kind, name, name, None, 1.0, "") if name else None
+    trace = [Event(1.0, "a", "note", text) for text in notes]
+    injected = [Fault(1.0, number, "crash", ("a",)) for number in faults]
+    return Result(failure, trace, [Fault(0.0, -1, "chaos", (9,)), *injected], 10, {}, 1.0, 1, 1)
+
+
+def enabled(options: Options, planned: int = 10) -> set[int]:
+    return set(range(planned) if options.faults is None else options.faults)
+
+
+def test_every_20th_seed_runs_twice() -> None:
+    verdict, runs = searched(lambda _: result(), seeds=range(100, 141))
+    assert (verdict.passed, verdict.time, verdict.result) == (41, 41.0, None)
+    assert [run.seed for run in runs] == sorted([*range(100, 141), 100, 120, 140])
+
+
+def test_sim_seconds_adds_seeds() -> None:
+    verdict, _ = searched(
+        lambda run: result("late" * (run.seed == 50)), seeds=range(2), seconds=999
+    )
+    assert (verdict.passed, verdict.options.seed) == (50, 50)
+
+
+def test_passing_seed_with_two_traces_is_not_reproducible() -> None:
+    texts = iter(["first", "second"])
+    verdict, _ = searched(lambda run: result(notes=["same", next(texts)] if run.seed == 20 else []))
+    assert verdict.passed == 20
+    heading, first, second, _ = verdict.result.failure.message.splitlines()
+    assert heading == "not reproducible: two runs of this seed differ at line 2 of the trace"
+    assert (first.split()[-1], second.split()[-1]) == ("first", "second")
+
+
+def test_failure_that_does_not_recur_is_not_reproducible() -> None:
+    names = iter(["flaky", ""])
+    verdict, _ = searched(lambda run: result(next(names) if run.seed == 3 else "", faults=[0]))
+    assert verdict.options == Options(3)
+    assert verdict.result.failure.kind == "not reproducible"
+    assert "failed: flaky" in verdict.result.failure.message
+
+
+def test_shrinking_keeps_the_name_of_the_failure() -> None:
+    def script(run: Options) -> Result:
+        return result("wanted" if {2, 7} <= enabled(run) else "other", faults=enabled(run))
+
+    assert searched(script)[0].options == Options(0, frozenset({2, 7}))
+    assert searched(script, shrink=False)[0].options == Options(0)
+
+
+def test_shrinking_retries_a_fault_that_was_needed_at_first() -> None:
+    def script(run: Options) -> Result:
+        faults = enabled(run, 3)
+        return result("x" * (faults in ({0, 1, 2}, {1, 2}, {1})), faults=faults)
+
+    assert searched(script)[0].options.faults == {1}
+
+
+def test_shrinking_stops_after_100_runs() -> None:
+    verdict, runs = searched(lambda run: result("x", faults=enabled(run, 150)))
+    assert len(runs) == 2 + 100
+    assert verdict.options.faults == set(range(50))
+
+
+def test_run_that_exceeded_the_cpu_limit_is_not_repeated() -> None:
+    verdict, runs = searched(lambda _: result("x", "CPU limit", range(3)))
+    assert (verdict.result.failure.kind, runs) == ("CPU limit", [Options(0)])
