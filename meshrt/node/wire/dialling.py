@@ -139,20 +139,25 @@ async def dial(
     connected = False
     with trio.move_on_after(wire.deadline):
         try:
-            tcp = await trio.open_tcp_stream(*name.address)
+            sock = await _connect(*name.address)
         except (OSError, UnicodeError) as error:
             text = _os_text(error)
             _clear_tracebacks(error)
             raise DialFailed(f"cannot connect to {name}: {text}", reason=text, tcp=True) from None
         connected = True
-        # Trio has found a reachable address. `TlsStream` needs the underlying standard socket.
-        sock = socket.socket(fileno=tcp.socket.detach())
         expected = name.text if check_name else None
         return await _initiate(wire, sock, name, expected, inspect)
     limit = f"within {wire.deadline:g} s"
     raise DialFailed(
         f"no response from {name} {limit}", reason=f"no response {limit}", tcp=not connected
     )
+
+
+async def _connect(host: str, port: int) -> socket.socket:
+    """Open a TCP connection. Raises OSError or UnicodeError. A simulation replaces this."""
+    tcp = await trio.open_tcp_stream(host, port)
+    # Trio has found a reachable address. `TlsStream` needs the underlying standard socket.
+    return socket.socket(fileno=tcp.socket.detach())
 
 
 async def _initiate(
