@@ -2,7 +2,7 @@
 
 Observation adds no cost to sending until a tool enables it. `mailbox_watch` replaces the delivery
 of messages, and `message_trace` sees them before delivery. Both turn off the fast paths that bypass
-`Process.send`, and both are removed at the end of the run.
+`Process.send`, and both are removed at the end of the run. A simulation observes all messages.
 """
 
 from __future__ import annotations
@@ -36,8 +36,9 @@ class _Interceptors:
 
 _interceptors: Final = per_run(_Interceptors())
 
-# Not per run: a debugger may attach before the program starts.
+# Not per run: a debugger or a simulation may set these before the program starts.
 _debugging = False
+_observer: Send | None = None
 
 
 def replace_delivery(deliver: Send) -> None:
@@ -52,6 +53,13 @@ def set_tap(tap: Send | None) -> None:
     _apply()
 
 
+def set_observer(observer: Send) -> None:
+    """Call `observer(process, message)` before each delivery, in this run and all later ones."""
+    global _observer
+    _observer = observer
+    _apply()
+
+
 def disable_fast_send() -> None:
     """Turn off the fast paths for the rest of this OS process.
 
@@ -62,7 +70,7 @@ def disable_fast_send() -> None:
 
 
 def _apply() -> None:
-    tapped = _interceptors.tap is not None
+    tapped = _interceptors.tap is not None or _observer is not None
     send: Any = _tapped_send if tapped else _interceptors.deliver
     send_all: Any = _PLAIN_SEND_ALL if send is _PLAIN_SEND else _send_each
     Process.send = send  # type: ignore[method-assign]
@@ -71,6 +79,8 @@ def _apply() -> None:
 
 
 def _tapped_send(process: Process, message: object) -> None:
+    if _observer is not None:
+        _observer(process, message)
     # A caller may still hold this function as a bound method after the tap was removed.
     if _interceptors.tap is not None:
         _interceptors.tap(process, message)
