@@ -33,8 +33,12 @@ _PRELOAD: Final = {
     "mesh": (
         *("meshrt.loader", "meshrt.process.lifecycle", "meshrt.process.core.trio_call"),
         *("meshrt.observe.interception", "meshrt.multicore.serialization"),
+        "meshrt.observe.value_preview",
     ),
-    "meshrt.std.node": ("meshrt.node.api", "meshrt.node.bootstrap", "meshrt.node.preload"),
+    "meshrt.std.node": (
+        *("meshrt.node.api", "meshrt.node.wire.dialling", "meshrt.node.wire.terms"),
+        *("meshrt.node.handshake_errors", "meshrt.node.observe_queries"),
+    ),
 }
 
 _CALL_SECONDS: Final = 60.0

@@ -25,6 +25,9 @@ _SUBJECTS: Final = (
     "trio_loop",
     "clocks",
     "scheduling",
+    "environment",
+    "network",
+    "message_events",
 )
 
 # The recursion limit of processes in production, and a thread's stack that is large enough for it.

@@ -181,15 +181,27 @@ def skew(name: str, ms: int) -> None:
 # ---------------------------------------------------------------- the network
 
 
+def _check_link(function: str, one: str, other: str) -> Simulation:
+    if _machine(function, one) is _machine(function, other):
+        raise Panic(f'Sim.{function} needs two different machines, but both are "{one}"')
+    return _simulation(function)
+
+
 @mesh("Sim.partition", "(List<String>) -> ()", process=True)
 def partition(names: List) -> None:
     """Cut the network between these machines and all others, in both directions.
 
-    Data waits until `Sim.heal`, as it does in TCP.
+    Data waits until `Sim.heal`, as it does in TCP. Partitions and cuts add up.
 
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.partition(["a"])] end) == ()
     """
-    raise NotImplementedError
+    sim, side = _simulation("partition"), [_machine("partition", name).name for name in names]
+    if not side:
+        raise Panic("Sim.partition: the list is empty. Name the machines on one side")
+    from meshrt.sim import network
+
+    network.add_cut(network.Cut("partition", (side,)))
+    sim.yield_to_due_events()
 
 
 @mesh("Sim.cut", "(String, String) -> ()", process=True)
@@ -199,7 +211,11 @@ def cut(source: str, target: str) -> None:
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env),
         Sim.start("b", Node.start_from_env), Sim.cut("a", "b")] end) == ()
     """
-    raise NotImplementedError
+    sim = _check_link("cut", source, target)
+    from meshrt.sim import network
+
+    network.add_cut(network.Cut("cut", (source, target)))
+    sim.yield_to_due_events()
 
 
 @mesh("Sim.heal", "() -> ()", process=True)
@@ -208,7 +224,11 @@ def heal() -> None:
 
     Example: Sim.run(1, fn -> Sim.heal() end) == ()
     """
-    raise NotImplementedError
+    sim = _simulation("heal")
+    from meshrt.sim import network
+
+    network.heal()
+    sim.yield_to_due_events()
 
 
 @mesh("Sim.reset", "(String, String) -> ()", process=True)
@@ -218,28 +238,43 @@ def reset(one: str, other: str) -> None:
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env),
         Sim.start("b", Node.start_from_env), Sim.reset("a", "b")] end) == ()
     """
-    raise NotImplementedError
+    sim = _check_link("reset", one, other)
+    from meshrt.sim import network
+
+    network.reset(one, other)
+    sim.yield_to_due_events()
 
 
 @mesh("Sim.chaos/1", "(Int) -> ()", suspends=True)
 def chaos(me: Process, ms: int) -> Generator[Any, Any, None]:
     """Inject random faults for `ms` virtual milliseconds, and return when all are repaired.
 
+    Each seed selects some kinds of faults, and up to 10 faults on the machines that are running.
+    It never takes down all of several machines at once. Panics if no machine is running.
+
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.chaos(1000)] end) == ()
     """
-    raise NotImplementedError
-    yield
+    yield from _chaos(me, ms, None)
 
 
 @mesh("Sim.chaos", "(Int, List<Atom>) -> ()", suspends=True)
 def chaos_of(me: Process, ms: int, kinds: List) -> Generator[Any, Any, None]:
     """Inject random faults of the given kinds only.
 
+    The kinds are `:crash`, `:stop`, `:pause`, `:partition`, `:cut`, `:reset` and `:skew`.
+
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.chaos(1000, [:skew])] end)
         == ()
     """
-    raise NotImplementedError
-    yield
+    yield from _chaos(me, ms, [kind.name for kind in kinds])
+
+
+def _chaos(me: Process, ms: int, kinds: list[str] | None) -> Generator[Any, Any, None]:
+    _simulation("chaos")
+    _check_duration("chaos", ms)
+    from meshrt.sim.chaos import KINDS, run
+
+    yield from run(me, ms, KINDS if kinds is None else kinds)
 
 
 # ---------------------------------------------------------------- files

@@ -1,0 +1,96 @@
+"""The environment variables, the host name and the DNS of each machine."""
+
+from __future__ import annotations
+
+import os
+import socket
+from functools import cache
+from ipaddress import IPv4Address
+from typing import Any, Final
+
+from meshrt.sim import patches
+from meshrt.sim.kernel import Incarnation, sim
+from meshrt.sim.results import TEST
+
+ANY_ADDRESS: Final = "0.0.0.0"
+
+_SEED: Final = "MESH_DISCOVERY_SEED"
+_DEFAULT_SEED: Final = "cluster.sim"
+
+_variables: Final[dict[Incarnation, dict[str, str]]] = {}
+_inherited: Final[dict[str, str]] = {}
+
+
+def _initial_variables(incarnation: Incarnation) -> dict[str, str]:
+    """Return the variables of `Sim.start`, with defaults that form one cluster with one store."""
+    if incarnation.name == TEST:
+        return dict(_inherited)
+    name, given = incarnation.name, incarnation.machine.environment
+    host, port = given.get("MESH_NODE_HOST") or name, given.get("MESH_CLUSTER_PORT") or "4370"
+    defaults = {
+        "MESH_NODE_NAME": f"{name}@{host}:{port}",
+        _SEED: _DEFAULT_SEED,
+        "MESH_STORE": "sqlite:../../../shared/store.db",
+    }
+    if "MESH_CLUSTER_COOKIE_FILE" not in given:
+        defaults["MESH_CLUSTER_COOKIE"] = "the cookie of a simulated cluster"
+    return defaults | given
+
+
+@patches.once
+def _replace_host() -> None:
+    # The runtime's settings would make a trace depend on the shell that started the test.
+    _inherited.update(
+        item for item in os.environ.items() if not item[0].startswith(("MESH_", "OTEL_"))
+    )
+    patches.replace(socket, "gethostname", lambda: sim.current.name if sim.current else TEST)
+
+
+@patches.on_switch
+def _switch_variables(incarnation: Incarnation) -> None:
+    if incarnation not in _variables:
+        _variables[incarnation] = _initial_variables(incarnation)
+    patches.replace(os, "environ", _variables[incarnation])
+
+
+@cache
+def address_of(name: str) -> str:
+    """Return the IP address of a machine: 10.0.0.1 for the first one that was started."""
+    return str(IPv4Address("10.0.0.0") + [*sim.machines].index(name))
+
+
+def locate(host: str) -> tuple[str, str]:
+    """Return the machine and the IP address that `host` means here. Raises `socket.gaierror`."""
+    for name in sim.machines:
+        if host in (name, address_of(name)):
+            return name, address_of(name)
+    if host in (ANY_ADDRESS, "::"):
+        return sim.running.name, ANY_ADDRESS
+    if host in ("localhost", "127.0.0.1", "::1"):
+        return sim.running.name, "127.0.0.1"
+    raise socket.gaierror(socket.EAI_NONAME, "Name or service not known")
+
+
+async def _resolve_seed(seed: str) -> list[str]:
+    """Return the address of the host `seed`, or those of all machines that have this seed."""
+    try:
+        return [locate(seed)[1]]
+    except socket.gaierror:
+        return sorted(
+            address_of(name)
+            for name, machine in sim.machines.items()
+            if name != TEST and machine.environment.get(_SEED, _DEFAULT_SEED).strip() == seed
+        )
+
+
+@patches.each_copy("meshrt.node.discovery_task")
+def _discover_machines(module: Any) -> None:
+    def discovery_task_from(variables: dict[str, str], host: object, wire: Any) -> object:
+        # A program that chooses its own name with `Node.start` has not asked for the default seed.
+        if variables.get(_SEED) == _DEFAULT_SEED and wire.identity.name != variables[name]:
+            return None
+        return real(variables, host, wire)
+
+    name = "MESH_NODE_NAME"
+    real = patches.replace(module, "discovery_task_from", discovery_task_from)
+    patches.replace(module, "_resolve", _resolve_seed)

@@ -1,0 +1,148 @@
+"""Trace events for messages, calls and replies, and for peers that join or leave.
+
+A message is recorded on the machine where it arrives. Its source and its target are each a machine,
+followed by a space and a pid or an entity if that is known. A message from another node does not
+name its sender, and a message from the runtime, such as a timer's, has none.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Iterable
+from typing import Any
+
+from meshrt.sim import environment, patches
+from meshrt.sim.kernel import Incarnation, sim
+
+# The machine whose messages an incarnation is delivering now.
+_origins: dict[Incarnation, str] = {}
+
+
+def _show(values: Iterable[object]) -> str:
+    from meshrt.observe.value_preview import preview
+
+    try:
+        return preview(values)
+    except Exception:
+        # Tracing must not change the program, even if a type's own `Debug` panics.
+        return "(unprintable)"
+
+
+def _record(text: str, sender: object = None, receiver: object = None) -> None:
+    here = sim.running.name
+    source = f"{here} {sender}" if sender else _origins.get(sim.running, here)
+    sim.record(here, "message", text, source, f"{here} {receiver}" if receiver else here)
+
+
+def _machine_of(node: str) -> str:
+    """Return the machine in a node name, or the name itself if it has another host."""
+    from meshrt.node.wire import names
+
+    try:
+        return environment.locate(names.parse(node).host)[0]
+    except OSError:
+        return node
+
+
+def _call_text(owner: str, function: str, arguments: Iterable[object]) -> str:
+    return f"{owner}.{function}({_show(arguments)})".removeprefix("Main.")
+
+
+@patches.each_copy("meshrt.observe.interception")
+def _trace_sends(interception: Any) -> None:
+    from meshrt.process.behaviours.service import Request
+    from meshrt.process.core.scheduler import scheduler
+
+    def trace(process: object, message: object) -> None:
+        sender = scheduler.running
+        if isinstance(message, Request):
+            text = _call_text(*message.handler.full_name[:2], message.arguments)
+        else:
+            text = _show((message,))
+        _record(text, sender if sender.__class__ is process.__class__ else None, process)
+
+    interception.set_observer(trace)
+
+
+@patches.each_copy("meshrt.process.behaviours.service")
+def _trace_local_replies(service: Any) -> None:
+    # Without the fast paths, this module calls `ready` only to hand a reply to its caller.
+    def ready(caller: Any) -> None:
+        _record(f"reply {_show((caller.out,))}", service.scheduler.running, caller)
+        real(caller)
+
+    real = patches.replace(service, "ready", ready)
+
+
+@patches.each_copy("meshrt.node.driver")
+def _trace_remote_messages(driver: Any) -> None:
+    def receive(node: object, connection: Any, messages: list[Any]) -> None:
+        _origins[sim.running] = _machine_of(connection.peer.name)
+        for message in messages:
+            if isinstance(message, driver.CallReply):
+                reply = _show((message.value,)) if message.ok else f"failed: {message.text}"
+                _record(f"reply {reply}")
+            elif isinstance(message, driver.Call | driver.Spawn):
+                verb = "call" if isinstance(message, driver.Call) else "spawn"
+                name = message.name.removeprefix("Main.")
+                _record(f"{verb} {name}({_show(message.args)})")
+        real(node, connection, messages)
+        del _origins[sim.running]
+
+    real = patches.replace(driver, "receive", receive)
+
+
+@patches.once
+def _trace_peers() -> None:
+    from meshrt.node.state.cluster import Cluster
+    from meshrt.node.state.session import Sessions
+
+    def ready(cluster: object, session: Any, now: float) -> None:
+        sim.record(sim.running.name, "peer", f"{_machine_of(session.name)} joined")
+        real_ready(cluster, session, now)
+
+    def end(sessions: object, session: Any, cause: Any, reason: str, now: float) -> None:
+        reasons[session.name] = reason
+        real_end(sessions, session, cause, reason, now)
+
+    def closed(cluster: object, session: Any, cause: Any, now: float) -> None:
+        reason = reasons.pop(session.name, "") or cause.value
+        if session.ready:
+            sim.record(sim.running.name, "peer", f"lost {_machine_of(session.name)}: {reason}")
+        real_closed(cluster, session, cause, now)
+
+    reasons: dict[str, str] = {}
+    real_ready = patches.replace(Cluster, "session_ready", ready)
+    real_end = patches.replace(Sessions, "end", end)
+    real_closed = patches.replace(Cluster, "session_closed", closed)
+
+
+@patches.each_copy("meshrt.entities.driver")
+def _trace_entity_calls(module: Any) -> None:
+    from meshrt.entities.protocol import OK, Reply, Request
+    from meshrt.entities.serialization import decode_term
+    from meshrt.entities.store.interface import decode_key
+
+    def entity(type_: str, key: bytes) -> str:
+        return f"{type_}({_show((decode_key(key),)) if key else ''})".removeprefix("Main.")
+
+    def decoded(call: Any) -> Iterable[object]:
+        yield call.value if call.data is None else decode_term(call.data)
+
+    def call(driver: object, me: object, call: Any) -> Generator[Any, Any, None]:
+        target = entity(*call.address)
+        _record(_call_text(target, call.fields[2], call.arguments), me, target)
+        yield from real_call(driver, me, call)
+        reply = _show(decoded(call)) if call.status == OK else f"failed: {call.value}"
+        _record(f"reply {reply}", target, me)
+
+    def receive(driver: object, batch: object) -> None:
+        for item in module.protocol.parse_batch(batch)[2]:
+            if isinstance(item, Request):
+                target = entity(item.type, item.key)
+                _record(f"{target}.{item.handler}", None, target)
+            elif isinstance(item, Reply):
+                _record("entity reply" if item.status == OK else "entity error")
+        real_receive(driver, batch)
+
+    real_call = patches.replace(module.Driver, "call", call)
+    real_receive = patches.replace(module.Driver, "receive", receive)

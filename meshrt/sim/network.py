@@ -1,0 +1,359 @@
+"""The in-memory network: TCP between the machines, and its faults.
+
+The objects here behave like non-blocking sockets, so everything above them is the real code: the
+listener, the handshake, the framing, the codec and the transport. TLS is reduced to one round trip.
+Bytes are never reordered or duplicated, and only a reset loses any.
+"""
+
+from __future__ import annotations
+
+import errno
+import os
+import socket
+from collections import deque
+from collections.abc import Awaitable, Callable
+from functools import cache
+from typing import Any, Final, NamedTuple
+
+import trio
+from trio.lowlevel import ParkingLot
+
+from meshrt.sim import environment, patches
+from meshrt.sim.kernel import Incarnation, sim
+from meshrt.sim.results import TEST
+
+BUFFER_SIZE: Final = 256 * 1024
+"""The number of bytes that one direction of a connection holds, in flight or unread."""
+
+_SYN_RETRY: Final = 1.0
+_FIRST_EPHEMERAL_PORT: Final = 32768
+# The listener checks that a connection starts with this TLS record type.
+_HELLO: Final = b"\x16"
+_CERTIFICATE: Final = b"simulated"
+
+
+class Cut(NamedTuple):
+    """A call of `Sim.partition` or `Sim.cut` that is in effect."""
+
+    function: str
+    arguments: tuple[Any, ...]
+
+    def blocks(self, source: str, target: str) -> bool:
+        """Return whether data from the machine `source` to the machine `target` must wait."""
+        if self.function == "cut":
+            return self.arguments == (source, target)
+        side = self.arguments[0]
+        return (source in side) != (target in side) and TEST not in (source, target)
+
+    def __str__(self) -> str:
+        if self.function == "cut":
+            return "cut " + " -> ".join(self.arguments)
+        return "partition " + ", ".join(self.arguments[0])
+
+
+CUTS: Final[list[Cut]] = []
+
+_listeners: Final[dict[tuple[str, int], _Listener]] = {}
+# The connected sockets that are open, and those whose segments wait behind a cut.
+_connected: Final[dict[_Socket, None]] = {}
+_held: Final[dict[_Socket, int]] = {}
+
+
+def add_cut(cut: Cut) -> None:
+    """Hold the data that `cut` blocks, until it is healed."""
+    CUTS.append(cut)
+    sim.record_fault(str(cut))
+
+
+def heal(cut: Cut | None = None) -> None:
+    """Repair one of the `CUTS`, or all of them."""
+    if cut is None:
+        CUTS.clear()
+    else:
+        CUTS.remove(cut)
+    for sock, segments in _held.items():
+        for _ in range(segments):
+            sock.schedule_arrival()
+    _held.clear()
+    sim.record_fault(f"heal {cut}" if CUTS else "heal")
+
+
+def reset(one: str, other: str) -> None:
+    """Break all connections between two machines at both ends."""
+    for sock in _connected:
+        if (sock.owner.name, sock.peer.owner.name) in ((one, other), (other, one)):
+            sock.break_connection()
+    sim.record_fault(f"reset {one}, {other}")
+
+
+def _is_cut(source: str, target: str) -> bool:
+    return any(cut.blocks(source, target) for cut in CUTS) if CUTS else False
+
+
+_stream: Final = cache(sim.stream)
+
+
+def _delay(source: str, target: str) -> float:
+    """Return a delay of 0.2 to 20 ms. Half of them are below 0.4 ms."""
+    return 0.0002 * 100.0 ** (_stream("link", source, target).random() ** 3)
+
+
+def _error(number: int) -> OSError:
+    return OSError(number, os.strerror(number))
+
+
+class _Descriptor:
+    """A socket of the incarnation `owner`, with the tasks that wait for it."""
+
+    def __init__(self, owner: Incarnation) -> None:
+        self.owner = owner
+        self.closed = False
+        self.readers, self.writers = ParkingLot(), ParkingLot()
+        owner.resources.append(self)
+
+    def is_readable(self) -> bool:
+        raise NotImplementedError
+
+    def fileno(self) -> int:
+        return -1 if self.closed else 0
+
+    def wake(self, tasks: ParkingLot) -> None:
+        if tasks:
+            self.owner.post(tasks.unpark_all)
+
+    def close(self) -> None:
+        self.closed = True
+        self.wake(self.readers)
+        self.wake(self.writers)
+        if self.owner.alive:
+            self.owner.resources.remove(self)
+
+    async def wait(self, tasks: ParkingLot, is_ready: bool) -> None:
+        await (trio.lowlevel.checkpoint() if is_ready or self.closed else tasks.park())
+        if self.closed:
+            raise trio.ClosedResourceError
+
+
+class _Socket(_Descriptor):
+    """One end of a connection, with the methods of `ssl.SSLSocket` that `TlsStream` uses."""
+
+    peer: _Socket
+
+    def __init__(self, owner: Incarnation, *, is_client: bool) -> None:
+        super().__init__(owner)
+        self.room = BUFFER_SIZE
+        # The outgoing segments: data, b"" for FIN and None for RST.
+        self._in_flight: deque[bytes | None] = deque()
+        self._last_arrival = 0.0
+        self._unread = bytearray()
+        self._must_greet = self._is_client = is_client
+        self._sent_fin = self._received_fin = self._is_reset = False
+        _connected[self] = None
+
+    def _transmit(self, segment: bytes | None) -> None:
+        self._in_flight.append(segment)
+        self.schedule_arrival()
+
+    def schedule_arrival(self) -> None:
+        due = sim.now + _delay(self.owner.name, self.peer.owner.name)
+        self._last_arrival = max(self._last_arrival, due)
+        sim.at(self._last_arrival, self._arrive)
+
+    def _arrive(self) -> None:
+        peer = self.peer
+        if not self._in_flight:
+            return
+        if _is_cut(self.owner.name, peer.owner.name):
+            _held[self] = _held.get(self, 0) + 1
+            return
+        segment = self._in_flight.popleft()
+        if segment is None:
+            peer.break_connection()
+        elif peer.closed or peer._is_reset:
+            if segment:
+                peer._transmit(None)
+        else:
+            peer._unread += segment
+            peer._received_fin = not segment
+            peer.wake(peer.readers)
+
+    def break_connection(self) -> None:
+        self._is_reset = self._sent_fin = True
+        self._in_flight.clear()
+        self.wake(self.readers)
+        self.wake(self.writers)
+
+    def is_readable(self) -> bool:
+        return bool(self._unread) or self._received_fin or self._is_reset
+
+    def is_writable(self) -> bool:
+        return self.room > 0 or self._sent_fin
+
+    def send(self, data: bytes) -> int:
+        if self._sent_fin:
+            raise _error(errno.ECONNRESET if self._is_reset else errno.EPIPE)
+        if not self.room:
+            raise BlockingIOError
+        segment = bytes(data[: self.room])
+        if segment:
+            self.room -= len(segment)
+            self._transmit(segment)
+        return len(segment)
+
+    def recv(self, size: int, flags: int = 0) -> bytes:
+        if not self._unread:
+            if self._is_reset or self.closed:
+                raise _error(errno.EBADF if self.closed else errno.ECONNRESET)
+            if not self._received_fin:
+                raise BlockingIOError
+        data = bytes(self._unread[:size])
+        if not flags & socket.MSG_PEEK:
+            del self._unread[:size]
+            self.peer.room += len(data)
+            self.peer.wake(self.peer.writers)
+        return data
+
+    def do_handshake(self) -> None:
+        if self._must_greet:
+            self._must_greet = False
+            self.send(_HELLO)
+        if not self.recv(1):
+            raise _error(errno.ECONNRESET)
+        if not self._is_client:
+            self.send(_HELLO)
+
+    def getpeercert(self, binary_form: bool) -> bytes:
+        return _CERTIFICATE
+
+    def setsockopt(self, *_option: int) -> None:
+        """Do nothing. The socket never blocks and never delays a write."""
+
+    setblocking = setsockopt
+
+    def shutdown(self, _how: int) -> None:
+        if not self._sent_fin:
+            self._sent_fin = True
+            self._transmit(b"")
+
+    def close(self) -> None:
+        if self.closed:
+            return
+        super().close()
+        del _connected[self]
+        if self._unread and not self._is_reset:
+            # TCP resets a connection that is closed with unread data (RFC 2525, section 2.17).
+            self.break_connection()
+            self._transmit(None)
+        self.shutdown(socket.SHUT_WR)
+
+
+class _Listener(_Descriptor):
+    """A listening socket. Its backlog accepts connections even while its owner is paused."""
+
+    def __init__(self, address: str, port: int) -> None:
+        super().__init__(sim.running)
+        self.address, self.port = address, port
+        self.backlog: deque[_Socket] = deque()
+        _listeners[self.owner.name, port] = self
+
+    def getsockname(self) -> tuple[str, int]:
+        return self.address, self.port
+
+    def is_readable(self) -> bool:
+        return bool(self.backlog)
+
+    def accept(self) -> tuple[_Socket, tuple[str]]:
+        if not self.backlog:
+            raise _error(errno.EBADF) if self.closed else BlockingIOError
+        sock = self.backlog.popleft()
+        return sock, (environment.address_of(sock.peer.owner.name),)
+
+    def close(self) -> None:
+        super().close()
+        del _listeners[self.owner.name, self.port]
+        while self.backlog:
+            self.backlog.popleft().close()
+
+
+def _listen(host: str, port: int) -> _Listener:
+    name, address = environment.locate(host)
+    if name != sim.running.name:
+        raise _error(errno.EADDRNOTAVAIL)
+    if (name, port) in _listeners:
+        raise _error(errno.EADDRINUSE)
+    # A restarted program rarely gets the same port again.
+    return _Listener(address, port or _FIRST_EPHEMERAL_PORT + sim.running.random.randrange(28000))
+
+
+async def _connect(host: str, port: int) -> _Socket:
+    me = sim.running
+    name, address = environment.locate(host)
+    await trio.sleep(_delay(me.name, name) + _delay(name, me.name))
+    while _is_cut(me.name, name) or _is_cut(name, me.name):
+        await trio.sleep(_SYN_RETRY)
+    listener = _listeners.get((name, port))
+    if listener is None or listener.address not in (address, environment.ANY_ADDRESS):
+        raise _error(errno.ECONNREFUSED)
+    client, server = _Socket(me, is_client=True), _Socket(listener.owner, is_client=False)
+    client.peer, server.peer = server, client
+    listener.backlog.append(server)
+    listener.wake(listener.readers)
+    return client
+
+
+class _NoTls:
+    """A replacement for `ssl.SSLContext`."""
+
+    @staticmethod
+    def wrap_socket(sock: _Socket, **_options: object) -> _Socket:
+        return sock
+
+
+@patches.once
+def _wait_for_simulated_sockets() -> None:
+    def divert(name: str, simulated: Callable[[Any], Awaitable[None] | None]) -> None:
+        def choose(sock: object) -> object:
+            return (simulated if isinstance(sock, _Descriptor) else real)(sock)
+
+        real = patches.replace(trio.lowlevel, name, choose)
+
+    divert("wait_readable", lambda sock: sock.wait(sock.readers, sock.is_readable()))
+    divert("wait_writable", lambda sock: sock.wait(sock.writers, sock.is_writable()))
+    divert("notify_closing", lambda sock: None)
+
+
+@patches.each_copy("meshrt.node.wire.dialling")
+def _use_simulated_sockets(dialling: Any) -> None:
+    patches.replace(dialling, "_connect", _connect)
+    patches.replace(dialling, "bind", lambda name: dialling.Listener([_listen(*name.address)]))
+
+
+@patches.each_copy("meshrt.node.wire.tls")
+def _hide_poll(tls: Any) -> None:
+    patches.replace(tls, "select", None)
+
+
+@patches.each_copy("meshrt.node.wire.busy_polling")
+def _never_poll(busy_polling: Any) -> None:
+    patches.replace(busy_polling, "LONGEST", 0.0)
+
+
+@patches.each_copy("meshrt.node.driver")
+def _use_no_tls(driver: Any) -> None:
+    def make_credentials() -> tuple[Any, None]:
+        from meshrt.node.wire.self_signed import Credentials, hash_of
+
+        context: Any = _NoTls
+        return (Credentials(context, hash_of(_CERTIFICATE)), context), None
+
+    patches.replace(driver, "_make_credentials", make_credentials)
+
+
+@patches.each_copy("meshrt.node.api")
+def _reject_mutual_tls(api: Any) -> None:
+    def start(*arguments: object) -> object:
+        if any(os.environ.get(f"MESH_TLS_{name}") for name in ("CA", "CERT", "KEY")):
+            sim.fail("not simulated", "not simulated: mutual TLS. Remove the MESH_TLS_ variables")
+        return real(*arguments)
+
+    real = patches.replace(api, "start", start)
