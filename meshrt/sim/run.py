@@ -14,7 +14,7 @@ from typing import Final
 from greenlet import greenlet
 
 from meshrt import loader, values
-from meshrt.sim import failures, machines, patches
+from meshrt.sim import failures, files, machines, patches
 from meshrt.sim.isolates import IMPORTER
 from meshrt.sim.kernel import Machine, sim
 from meshrt.sim.results import TEST, Options, Result
@@ -28,6 +28,12 @@ _SUBJECTS: Final = (
     "environment",
     "network",
     "message_events",
+    "guard",
+    "files",
+    "threads",
+    "stdio",
+    "servers",
+    "sqlite",
 )
 
 # The recursion limit of processes in production, and a thread's stack that is large enough for it.
@@ -80,7 +86,7 @@ def run_seed(function: bytes, options: Options) -> Result:
     machines.boot(Machine(TEST, function, {}))
     sim.loop.switch()
     IMPORTER.host.enter()
-    return sim.result()
+    return files.without_root(sim.result())
 
 
 def _run_events() -> None:

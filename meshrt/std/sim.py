@@ -286,7 +286,12 @@ def shared(file: str) -> str:
 
     Example: Sim.run(1, fn -> File.write(Sim.shared("menu.txt"), "tea") end) == ()
     """
-    raise NotImplementedError
+    _simulation("shared")
+    if file in ("", ".", "..") or "/" in file:
+        raise Panic(f'Sim.shared: "{file}" is not a file name. Use `Path.join` for a longer path')
+    from meshrt.sim.files import shared_path
+
+    return shared_path(file)
 
 
 # ---------------------------------------------------------------- notes and invariants

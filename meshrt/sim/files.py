@@ -1,0 +1,156 @@
+"""The file system: real files below the directory in which the run starts.
+
+    machines/NAME/work  the working directory of a machine, which survives a crash
+    machines/NAME/tmp   its temporary directory
+    shared              the files of `Sim.shared`
+
+A machine can read the files outside of this tree, but cannot change them.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+import tempfile
+from collections.abc import Callable
+from contextlib import suppress
+from functools import cache, partial
+from typing import Any, Final
+
+from meshrt.sim import guard, patches
+from meshrt.sim.kernel import Incarnation, sim
+from meshrt.sim.results import Result
+
+_WRITES: Final = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
+
+# The audit events that change files, with the positions of the paths among their arguments.
+_CHANGES: Final = {
+    **dict.fromkeys(("os.mkdir", "os.remove", "os.rmdir", "os.truncate", "shutil.rmtree"), (0,)),
+    **dict.fromkeys(("os.chmod", "os.chown", "os.setxattr", "os.removexattr"), (0,)),
+    **{"os.rename": (0, 1), "os.link": (0, 1), "os.symlink": (1,)},
+}
+
+_chdir, _stat, _utime = os.chdir, os.stat, os.utime
+
+# The paths that are about to change, each with its old and its new modification time in ns.
+_changing: Final[dict[str, tuple[int | None, int]]] = {}
+
+
+def shared_path(file: str) -> str:
+    """Return the path of a shared file. It is relative, so that it is the same in every run."""
+    return f"../../../shared/{file}"
+
+
+@cache
+def root() -> str:
+    """Return the directory of the run."""
+    os.mkdir("shared")
+    return os.getcwd()
+
+
+def without_root(result: Result) -> Result:
+    """Return `result` with `/sim` in place of the run's directory, whose name is random."""
+    real, failure = root(), result.failure
+    trace = [
+        event._replace(text=event.text.replace(real, "/sim")) if real in event.text else event
+        for event in result.trace
+    ]
+    if failure is not None:
+        failure = failure._replace(message=failure.message.replace(real, "/sim"))
+    return result._replace(trace=trace, failure=failure)
+
+
+@cache
+def _home(name: str) -> str:
+    home = f"{root()}/machines/{name}"
+    for path in (f"{home}/work", f"{home}/tmp"):
+        os.makedirs(path)
+    for path in (f"{home}/work", f"{home}/tmp", f"{root()}/shared"):
+        _utime(path, (sim.wall_time(None),) * 2)
+    return home
+
+
+@patches.on_switch
+def _enter(incarnation: Incarnation) -> None:
+    current, sim.current = sim.current, None
+    _chdir(_home(incarnation.name) + "/work")
+    sim.current = current
+
+
+def check_access(path: Any, *, writes: bool) -> str | None:
+    """Fail the run if the running machine may not use `path`. Return the path if it is its own."""
+    if isinstance(path, int):
+        return None
+    real = os.path.realpath(os.fsdecode(path))
+    if f"{real}/".startswith((f"{_home(sim.running.name)}/", f"{root()}/shared/")):
+        return real
+    if real.startswith(root()) or (writes and real != os.devnull):
+        guard.reject(
+            f"{'writing' if writes else 'reading'} {os.fsdecode(path)}, which is outside the "
+            "machine's working directory and `Sim.shared`"
+        )
+    return None
+
+
+def before_change(path: Any) -> None:
+    """Check that `path` may be changed, and arrange for its modification time to be virtual."""
+    real = check_access(path, writes=True)
+    if real is not None:
+        now = int(sim.wall_time(sim.running.machine) * 1e6) * 1000
+        for each in (real, os.path.dirname(real)):
+            _changing[each] = _modified(each), now
+
+
+def _modified(path: str) -> int | None:
+    with suppress(OSError):
+        return _stat(path).st_mtime_ns
+    return None
+
+
+def set_virtual_times() -> None:
+    """Replace the real modification times that the latest changes have left."""
+    current, sim.current = sim.current, None
+    while _changing:
+        path, (old, new) = _changing.popitem()
+        if _modified(path) not in (old, None):
+            _utime(path, ns=(new, new))
+    sim.current = current
+
+
+def _on_change(positions: tuple[int, ...], *arguments: Any) -> None:
+    set_virtual_times()
+    for position in positions:
+        before_change(arguments[position])
+
+
+def _on_open(path: Any, _mode: object, flags: int) -> None:
+    if flags & _WRITES:
+        _on_change((0,), path)
+    else:
+        check_access(path, writes=False)
+
+
+def _with_virtual_times(stat: Callable[..., Any], *arguments: Any, **options: Any) -> Any:
+    set_virtual_times()
+    return stat(*arguments, **options)
+
+
+@patches.once
+def _install() -> None:
+    sys.dont_write_bytecode = True
+    sys.path[:] = map(os.path.abspath, sys.path)
+    guard.AUDITED.update({event: partial(_on_change, at) for event, at in _CHANGES.items()})
+    guard.AUDITED["open"] = _on_open
+    guard.AUDITED["os.utime"] = lambda path, *_: check_access(path, writes=True)
+    guard.AUDITED["os.chdir"] = lambda _path: guard.reject("changing the working directory")
+    for name in ("stat", "fstat"):
+        patches.replace(os, name, partial(_with_virtual_times, getattr(os, name)))
+    listdir = patches.replace(os, "listdir", lambda path=None: sorted(listdir(path)))
+    gettempdir = patches.replace(
+        tempfile, "_gettempdir", lambda: gettempdir() if sim.current is None else "../tmp"
+    )
+    names = patches.replace(
+        tempfile,
+        "_get_candidate_names",
+        lambda: names() if sim.current is None else iter(lambda: os.urandom(4).hex(), None),
+    )

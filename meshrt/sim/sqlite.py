@@ -1,0 +1,245 @@
+"""SQLite: the real library on real files, without threads and child processes.
+
+A request runs after one virtual delay, and its answer arrives after another. A crash can therefore
+lose either the request or only the answer. A paused machine keeps its locks. A crash closes its
+connections, which rolls back their transactions.
+"""
+
+from __future__ import annotations
+
+import sqlite3
+import sys
+from collections import deque
+from collections.abc import Callable
+from datetime import UTC, datetime
+from functools import cache, partial
+from types import SimpleNamespace
+from typing import Any, Final
+from urllib.parse import unquote, urlsplit
+
+import outcome
+import trio
+
+from meshrt.sim import files, guard, patches
+from meshrt.sim.kernel import mesh_position, sim
+from meshrt.sim.threads import delay
+
+# The number of arguments that precede the time value of each date and time function.
+_DATE_FUNCTIONS: Final = {
+    **dict.fromkeys(("date", "time", "datetime", "julianday", "unixepoch", "timediff"), 0),
+    "strftime": 1,
+}
+
+# The longest interval between two attempts to get a lock, in seconds, as in SQLite's busy handler.
+_MAX_RETRY_INTERVAL: Final = 0.1
+
+
+class _Connection(sqlite3.Connection):
+    """A connection with the machine's clock and random numbers, which never waits for a lock.
+
+    Attributes:
+        busy_timeout: The time for which the caller should retry a locked statement, in seconds.
+    """
+
+    def __init__(self, path: str, timeout: float, **options: Any) -> None:
+        self.file = _check_path(path)
+        super().__init__(path, timeout=0, **options)
+        self.busy_timeout, self.committed_changes = timeout, 0
+        entropy = sim.running.entropy
+        for name in _DATE_FUNCTIONS:
+            self.create_function(name, -1, partial(_at_virtual_time, name), deterministic=True)
+        for name, like in (("date", "date"), ("time", "time"), ("timestamp", "datetime")):
+            self.create_function(f"current_{name}", 0, partial(_at_virtual_time, like))
+        self.create_function("random", 0, lambda: entropy.getrandbits(64) - 2**63)
+        self.create_function("randomblob", 1, lambda size: entropy.randbytes(_blob_size(size)))
+        self.set_authorizer(self._authorize)
+        sim.running.resources.append(self)
+
+    def _authorize(self, action: int, name: str | None, value: str | None, *_: object) -> int:
+        if action == sqlite3.SQLITE_ATTACH:
+            if name is None:
+                guard.reject("attaching a database whose path is not a literal")
+            _check_path(name)
+        elif action == sqlite3.SQLITE_PRAGMA and value and f"{name}".lower() == "busy_timeout":
+            self.busy_timeout = _evaluate("CAST(? AS INTEGER)", value) / 1000
+            return sqlite3.SQLITE_IGNORE
+        elif action == sqlite3.SQLITE_PRAGMA and value and name in ("synchronous", "fullfsync"):
+            # Power failures are not simulated, and the files may be on a disk.
+            return sqlite3.SQLITE_IGNORE
+        return sqlite3.SQLITE_OK
+
+
+def _check_path(path: str) -> str | None:
+    if path.startswith("file:"):
+        path = unquote(urlsplit(path).path)
+    if path in ("", ":memory:"):
+        return None
+    files.before_change(path)
+    return files.check_access(path, writes=True)
+
+
+@cache
+def _scratch() -> sqlite3.Connection:
+    return sqlite3.Connection(":memory:")
+
+
+def _evaluate(expression: str, *arguments: object) -> Any:
+    return _scratch().execute(f"SELECT {expression}", arguments).fetchone()[0]
+
+
+def _blob_size(size: object) -> int:
+    return max(1, _evaluate("length(zeroblob(?))", size))  # type: ignore[no-any-return]
+
+
+def _at_virtual_time(name: str, *arguments: object) -> object:
+    """Call a built-in date and time function, with the machine's wall clock for `'now'`."""
+    moment = datetime.fromtimestamp(sim.wall_time(sim.running.machine), UTC)
+    now, first = moment.isoformat(timespec="milliseconds"), _DATE_FUNCTIONS[name]
+    values = [*arguments[:first]]
+    for value in arguments[first:] or ["now"]:
+        word = value.lower() if isinstance(value, str) else ""
+        if word in ("subsec", "subsecond") and len(values) == first:
+            values.append(now)
+        values.append(now if word == "now" else value)
+    return _evaluate(f"{name}({','.join('?' * len(values))})", *values)
+
+
+_SQLITE3: Final = SimpleNamespace(**{**vars(sqlite3), "connect": _Connection})
+
+
+class _Queue:
+    """The requests of one connection, which run in FIFO order.
+
+    `lock_timeout(result)` returns the seconds for which to retry a request with this result.
+    `connection()` returns the connection, or None if it is not open.
+    """
+
+    def __init__(
+        self, lock_timeout: Callable[[Any], float], connection: Callable[[], _Connection | None]
+    ) -> None:
+        self._lock_timeout, self._connection = lock_timeout, connection
+        self._owner = sim.running
+        self._requests: deque[tuple[Callable[[], Any], Callable[[Any], object], Any]] = deque()
+
+    def submit(self, call: Callable[[], Any], answer: Callable[[Any], object]) -> None:
+        """Run `call()` later, and even later pass its outcome to `answer`."""
+        self._requests.append((call, answer, mesh_position(sys._getframe())))
+        if len(self._requests) == 1:
+            self._later(delay(self._owner), self._run, 0.0)
+
+    def _later(self, seconds: float, action: Callable[[Any], object], argument: object) -> None:
+        sim.at(sim.now + seconds, partial(self._owner.post, partial(action, argument)))
+
+    def _run(self, waited: float) -> None:
+        call, _, guard.CALLER[0] = self._requests[0]
+        result = outcome.capture(call)
+        guard.CALLER[0] = None
+        left = self._lock_timeout(getattr(result, "value", None)) - waited
+        if left > 0:
+            interval = min(max(waited, 0.001), _MAX_RETRY_INTERVAL)
+            self._later(interval, self._run, waited + interval)
+            return
+        self._later(delay(self._owner), self._finish, result)
+        connection = self._connection()
+        if connection is None or connection.in_transaction:
+            return
+        if connection.committed_changes != connection.total_changes:
+            connection.committed_changes = connection.total_changes
+            if self._owner.machine.triggers:
+                sim.fire_triggers(self._owner.machine)
+
+    def _finish(self, result: object) -> None:
+        _, answer, _ = self._requests.popleft()
+        if self._requests:
+            self._later(delay(self._owner), self._run, 0.0)
+        answer(result)
+
+
+@patches.once
+def _reject_other_connections() -> None:
+    def on_connect(path: object) -> None:
+        if path != ":memory:" and sys._getframe(2).f_globals is not globals():
+            guard.reject("a database file that Python code opens with `sqlite3`")
+
+    guard.AUDITED["sqlite3.connect"] = on_connect
+
+
+@patches.each_copy("meshrt.sql.sqlite.database")
+def _patch_database(module: Any) -> None:
+    patches.replace(module, "sqlite3", _SQLITE3)
+    patches.replace(module.Database, "select_inline", lambda *_: None)
+
+
+@patches.each_copy("meshrt.sql.sqlite.session")
+def _patch_session(module: Any) -> None:
+    class Worker(module._Worker):  # type: ignore[misc]
+        """A worker without a thread. `_has_lock` tells whether its transaction has used the file."""
+
+        def __init__(self, _token: object) -> None:
+            self.database, self.waiting, self._has_lock = None, 0, False
+            self._queue = _Queue(self._lock_timeout, self._connection)
+
+        def _connection(self) -> Any:
+            return None if not self.database or self.database.closed else self.database._connection
+
+        def _put(self, request: Any) -> None:
+            def call() -> Any:
+                self._sql = f"{(*request.arguments, '')[0]}".lstrip().upper()
+                return request.call(*request.arguments) if request.wanted else None
+
+            def answer(result: object) -> None:
+                self._answer(request, result)
+                module.scheduler.wake()
+
+            self.waiting += 1
+            self._queue.submit(call, answer)
+
+        def _lock_timeout(self, result: Any) -> float:
+            connection = self._connection()
+            if not isinstance(result, module.Err) or result._0 != "database is locked":
+                is_open = connection is not None and connection.in_transaction
+                self._has_lock = is_open and not self._sql.startswith(("BEGIN", "SAVEPOINT"))
+                return 0
+            # SQLite does not wait to upgrade a read lock, because that could deadlock.
+            waits = not self._has_lock or self._sql.startswith(("COMMIT", "END", "RELEASE"))
+            return float(connection.busy_timeout) if waits and connection else 0
+
+        def _cancel(self, request: Any) -> None:
+            request.process, request.wanted = None, False
+
+        def stop(self) -> None:
+            self.post(lambda: self.database and self.database.close())
+
+    patches.replace(module, "_Worker", Worker)
+
+
+@patches.each_copy("meshrt.entities.store.sqlite_database")
+def _patch_store_database(module: Any) -> None:
+    patches.replace(module, "sqlite3", _SQLITE3)
+    module.Database.lock_timeout = patches.replace(module, "_LOCK_TIMEOUT", 0)
+
+
+@patches.each_copy("meshrt.entities.store.sqlite")
+def _patch_store(module: Any) -> None:
+    queues: dict[object, _Queue] = {}
+
+    def lock_timeout(reply: Any) -> float:
+        is_locked = isinstance(reply, tuple) and reply[0] == sqlite3.SQLITE_BUSY
+        return float(module.Database.lock_timeout) if is_locked else 0
+
+    async def exchange(store: Any, writes: bool, steps: object) -> Any:
+        database = store._database
+        if database not in queues:
+            queues[database] = _Queue(lock_timeout, lambda: database._connection)
+        answered, results = trio.Event(), []
+
+        def answer(result: Any) -> None:
+            results.append(result)
+            answered.set()
+
+        # Like the child process, the queue runs the request even if the caller is cancelled.
+        queues[database].submit(partial(database.run, writes, steps), answer)
+        await answered.wait()
+        return results[0].unwrap()
+
+    patches.replace(module.SqliteProcessStore, "_exchange", exchange)

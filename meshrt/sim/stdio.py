@@ -1,0 +1,58 @@
+"""The standard streams and `os._exit`. Output goes into the trace, and input is empty."""
+
+from __future__ import annotations
+
+import io
+import os
+import sys
+from functools import cache
+from typing import Any
+
+from meshrt.sim import machines, patches
+from meshrt.sim.kernel import Incarnation, sim
+from meshrt.sim.results import TEST
+
+
+class _Output(io.BufferedIOBase):
+    """A binary stream that records each line as an event."""
+
+    def writable(self) -> bool:
+        return True
+
+    def write(self, data: Any) -> int:
+        # Python modules are shared, so the output of their import belongs to no machine.
+        if sim.current is not None:
+            for line in bytes(data).decode(errors="replace").removesuffix("\n").split("\n"):
+                sim.record(sim.current.name, "output", line)
+        return len(data)
+
+
+@patches.on_start
+def _redirect(_incarnation: Incarnation) -> None:
+    sys.stdin, sys.stdout, sys.stderr = _streams()
+
+
+@cache
+def _streams() -> list[io.TextIOWrapper[Any]]:
+    binaries: list[Any] = [io.BytesIO(), _Output(), _Output()]
+    return [
+        io.TextIOWrapper(each, "utf-8", "backslashreplace", line_buffering=True)
+        for each in binaries
+    ]
+
+
+@patches.each_copy("meshrt.line_reader")
+def _empty_input(module: Any) -> None:
+    patches.replace(module.STANDARD_INPUT, "read", lambda _size: b"")
+
+
+@patches.once
+def _exit_one_machine() -> None:
+    def exit_machine(status: int) -> None:
+        if sim.current is None:
+            exit_process(status)
+        if sim.running.name == TEST:
+            sim.fail("panic", f"the test exited with status {status}")
+        machines.exit_program(status)
+
+    exit_process = patches.replace(os, "_exit", exit_machine)
