@@ -8,7 +8,7 @@ from functools import cache
 from ipaddress import IPv4Address
 from typing import Any, Final
 
-from meshrt.sim import patches
+from meshrt.sim import files, patches
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.sim.results import TEST
 
@@ -30,7 +30,9 @@ def _initial_variables(incarnation: Incarnation) -> dict[str, str]:
     defaults = {
         "MESH_NODE_NAME": f"{name}@{host}:{port}",
         _SEED: _DEFAULT_SEED,
-        "MESH_STORE": "sqlite:../../../shared/store.db",
+        "MESH_STORE": "sqlite:" + files.shared_path("store.db"),
+        # The trace has its own events for peers that join and leave.
+        "MESH_LOG": "mesh.node=warning",
     }
     if "MESH_CLUSTER_COOKIE_FILE" not in given:
         defaults["MESH_CLUSTER_COOKIE"] = "the cookie of a simulated cluster"

@@ -7,21 +7,25 @@ name its sender, and a message from the runtime, such as a timer's, has none.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Generator, Iterable
-from typing import Any
+from typing import Any, Final
 
 from meshrt.sim import environment, patches
 from meshrt.sim.kernel import Incarnation, sim
 
 # The machine whose messages an incarnation is delivering now.
-_origins: dict[Incarnation, str] = {}
+_origins: Final[dict[Incarnation, str]] = {}
+
+# The host and the number of a remote pid. In full, a pid would fill an arrow of the diagram.
+_REMOTE_PID: Final = re.compile(r"<[\w-]+@([\w.-]+?)(?::\d+)?\.(\d+)\.\d+>")
 
 
 def _show(values: Iterable[object]) -> str:
     from meshrt.observe.value_preview import preview
 
     try:
-        return preview(values)
+        return _REMOTE_PID.sub(r"<\1.\2>", preview(values))
     except Exception:
         # Tracing must not change the program, even if a type's own `Debug` panics.
         return "(unprintable)"

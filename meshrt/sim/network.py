@@ -10,6 +10,7 @@ from __future__ import annotations
 import errno
 import os
 import socket
+import ssl
 from collections import deque
 from collections.abc import Awaitable, Callable
 from functools import cache
@@ -193,7 +194,7 @@ class _Socket(_Descriptor):
         if self._sent_fin:
             raise _error(errno.ECONNRESET if self._is_reset else errno.EPIPE)
         if not self.room:
-            raise BlockingIOError
+            raise ssl.SSLWantWriteError
         segment = bytes(data[: self.room])
         if segment:
             self.room -= len(segment)
