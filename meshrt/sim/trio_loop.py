@@ -30,11 +30,12 @@ _ITERATION: Final = 2e-6
 _contexts: Final[dict[Incarnation, dict[str, Any]]] = {}
 
 
-class UnsupportedTrio(Exception):
+class UnsupportedTrio(ImportError):
     """The installed version of Trio lacks a private name that the simulation needs."""
 
 
-def _private(module: str) -> Any:
+def private_module(module: str) -> Any:
+    """Return a module of Trio that has its `PRIVATE_NAMES`. Raises `UnsupportedTrio`."""
     try:
         found = import_module(module)
         for name in PRIVATE_NAMES[module]:
@@ -112,12 +113,12 @@ class _TaskOrder:
 
 @patches.once
 def _patch_trio() -> None:
-    core = _private("trio._core._run")
+    core = private_module("trio._core._run")
     core.TheIOManager = _IOManager
     core._ALLOW_DETERMINISTIC_SCHEDULING = True
     core._r = _TaskOrder()
     # Trio has stored the class itself as a factory, so only its methods can be replaced.
-    wakeup = _private("trio._core._wakeup_socketpair").WakeupSocketpair
+    wakeup = private_module("trio._core._wakeup_socketpair").WakeupSocketpair
     for name, method in vars(_Wakeup).items():
         if callable(method):
             patches.replace(wakeup, name, method)

@@ -27,6 +27,7 @@ from trio.testing import wait_all_tasks_blocked
 from meshc.syntax import peg_engine
 from meshc.syntax.token_kinds import ALPHABET
 from meshrt.regex import re2_binding
+from meshrt.sim import trio_loop
 from meshrt.web.client import h11_limits, trailing_bytes
 
 
@@ -106,6 +107,54 @@ def test_trio_cancels_a_stepped_task_through_its_original_abort_function(
 
     run_with_timeout(main)
     assert stepped.log == ["first", "abort", resumed_with]
+
+
+# The patches are permanent, so this runs in a separate OS process.
+SIMULATED_LOOPS = """
+import trio
+from greenlet import greenlet
+from meshrt.sim import patches, trio_loop
+from meshrt.sim.kernel import Incarnation, Machine, sim
+
+async def main():
+    name, woken = sim.running.name, trio.Event()
+    trio.lowlevel.current_trio_token().run_sync_soon(woken.set)
+    await woken.wait()
+    async def task(number):
+        await trio.sleep(3600 * (number // 8) + (name == "b"))
+        print(name, number, int(trio.current_time()))
+    async with trio.open_nursery() as nursery:
+        for number in range(9):
+            nursery.start_soon(task, number)
+
+def start(name):
+    def enter():
+        patches.SWITCH[0](incarnation)
+    incarnation = Incarnation(Machine(name, b"", {}), lambda: trio.run(main), enter)
+
+patches.PROCESS[0]()
+sim.loop = greenlet(sim.run)
+start("a")
+start("b")
+sim.loop.switch()
+"""
+
+
+def test_trio_runs_interleaved_loops_in_virtual_time_and_in_a_seeded_order() -> None:
+    done = subprocess.run(
+        [sys.executable, "-c", SIMULATED_LOOPS], capture_output=True, text=True, check=False
+    )
+    assert done.stderr == ""
+    lines = done.stdout.splitlines()
+    assert lines[16:] == ["a 8 3600", "b 8 3601"]
+    # Tasks that wake up together are shuffled by the seed, and not by their addresses.
+    assert "".join(line[2] for line in lines[:16]) == "7340256105126743"
+
+
+def test_simulation_names_the_supported_version_of_trio(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delattr("trio._core._run._r")
+    with pytest.raises(ImportError, match=r"does not support Trio .* Install Trio 0\.35"):
+        trio_loop.private_module("trio._core._run")
 
 
 @pytest.mark.parametrize(("trailing", "connections"), [(b"", 1), (b"surplus", 2)])
