@@ -58,6 +58,11 @@ def preload() -> None:
     """Import the modules that a running node may need."""
     for name in _ALWAYS:
         import_module(name)
+    preload_library()
+
+
+def preload_library() -> None:
+    """Import the modules that the program's library functions may need."""
     seen: set[CodeType] = set()
     for name, module in list(sys.modules.items()):
         if name.startswith("mesh."):
@@ -78,7 +83,8 @@ def _preload_library_functions(values: Iterable[object], seen: set[CodeType]) ->
     """Execute the imports of the standard library's functions in `values`, and of their helpers."""
     for value in list(values):
         if isinstance(value, FunctionType) and str(value.__module__).startswith("meshrt.std."):
-            _preload_code(value.__code__, value.__globals__, seen)
+            function = getattr(value, "__wrapped__", value)
+            _preload_code(function.__code__, function.__globals__, seen)
 
 
 def _preload_code(code: CodeType, namespace: dict[str, object], seen: set[CodeType]) -> None:

@@ -17,6 +17,7 @@ from typing import Any, Final
 from meshrt.sim import patches
 from meshrt.sim.kernel import sim
 from meshrt.values.adt import TYPES
+from meshrt.values.preemption_marks import CALLS_IN_PLACE
 
 SHARED: Final = (
     "meshrt.calendar",
@@ -40,10 +41,18 @@ def is_private(name: str) -> bool:
 
 
 class Isolate:
-    """The private modules and the types of one incarnation, or of the simulator itself."""
+    """The private modules and the types of one incarnation, or of the simulator itself.
+
+    Attributes:
+        is_preloaded: Whether the isolate has all of `Importer.preloaded`.
+        imported: The names of its other modules, in the order in which their imports began.
+    """
 
     def __init__(self) -> None:
         self.modules: dict[str, ModuleType] = {}
+        self.is_preloaded = False
+        self.imported: list[str] = []
+        self.calls_in_place: list[None] = []
         # The types of shared modules are the same everywhere.
         self.types = {**IMPORTER.shared_types}
 
@@ -51,8 +60,9 @@ class Isolate:
         """Make this the active isolate."""
         old = IMPORTER.active
         if old is not self:
-            old.types = TYPES.copy()
-            for name in sorted(old.modules.keys() - self.modules.keys()):
+            old.types, old.calls_in_place = TYPES.copy(), CALLS_IN_PLACE.copy()
+            CALLS_IN_PLACE[:] = self.calls_in_place
+            for name in old.imported if self.is_preloaded else old.modules:
                 sys.modules.pop(name, None)
             sys.modules.update(self.modules)
             TYPES.clear()
@@ -65,6 +75,7 @@ class Importer:
 
     Attributes:
         host: The isolate of the simulator itself, whose modules are not patched.
+        preloaded: The modules that every incarnation's isolate starts with, in import order.
         depth: The number of private modules that are being executed.
     """
 
@@ -73,6 +84,7 @@ class Importer:
 
     def __init__(self) -> None:
         self.shared_types: dict[str, Any] = {}
+        self.preloaded: list[str] = []
         self.depth = 0
         self._found: dict[str, tuple[ModuleSpec, CodeType | None]] = {}
 
@@ -84,6 +96,7 @@ class Importer:
                 self.shared_types[name] = entry
         self.active = self.host = Isolate()
         self.host.modules = {name: each for name, each in sys.modules.items() if is_private(name)}
+        self.host.imported = [*self.host.modules]
         sys.meta_path.insert(0, self)
 
     def find_spec(
@@ -118,6 +131,7 @@ class Importer:
         name = module.__name__
         code = self._found[name][1]
         running, sim.current = sim.current, None
+        self.active.imported.append(name)
         self.depth += 1
         try:
             if code is not None:

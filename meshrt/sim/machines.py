@@ -27,19 +27,12 @@ PROGRAM: Final[list[str]] = []
 SPARE: Final[list[Isolate]] = []
 """The isolates that were made in advance."""
 
-# The modules that each isolate imports in advance, if it has imported the key. The list depends only
-# on the program, because the runtime behaves differently once certain modules are loaded.
-_PRELOAD: Final = {
-    "mesh": (
-        *("meshrt.loader", "meshrt.process.lifecycle", "meshrt.process.core.trio_call"),
-        *("meshrt.observe.interception", "meshrt.multicore.serialization"),
-        "meshrt.observe.value_preview",
-    ),
-    "meshrt.std.node": (
-        *("meshrt.node.api", "meshrt.node.wire.dialling", "meshrt.node.wire.terms"),
-        *("meshrt.node.handshake_errors", "meshrt.node.observe_queries"),
-    ),
-}
+# The modules that every machine needs.
+_RUNTIME: Final = (
+    *("meshrt.loader", "meshrt.process.lifecycle", "meshrt.process.core.trio_call"),
+    *("meshrt.observe.interception", "meshrt.observe.value_preview"),
+    "meshrt.multicore.serialization",
+)
 
 _CALL_SECONDS: Final = 60.0
 
@@ -51,15 +44,24 @@ _starting: Final[dict[Incarnation, list[Callable[[], object]]]] = {}
 
 
 def new_isolate() -> Isolate:
-    """Create an isolate with the program and the parts of the runtime that it will need."""
+    """Create an isolate with the program and the parts of the runtime that it will need.
+
+    These parts depend only on the program, and never on earlier runs, because the runtime behaves
+    differently once certain modules are loaded.
+    """
     previous, isolate = IMPORTER.active, Isolate()
     isolate.enter()
     try:
-        for name in PROGRAM:
+        for name in IMPORTER.preloaded or (*PROGRAM, *_RUNTIME):
             import_module(name)
-        for condition, names in _PRELOAD.items():
-            for name in names if condition in sys.modules else ():
-                import_module(name)
+        if not IMPORTER.preloaded:
+            from meshrt.node.preload import preload, preload_library
+
+            preload_library()
+            if "meshrt.node.driver" in sys.modules:
+                preload()
+            IMPORTER.preloaded = [name for name in isolate.imported if name in isolate.modules]
+        isolate.is_preloaded, isolate.imported = True, []
     finally:
         previous.enter()
     return isolate
@@ -154,6 +156,11 @@ def _patch_lifecycle(module: Any) -> None:
     patches.replace(module, "_signals", signals)
     # The recursion limit and the garbage collector belong to the whole simulation.
     patches.replace(module, "_interpreter_settings", nullcontext)
+
+
+@patches.each_copy("meshrt.node.driver")
+def _skip_preloading(module: Any) -> None:
+    patches.replace(module, "preload", lambda: None)
 
 
 def _post_when_started(incarnation: Incarnation, action: Callable[[], object]) -> None:
