@@ -153,8 +153,8 @@ def _folded(shown: list[tuple[Event, _Row]]) -> list[_Row]:
         series = [row for _, row in group]
         shapes = [(row.source, row.target, re.sub(r"\d+", "", row.text)) for row in series]
         numbered = list(zip(shapes, range(len(series)), strict=True))
-        ends = {*dict(numbered).values(), *dict(reversed(numbered)).values()}
-        for is_end, numbers in groupby(range(len(series)), ends.__contains__):
+        kept = {*dict(numbered).values(), *dict(reversed(numbered)).values()}
+        for is_end, numbers in groupby(range(len(series)), kept.__contains__):
             run = [series[number] for number in numbers]
             summary = _Row(None, f"{len(run)} similar events", events=len(run))
             rows += run if is_end or len(run) < 3 else [summary]

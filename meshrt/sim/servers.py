@@ -20,7 +20,7 @@ def _listen_nowhere(module: Any) -> None:
     def listen(port: int, address: str = "") -> SimpleNamespace:
         if not 0 <= port <= 65535:
             raise OverflowError("bind(): port must be 0-65535.")
-        taken = [number for other, number in used if other == address or "" in (other, address)]
+        taken = {number for other, number in used if other == address or "" in (other, address)}
         if port in taken:
             raise OSError(errno.EADDRINUSE, os.strerror(errno.EADDRINUSE))
         name = address, port or next(n for n in count(_FIRST_EPHEMERAL_PORT) if n not in taken)

@@ -22,8 +22,6 @@ RUNTIME = Path(__file__).parents[2] / "meshrt"
 ALLOWED = {
     "web/http/routes.py: router.routes": "a tuple with the name of a set",
     "web/http/routes.py: self.routes": "a tuple with the name of a set",
-    "node/admin_server.py: SUBJECTS": "unpacked into another set",
-    "node/admin_server.py: _OBSERVE_SUBJECTS": "unpacked into another set",
     "sql/sqlite/numbers.py: found": "a set of ints",
     "system/forking.py: _owners": "collected into a set of ints",
     "system/forking.py: descriptors - {null}": "a set of ints",
@@ -180,8 +178,12 @@ def findings(sources: dict[str, str]) -> Iterator[str]:
         here.follow_assignments(nodes)
         harmless: set[ast.AST] = set()
         for node in nodes:
-            yield from (f"{file}: {ast.unparse(it)}" for it in iterated(node) if here.is_set(it))
+            for source in () if node in harmless else iterated(node):
+                if here.is_set(source):
+                    yield f"{file}: {ast.unparse(source)}"
             match node:
+                case ast.Set(elements):
+                    harmless.update(each for each in elements if isinstance(each, ast.Starred))
                 case ast.FunctionDef(name="__hash__"):
                     harmless.update(ast.walk(node))
                 case (
