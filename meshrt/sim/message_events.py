@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Generator, Iterable
+from functools import cache
 from typing import Any, Final
 
 from meshrt.sim import environment, patches
@@ -37,6 +38,7 @@ def _record(text: str, sender: object = None, receiver: object = None) -> None:
     sim.record(here, "message", text, source, f"{here} {receiver}" if receiver else here)
 
 
+@cache
 def _machine_of(node: str) -> str:
     """Return the machine in a node name, or the name itself if it has another host."""
     from meshrt.node.wire import names
