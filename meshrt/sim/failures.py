@@ -98,8 +98,14 @@ def _raise_failed_assertions(module: Any) -> None:
 
 
 def fail_with_deadlock() -> NoReturn:
-    """Fail the run because no event is left, and list the position of each process."""
-    lines = ["deadlock: every process is waiting, and no timer or message is pending"]
+    """Fail the run because no event is left."""
+    heading = "deadlock: every process is waiting, and no timer or message is pending"
+    fail_with_processes("deadlock", heading)
+
+
+def fail_with_processes(kind: str, heading: str) -> NoReturn:
+    """Fail the run from the event loop, and list the position of each process below `heading`."""
+    lines = [heading]
     positions: list[Position] = []
     for machine in sim.machines.values():
         if machine.incarnation.alive:
@@ -114,4 +120,4 @@ def fail_with_deadlock() -> NoReturn:
                 positions.append((file, line))
             if len(found) > _LISTED:
                 lines.append(f"  … and {len(found) - _LISTED} more on {machine.name}")
-    sim.fail("deadlock", "\n".join(lines), name="deadlock", position=next(iter(positions), None))
+    sim.fail(kind, "\n".join(lines), name=kind, position=next(iter(positions), None))

@@ -53,7 +53,7 @@ def search(request: Request, workers: Workers, progress: Callable[[str], object]
     if _is_repeatable(result):
         result = _compared(result, workers.run(Task(options, with_trace=True)))
     if request.shrink and _is_repeatable(result):
-        progress(f"shrinking seed {options.seed}")
+        progress(f"seed {options.seed}, shrinking its failure")
         options, result = _shrunk(options, result, workers)
     verdict.options, verdict.result = options, result
     return verdict

@@ -14,15 +14,18 @@ import sys
 import threading
 import traceback
 from collections.abc import Generator, Iterable, Sequence
+from functools import partial
 from itertools import count, islice
+from math import inf
 from multiprocessing.connection import Connection, Pipe, wait
 from os import _exit
 from types import FrameType
 from typing import Any, Final, NamedTuple, NoReturn
 
 from meshrt.crash_report import is_part, title
+from meshrt.sim.failures import fail_with_processes
 from meshrt.sim.kernel import mesh_position, sim
-from meshrt.sim.results import Failure, Options, Result
+from meshrt.sim.results import Failure, Options, Position, Result
 from meshrt.sim.run import run_seed
 
 INCOMPLETE: Final = ("CPU limit", "killed")
@@ -31,8 +34,8 @@ INCOMPLETE: Final = ("CPU limit", "killed")
 # The CPU seconds beyond the limit after which the OS kills a run whose C code blocks the watchdog.
 _GRACE: Final = 5
 
-# The number of times that the watchdog samples the stack in search of a Mesh frame.
-_SAMPLES: Final = 100
+# The CPU seconds beyond the limit in which the event loop can still list the processes.
+_LAST_EVENT: Final = 0.3
 
 _SHOWN_FRAMES: Final = 10
 
@@ -153,13 +156,7 @@ class Workers:
             signal.setitimer(signal.ITIMER_PROF, self._limit + _GRACE)
             self.lines = set()
             sys.breakpointhook = _debugger_hook() if task.debugs else self._note_breakpoint
-            results: list[Result] = []
-            thread = threading.Thread(target=lambda: results.append(self._simulate(task)))
-            thread.start()
-            # A thread cannot use more CPU time than real time, so no wait overshoots the limit.
-            while thread.is_alive() and (left := self._limit - sum(os.times()[:2])) > 0:
-                thread.join(left + 0.01)
-            result = results[0] if results else self._interrupted(thread)
+            result = self._watch(task)
             signal.setitimer(signal.ITIMER_PROF, 0)
             if result.failure is None and not task.with_trace:
                 result = result._replace(trace=[])
@@ -187,29 +184,36 @@ class Workers:
     def _note_breakpoint(self) -> None:
         self.has_breakpoint = True
 
-    def _interrupted(self, thread: threading.Thread) -> Result:
-        """Return the result of a run that has reached the limit, with the current Mesh stack."""
-        # From now on, the simulation continues only while this thread waits.
-        interval = sys.getswitchinterval()
-        for _ in range(_SAMPLES):
-            sys.setswitchinterval(interval)
-            thread.join(0.001)
-            sys.setswitchinterval(_GRACE)
-            frame = sys._current_frames().get(thread.ident or 0)
-            if position := mesh_position(frame):
-                break
-        machine = sim.current
+    def _watch(self, task: Task) -> Result:
+        """Simulate in another thread, and interrupt it at the CPU limit."""
+        results: list[Result] = []
+        thread = threading.Thread(target=lambda: results.append(self._simulate(task)))
+        thread.start()
+        if _finishes(thread, self._limit):
+            return results[0]
+        # If virtual time still passes, the test usually waits for something that never happens.
+        heading = f"{self._exceeded()}. The function of `Sim.run` has not returned"
+        sim.at(-inf, partial(fail_with_processes, "CPU limit", heading))
+        if _finishes(thread, self._limit + _LAST_EVENT):
+            return results[0]
+        # One step does not finish. Keep the GIL, so that its stack does not change any more.
+        sys.setswitchinterval(_GRACE)
+        frame = sys._current_frames().get(thread.ident or 0)
         stack = [
             f"\n  in {title(each.f_code, line)} at {each.f_code.co_filename}:{line}"
             for each, line in (traceback.walk_stack(frame) if frame else ())
             if "__mesh__" in each.f_globals and not is_part(each.f_code)
         ]
-        hint = "\n  The function of `Sim.run` may be waiting for something that never happens."
-        message = self._exceeded() + ("".join(stack[:_SHOWN_FRAMES]) or hint)
-        failure = Failure(
-            "CPU limit", "", message, position, sim.now, machine.name if machine else ""
-        )
-        return sim.result()._replace(failure=failure)
+        message = self._exceeded() + "".join(stack[:_SHOWN_FRAMES])
+        return _failed("CPU limit", message, mesh_position(frame))
+
+
+def _finishes(thread: threading.Thread, cpu_time: float) -> bool:
+    """Wait for `thread`, and return False if this process reaches `cpu_time` seconds first."""
+    # A thread cannot use more CPU time than real time, so no wait overshoots the limit.
+    while thread.is_alive() and (left := cpu_time - sum(os.times()[:2])) > 0:
+        thread.join(left + 0.01)
+    return not thread.is_alive()
 
 
 def describe_defect(defect: BaseException) -> str:
@@ -219,15 +223,14 @@ def describe_defect(defect: BaseException) -> str:
     return f"internal error: {defect!r}. Set MESH_CRASH=full to see Python's traceback"
 
 
-def _failed(kind: str, message: str) -> Result:
+def _failed(kind: str, message: str, position: Position | None = None) -> Result:
     """Return the result so far with a failure. It is empty in a process that has not simulated."""
-    return sim.result()._replace(failure=Failure(kind, message, message, None, sim.now, ""))
+    return sim.result()._replace(failure=Failure(kind, message, message, position, sim.now, ""))
 
 
 def _debugger_hook() -> Any:
     """Return a `sys.breakpointhook` that stops all machines and reads commands from the user."""
     import cmd
-    from functools import partial
 
     start = os.getcwd()
     streams = open(0, closefd=False), open(1, "w", closefd=False)  # noqa: SIM115

@@ -27,7 +27,7 @@ import trio
 import meshrt
 from meshc.cli.testing.sim_options import DEFAULT_LIMIT, SimOptions
 from meshc.confinement import writable
-from meshc.discovery import ProjectError
+from meshc.discovery import ProjectError, project_root
 from meshrt.multicore.driver import available
 from meshrt.process import Process
 from meshrt.sim import report
@@ -86,7 +86,19 @@ class SimClient:
         caller = test.caller()
         here = caller and (caller.f_code.co_filename, caller.f_lineno)
         request = self._request(pack(function), seeds)
-        verdict: Verdict = yield from me.trio(self._ask, request, record)
+        states: list[str] = []
+
+        def progress(state: str) -> None:
+            states[:] = [state]
+            # A replay leaves the line empty for the debugger.
+            _show_progress("" if request.replay else f"  {state}: {record.name}")
+
+        try:
+            verdict: Verdict = yield from me.trio(self._ask, request, progress)
+        finally:
+            _show_progress("")
+            if record.is_aborted:
+                record.failures += [f"Sim.run was interrupted at {state}" for state in states]
         if verdict.lines:
             from meshc.cli.testing.coverage_run import add_lines
 
@@ -130,7 +142,7 @@ class SimClient:
             traces=os.environ.get("MESH_SIM_TRACES", ""),
         )
 
-    async def _ask(self, request: Request, record: test.Record) -> Verdict:
+    async def _ask(self, request: Request, progress: Callable[[str], object]) -> Verdict:
         """Return the verdict. A cancellation, such as a timeout, stops the simulator."""
         async with self._lock:
             answer: Verdict | str = "0 seeds"
@@ -138,8 +150,7 @@ class SimClient:
                 connection = self._start() if self._simulator is None else self._simulator[1]
                 connection.send(request)
                 while isinstance(answer, str):
-                    # A replay leaves the line empty for the debugger.
-                    _show_progress("" if request.replay else f"  {answer}: {record.name}")
+                    progress(answer)
                     await trio.lowlevel.wait_readable(connection)
                     answer = connection.recv()
             except (EOFError, OSError) as error:
@@ -149,11 +160,8 @@ class SimClient:
                     os._exit(1)
                 answer = Verdict(error=f"the simulator failed: {str(error) or 'it has exited'}")
             finally:
-                _show_progress("")
                 if isinstance(answer, str) or answer.error:
                     self.stop()
-                if isinstance(answer, str) and record.is_aborted:
-                    record.failures.append(f"Sim.run was interrupted at: {answer}")
             return answer
 
     def _start(self) -> Connection:
@@ -206,11 +214,13 @@ class SimClient:
             files, problem = self._save(result, name, seed), ""
         except (OSError, ProjectError) as error:
             files, problem = [], f"\nThe trace could not be saved: {error}"
+        # Outside a project, `meshc test` accepts no path.
+        in_project = project_root(os.path.join(self.directory, self.root)) is not None
         text = report.describe(
             result,
             seed=seed,
             passed=verdict.passed,
-            replay=report.replay_command(self.file, name, *words),
+            replay=report.replay_command(self.file if in_project else "", name, *words),
             files=files,
             width=_columns() - 4 if test.SETTINGS.terminal else 100,
             ascii_only=not (sys.stdout.encoding or "utf").lower().startswith("utf"),
