@@ -1,10 +1,10 @@
 """Python functions that defeat a simulation."""
 
-import signal
+import posix
 
 
 def die() -> None:
-    signal.raise_signal(signal.SIGKILL)
+    posix._exit(7)
 
 
 def noise() -> str:

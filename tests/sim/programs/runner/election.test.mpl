@@ -10,7 +10,7 @@ actor candidate() do
 end
 
 fn node() do
-  Node.start_from_env()
+  let _ = Node.start_from_env()
   Timer.sleep(10000)
   spawn(candidate)
 end

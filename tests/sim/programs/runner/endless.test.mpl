@@ -6,3 +6,17 @@ test("loops") do
     Timer.sleep(1000)
   end)
 end
+
+actor ticker() do
+  Timer.sleep(1000)
+  ticker()
+end
+
+test("waits for ever") do
+  Sim.run(fn ->
+    Sim.start("a", fn -> spawn(ticker) end)
+    receive do
+      "never sent" -> ()
+    end
+  end)
+end
