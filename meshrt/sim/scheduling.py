@@ -21,7 +21,7 @@ from typing import Any, Final
 
 from meshrt.sim import patches
 from meshrt.sim.kernel import sim
-from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.values.preemption_marks import preemptible
 
 # The virtual seconds that a step of a process takes.
 _STEP: Final = 20e-6
@@ -119,7 +119,8 @@ def _preempt(frame: FrameType) -> None:
 def _add_preemption(owner: object, name: str) -> None:
     function = getattr(owner, name)
 
-    @preemptible_in_callback
+    # A function that parks its process needs a preemptible caller.
+    @preemptible
     @wraps(function)
     def call(*arguments: Any, **keywords: Any) -> Any:
         result = function(*arguments, **keywords)
