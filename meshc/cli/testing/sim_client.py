@@ -41,6 +41,7 @@ from meshrt.system.terminal import escape_controls
 _COMMAND: Final = """\
 import sys
 sys.path[:] = {path!r}
+sys.argv = [{file!r}]
 from meshrt.sim.simulator import main
 main(*{arguments!r})
 """
@@ -172,7 +173,11 @@ class SimClient:
         # The runtime may have been found by an import hook, which the child does not inherit.
         path = [*map(os.path.abspath, sys.path), os.path.dirname(meshrt.__path__[0])]
         descriptors = theirs.fileno(), self.lifeline
-        command = _COMMAND.format(path=path, arguments=(*descriptors, scratch))
+        command = _COMMAND.format(
+            file=os.path.join(self.directory, self.file),
+            path=path,
+            arguments=(*descriptors, scratch),
+        )
         with theirs:
             process = subprocess.Popen(
                 [sys.executable, "-P", "-c", command],
