@@ -30,10 +30,13 @@ _CHANGES: Final = {
     **{"os.rename": (0, 1), "os.link": (0, 1), "os.symlink": (1,)},
 }
 
-_chdir, _stat, _utime = os.chdir, os.stat, os.utime
+_stat: Final = os.stat
 
-# The paths that are about to change, each with its old and its new modification time in ns.
-_changing: Final[dict[str, tuple[int | None, int]]] = {}
+# The paths that may be about to change, each with the virtual time of the change in nanoseconds.
+_changing: Final[dict[str, int]] = {}
+
+# The modification times that are virtual. A file with any other time has changed since it got one.
+_virtual_times: Final[set[int]] = set()
 
 
 def shared_path(file: str) -> str:
@@ -66,14 +69,14 @@ def _home(name: str) -> str:
     for path in (f"{home}/work", f"{home}/tmp"):
         os.makedirs(path)
     for path in (f"{home}/work", f"{home}/tmp", f"{root()}/shared"):
-        _utime(path, (sim.wall_time(None),) * 2)
+        _changing[path] = int(sim.wall_time(None)) * 10**9
     return home
 
 
 @patches.on_switch
 def _enter(incarnation: Incarnation) -> None:
     current, sim.current = sim.current, None
-    _chdir(_home(incarnation.name) + "/work")
+    os.chdir(_home(incarnation.name) + "/work")
     sim.current = current
 
 
@@ -92,35 +95,29 @@ def check_access(path: Any, *, writes: bool) -> str | None:
     return None
 
 
-def before_change(path: Any) -> None:
-    """Check that `path` may be changed, and arrange for its modification time to be virtual."""
-    real = check_access(path, writes=True)
+def note_change(real: str | None) -> None:
+    """Arrange for virtual modification times, if this result of `check_access` changes."""
     if real is not None:
         now = int(sim.wall_time(sim.running.machine) * 1e6) * 1000
-        for each in (real, os.path.dirname(real)):
-            _changing[each] = _modified(each), now
+        _changing[real] = _changing[os.path.dirname(real)] = now
 
 
-def _modified(path: str) -> int | None:
-    with suppress(OSError):
-        return _stat(path).st_mtime_ns
-    return None
-
-
-def set_virtual_times() -> None:
+def _set_virtual_times() -> None:
     """Replace the real modification times that the latest changes have left."""
     current, sim.current = sim.current, None
     while _changing:
-        path, (old, new) = _changing.popitem()
-        if _modified(path) not in (old, None):
-            _utime(path, ns=(new, new))
+        path, time = _changing.popitem()
+        with suppress(OSError):
+            if _stat(path).st_mtime_ns not in _virtual_times:
+                _virtual_times.add(time)
+                os.utime(path, ns=(time, time))
     sim.current = current
 
 
 def _on_change(positions: tuple[int, ...], *arguments: Any) -> None:
-    set_virtual_times()
+    _set_virtual_times()
     for position in positions:
-        before_change(arguments[position])
+        note_change(check_access(arguments[position], writes=True))
 
 
 def _on_open(path: Any, _mode: object, flags: int) -> None:
@@ -131,7 +128,7 @@ def _on_open(path: Any, _mode: object, flags: int) -> None:
 
 
 def _with_virtual_times(stat: Callable[..., Any], *arguments: Any, **options: Any) -> Any:
-    set_virtual_times()
+    _set_virtual_times()
     return stat(*arguments, **options)
 
 
@@ -141,7 +138,7 @@ def _install() -> None:
     sys.path[:] = map(os.path.abspath, sys.path)
     guard.AUDITED.update({event: partial(_on_change, at) for event, at in _CHANGES.items()})
     guard.AUDITED["open"] = _on_open
-    guard.AUDITED["os.utime"] = lambda path, *_: check_access(path, writes=True)
+    guard.AUDITED["os.utime"] = lambda path, *_: _on_change((), check_access(path, writes=True))
     guard.AUDITED["os.chdir"] = lambda _path: guard.reject("changing the working directory")
     for name in ("stat", "fstat"):
         patches.replace(os, name, partial(_with_virtual_times, getattr(os, name)))

@@ -6,9 +6,12 @@ event, such as those of libpq, are replaced instead.
 
 from __future__ import annotations
 
+import _thread
+import select
 import signal
 import socket
 import sys
+import threading
 import time
 from collections.abc import Callable
 from types import FrameType
@@ -33,7 +36,6 @@ _EVENTS: Final = {
     "DNS": "socket.getaddrinfo socket.gethostbyname socket.gethostbyaddr socket.getnameinfo",
     _PROGRAM: "subprocess.Popen os.system os.exec os.fork os.forkpty os.posix_spawn",
     _SIGNAL: "os.kill os.killpg signal.pthread_kill",
-    "a thread": "_thread.start_new_thread _thread.start_joinable_thread",
     "the system log": "syslog.syslog",
 }
 
@@ -118,7 +120,11 @@ def _install() -> None:
     sys.addaudithook(_audit)
     for owner, name, subject in (
         (time, "sleep", "Python's `time.sleep`"),
-        (socket.socket, "listen", _SOCKET),
+        (threading.Thread, "start", "a thread"),
+        (_thread, "start_new_thread", "a thread"),
+        (select, "select", "Python's `select.select`"),
+        # A Python module may have opened a socket when it was imported, before the run.
+        *((socket.socket, name, _SOCKET) for name in ("listen", "send", "sendall", "recv")),
         *((signal, name, _SIGNAL) for name in ("signal", "alarm", "setitimer", "raise_signal")),
     ):
         patches.replace(owner, name, _rejecting(subject, getattr(owner, name)))

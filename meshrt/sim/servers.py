@@ -40,3 +40,9 @@ def _poll_nothing(module: Any) -> None:
 @patches.each_copy("meshrt.system.tracing_switch")
 def _disable_tracing(module: Any) -> None:
     patches.replace(module, "is_tracing", lambda: False)
+
+
+@patches.each_copy("meshrt.observe.timing")
+def _measure_no_lag(module: Any) -> None:
+    # The probe of the admin routes would wake each machine ten times in a virtual second.
+    patches.replace(module, "_schedule_probe", lambda _since, _cpu_time: None)

@@ -72,10 +72,9 @@ class _Connection(sqlite3.Connection):
 def _check_path(path: str) -> str | None:
     if path.startswith("file:"):
         path = unquote(urlsplit(path).path)
-    if path in ("", ":memory:"):
-        return None
-    files.before_change(path)
-    return files.check_access(path, writes=True)
+    file = None if path in ("", ":memory:") else files.check_access(path, writes=True)
+    files.note_change(file)
+    return file
 
 
 @cache
@@ -145,6 +144,7 @@ class _Queue:
             return
         if connection.committed_changes != connection.total_changes:
             connection.committed_changes = connection.total_changes
+            files.note_change(connection.file)
             if self._owner.machine.triggers:
                 sim.fire_triggers(self._owner.machine)
 

@@ -11,6 +11,7 @@ import trio
 
 from meshrt.sim import patches
 from meshrt.sim.kernel import Incarnation, sim
+from meshrt.values.preemption_marks import foreign, preemptible_in_callback
 
 
 def delay(incarnation: Incarnation) -> float:
@@ -57,7 +58,8 @@ def _call_python_in_place(module: Any) -> None:
     def in_thread(me: Any, _site: object, function: Callable[[], Any]) -> Generator[Any, Any, Any]:
         yield from me.sleep(delay(sim.running) * 1000)
         try:
-            return function()
+            # The position of a failure should be the call, not the declaration.
+            return foreign(function)()
         except ExitSignal:
             raise
         except BaseException as failure:
@@ -73,5 +75,5 @@ def _call_python_in_place(module: Any) -> None:
 
     worker = SimpleNamespace(calls=SimpleNamespace(put=lambda call: call()), leave=lambda: None)
     patches.replace(module, "Worker", lambda: worker)
-    patches.replace(module, "in_thread", module.preemptible_in_callback(in_thread))
+    patches.replace(module, "in_thread", preemptible_in_callback(in_thread))
     patches.replace(module, "callback_in_place", lambda function: partial(call_back, function))
