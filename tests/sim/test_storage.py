@@ -1,0 +1,147 @@
+"""Simulated SQLite, files, streams, servers and Python calls, and what is not simulated."""
+
+from __future__ import annotations
+
+import pkgutil
+import re
+
+import pytest
+
+import meshrt.std
+from tests.sim.running import PROGRAMS, Outcome, outcomes, project
+
+SQLITE, MACHINE = "storage/sqlite.test.mpl", "storage/machine.test.mpl"
+REJECTED, LEASE = "storage/rejected.test.mpl", "storage/lease.test.mpl"
+
+
+def names(file: str) -> list[str]:
+    return re.findall(r'^test\("(.*)"\)', (PROGRAMS / file).read_text(), re.MULTILINE)
+
+
+def position(file: str, text: str) -> str:
+    """Return `NAME:LINE` for the only line of `file` that contains `text`."""
+    lines = (PROGRAMS / file).read_text().splitlines()
+    (number,) = [number for number, line in enumerate(lines, 1) if text in line]
+    return f"{file.partition('/')[2]}:{number}"
+
+
+def on_machine(name: str) -> Outcome:
+    return outcomes(MACHINE, "--sim-seed", "0")[name]
+
+
+@pytest.mark.parametrize("name", names(SQLITE))
+def test_sqlite(name: str) -> None:
+    assert outcomes(SQLITE, "-j", "1")[name].failure == ""
+
+
+@pytest.mark.parametrize("name", names(MACHINE))
+def test_machine(name: str) -> None:
+    assert on_machine(name).failure == ""
+
+
+def test_output_and_logs_are_in_the_trace() -> None:
+    trace = on_machine("output goes into the trace, and input is empty").output
+    lines = re.findall(r"(\w) +output +(.*)", trace)
+    assert [(machine, re.sub(r"\.\d+Z", "", text)) for machine, text in lines] == [
+        ("a", "one"),
+        ("a", "two"),
+        ("b", "three"),
+        ("b", "2027-01-15T09:00:01 [info] shown"),
+    ]
+
+
+def test_output_of_python_is_in_the_trace() -> None:
+    trace = on_machine("Python runs in place with virtual time").output
+    assert "from Python" in trace
+    assert "careful" in trace
+
+
+def test_trace_has_no_temporary_path() -> None:
+    trace = on_machine("paths are the same in every run").output
+    assert " /sim/machines/test/work/menu " in trace
+
+
+def test_second_server_on_a_port_fails() -> None:
+    outcome = on_machine("a port cannot be used twice on one machine")
+    assert "Failed to start HTTP server on [::]:80: Address already in use" in outcome.output
+
+
+SUBJECTS = {
+    "Pg.connect": "PostgreSQL",
+    "Pool.open": "PostgreSQL",
+    "HTTP.get": "the HTTP client",
+    "Http.send": "the HTTP client",
+    "Http.stream": "the HTTP client",
+    "Http.download": "the HTTP client",
+    "Ws.connect": "the WebSocket client",
+    "Command.run": "starting another program",
+    "File.write": "writing /",
+    "File.delete_all": "writing ../../a,",
+    "File.read": "reading ../../a/work/secret,",
+    "File.rename": "writing /nonexistent/other,",
+    "Sqlite.open": "writing /nonexistent/shop.db,",
+    "ATTACH": "writing /no/b,",
+    "snapshot": "`Test.assert_snapshot`",
+    ":asyncio": "asyncio",
+    "connect": "a socket",
+    "listen": "a socket",
+    "resolve": "DNS",
+    "thread": "a thread",
+    "asyncio": "asyncio",
+    "sleep": "Python's `time.sleep`",
+    "signal": "a signal",
+    "kill": "a signal",
+    "system": "starting another program",
+    "chdir": "changing the working directory",
+    "sqlite3": "a database file that Python code opens",
+    "psycopg": "PostgreSQL",
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", SUBJECTS)
+def test_run_fails_at_a_call_that_is_not_simulated(name: str) -> None:
+    failure = outcomes(REJECTED, "-j", "1")[name].failure
+    file, line = position(REJECTED, f'test("{name}")').split(":")
+    assert f"{file}:{int(line) + 1}" in failure
+    assert f"not simulated: {SUBJECTS[name]}" in " ".join(failure.split())
+    assert not (project(REJECTED) / "escaped").exists()
+
+
+@pytest.mark.slow
+def test_entity_store_in_postgresql_is_not_simulated() -> None:
+    failure = outcomes(REJECTED, "-j", "1")["MESH_STORE"].failure
+    assert position(REJECTED, "Counter.add") in failure
+    assert "PostgreSQL, which MESH_STORE selects" in failure
+
+
+@pytest.mark.slow
+def test_real_entropy_is_not_reproducible() -> None:
+    assert "not reproducible" in outcomes(REJECTED, "-j", "1")["/dev/urandom"].failure
+
+
+@pytest.mark.slow
+def test_lease_fails_only_without_its_fence() -> None:
+    found = outcomes(LEASE, "--sim-seeds", "20", "--sim-no-shrink")
+    assert position(LEASE, "# epochs") in found["an unfenced lease"].failure
+    assert found["a fenced lease"].failure == ""
+
+
+# The modules of the standard library, by their relation to the world outside of the OS process.
+SELF_CONTAINED = """
+base64 bytes changeset csv decimal expr float health hex html int iter json list list_groups
+list_search map math option orm pg_expressions query queue range regex request response result
+service set sql string string_lazy_split supervisor test test_runner traits tuple url
+"""
+SIMULATED = """
+blocking_calls continuity crypto datetime debug entity env file global_names group http_server io
+job lease log metric migration name node path pool prelude process random repo sim sim_run sqlite
+test_properties timer trace ws
+"""
+NOT_SIMULATED = "command http_client http_shortcuts pg pg_schema test_snapshots ws_client"
+
+
+def test_each_library_module_is_classified() -> None:
+    """If a new module reaches outside, simulate it in `meshrt.sim` or reject it in `guard`."""
+    modules = [module.name for module in pkgutil.iter_modules(meshrt.std.__path__)]
+    assert sorted(modules) == sorted(f"{SELF_CONTAINED} {SIMULATED} {NOT_SIMULATED}".split())
