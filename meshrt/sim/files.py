@@ -27,7 +27,8 @@ _WRITES: Final = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
 _CHANGES: Final = {
     **dict.fromkeys(("os.mkdir", "os.remove", "os.rmdir", "os.truncate", "shutil.rmtree"), (0,)),
     **dict.fromkeys(("os.chmod", "os.chown", "os.setxattr", "os.removexattr"), (0,)),
-    **{"os.rename": (0, 1), "os.link": (0, 1), "os.symlink": (1,)},
+    **dict.fromkeys(("os.rename", "os.link"), (0, 1)),
+    "os.symlink": (1,),
 }
 
 _stat: Final = os.stat
@@ -120,6 +121,11 @@ def _on_change(positions: tuple[int, ...], *arguments: Any) -> None:
         note_change(check_access(arguments[position], writes=True))
 
 
+def _on_utime(path: Any, *_times: object) -> None:
+    _set_virtual_times()
+    check_access(path, writes=True)
+
+
 def _on_open(path: Any, _mode: object, flags: int) -> None:
     if flags & _WRITES:
         _on_change((0,), path)
@@ -138,15 +144,15 @@ def _install() -> None:
     sys.path[:] = map(os.path.abspath, sys.path)
     guard.AUDITED.update({event: partial(_on_change, at) for event, at in _CHANGES.items()})
     guard.AUDITED["open"] = _on_open
-    guard.AUDITED["os.utime"] = lambda path, *_: _on_change((), check_access(path, writes=True))
+    guard.AUDITED["os.utime"] = _on_utime
     guard.AUDITED["os.chdir"] = lambda _path: guard.reject("changing the working directory")
     for name in ("stat", "fstat"):
         patches.replace(os, name, partial(_with_virtual_times, getattr(os, name)))
-    listdir = patches.replace(os, "listdir", lambda path=None: sorted(listdir(path)))
-    gettempdir = patches.replace(
+    listdir: Any = patches.replace(os, "listdir", lambda path=None: sorted(listdir(path)))
+    gettempdir: Any = patches.replace(
         tempfile, "_gettempdir", lambda: gettempdir() if sim.current is None else "../tmp"
     )
-    names = patches.replace(
+    names: Any = patches.replace(
         tempfile,
         "_get_candidate_names",
         lambda: names() if sim.current is None else iter(lambda: os.urandom(4).hex(), None),

@@ -66,7 +66,8 @@ def _position_of_main() -> Position | None:
     from meshrt.observe.process_info import position
     from meshrt.process import scheduler
 
-    _, file, line = position(scheduler.main) if scheduler.main else ("", "", 0)
+    main: Any = scheduler.main
+    _, file, line = position(main) if main else ("", "", 0)
     return (file, line) if line else None
 
 

@@ -87,10 +87,10 @@ def _evaluate(expression: str, *arguments: object) -> Any:
 
 
 def _blob_size(size: object) -> int:
-    return max(1, _evaluate("length(zeroblob(?))", size))  # type: ignore[no-any-return]
+    return max(1, int(_evaluate("length(zeroblob(?))", size)))
 
 
-def _at_virtual_time(name: str, *arguments: object) -> object:
+def _at_virtual_time(name: str, *arguments: object) -> Any:
     """Call a built-in date and time function, with the machine's wall clock for `'now'`."""
     moment = datetime.fromtimestamp(sim.wall_time(sim.running.machine), UTC)
     now, first = moment.isoformat(timespec="milliseconds"), _DATE_FUNCTIONS[name]
@@ -173,7 +173,7 @@ def _patch_database(module: Any) -> None:
 @patches.each_copy("meshrt.sql.sqlite.session")
 def _patch_session(module: Any) -> None:
     class Worker(module._Worker):  # type: ignore[misc]
-        """A worker without a thread. `_has_lock` tells whether its transaction has used the file."""
+        """A worker without a thread. `_has_lock` is true once a transaction has used the file."""
 
         def __init__(self, _token: object) -> None:
             self.database, self.waiting, self._has_lock = None, 0, False

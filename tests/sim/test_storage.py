@@ -25,6 +25,10 @@ def position(file: str, text: str) -> str:
     return f"{file.partition('/')[2]}:{number}"
 
 
+def under_chaos() -> dict[str, Outcome]:
+    return outcomes(LEASE, "--sim-no-shrink")
+
+
 def on_machine(name: str) -> Outcome:
     return outcomes(MACHINE, "--sim-seed", "0")[name]
 
@@ -122,9 +126,14 @@ def test_real_entropy_is_not_reproducible() -> None:
 
 @pytest.mark.slow
 def test_lease_fails_only_without_its_fence() -> None:
-    found = outcomes(LEASE, "--sim-seeds", "20", "--sim-no-shrink")
+    found = under_chaos()
     assert position(LEASE, "# epochs") in found["an unfenced lease"].failure
     assert found["a fenced lease"].failure == ""
+
+
+@pytest.mark.slow
+def test_chaos_strikes_right_after_a_commit() -> None:
+    assert under_chaos()["chaos strikes right after a commit"].failure == ""
 
 
 # The modules of the standard library, by their relation to the world outside of the OS process.

@@ -38,5 +38,27 @@ test("an unfenced lease") do
 end
 
 test("a fenced lease") do
-  Sim.run(fn -> check("WHERE ?1 + 0 = (SELECT epoch FROM lease)") end)
+  Sim.run(12, fn -> check("WHERE ?1 + 0 = (SELECT epoch FROM lease)") end)
+end
+
+test("chaos strikes right after a commit") do
+  Sim.run(16, fn ->
+    let path = Sim.shared("store.db")
+    let db = Sqlite.open(path).unwrap()
+    Sqlite.execute(db, "CREATE TABLE journal (epoch INTEGER)", []).unwrap()
+    Sim.start("a", fn ->
+      let own = Sqlite.open(path).unwrap()
+      while true do
+        Timer.sleep(60000)
+        Sqlite.execute(own, "INSERT INTO journal VALUES (1)", []).unwrap()
+        File.append(Sim.shared("answers"), "x").unwrap()
+      end
+    end)
+    Sim.start("b", fn -> Timer.sleep(3600000) end)
+    Sim.chaos(590000, [:crash])
+    Timer.sleep(1000)
+    let commits = Sqlite.query(db, "SELECT 1 FROM journal", []).unwrap().length()
+    let answers = File.read(Sim.shared("answers")).unwrap_or("").length()
+    Sim.sometimes("an answer is lost", commits > answers)
+  end)
 end

@@ -1,5 +1,6 @@
 @python("outside.observe") fn observe() -> String
 @python("outside.attempt") fn attempt(name :: String) -> ()
+@python("outside.scope()", :with) fn scope<T>(body :: Fun(Int) -> T) -> T
 @python("outside.apply") fn apply(function :: Fun(Int) -> Int) -> Int
 
 fn idle() = Timer.sleep(3600000)
@@ -131,6 +132,12 @@ test("Python runs in place with virtual time") do
       number * 2
     end)
     assert_eq(doubled, 41)
+    assert_eq(scope(fn one -> one + 1 end), 2)
+    let job = Job.async(fn -> scope(fn _one -> idle() end) end)
+    Timer.sleep(1000)
+    Process.exit(job, "kill")
+    Timer.sleep(1000)
+    assert_eq(File.read("left"), Ok("xx"))
   end)
 end
 

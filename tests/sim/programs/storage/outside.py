@@ -1,6 +1,7 @@
 """Python functions that reach outside a simulation, or that depend on its state."""
 
 import asyncio
+import contextlib
 import logging
 import os
 import random
@@ -48,3 +49,12 @@ def observe():
 
 def apply(function):
     return function(20) + 1
+
+
+@contextlib.contextmanager
+def scope():
+    try:
+        yield 1
+    finally:
+        with open("left", "a") as file:
+            file.write("x")
