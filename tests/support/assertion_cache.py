@@ -1,7 +1,7 @@
 """Parallel rewriting of assertions, for the first run in a checkout.
 
 pytest rewrites the assertions of a test module when it imports it, and caches the result. That
-takes about 12 seconds for the whole suite. All xdist workers collect the modules in the same order,
+takes several seconds for the whole suite. All xdist workers collect the modules in the same order,
 so each of them would do all of this work.
 """
 
