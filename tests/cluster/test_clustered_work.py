@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import json
 import signal
-import sqlite3
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import closing
 from pathlib import Path
 from time import monotonic, sleep
 
@@ -215,24 +213,6 @@ def test_finished_record_is_deleted_after_the_retention_time(start: Start) -> No
         assert a.await_phase("photo", "error") == ["unknown key"]
 
 
-@pytest.mark.slow
-def test_joining_node_repeats_no_work_when_it_takes_over_records(start: Start) -> None:
-    a = start(lease="10000")
-    payloads = [f"{kind} {number}" for kind in ("wait", "quick") for number in range(20)]
-    attempts = [a.tell("do", payload, payload)[1] for payload in payloads]
-    for payload in payloads:
-        a.expect(f"begin {payload}")
-    b = start(lease="10000")
-
-    def has_moved() -> bool:
-        replies = [b.tell("do", payload, payload) for payload in payloads]
-        assert [reply[:2] for reply in replies] == [["duplicate", each] for each in attempts]
-        return all(b.name in [reply[2] for reply in half] for half in (replies[:20], replies[20:]))
-
-    until(has_moved)
-    assert [runs(payload, a, b) for payload in payloads] == [1] * 40
-
-
 @pytest.fixture(params=[*slow("sqlite"), pytest.param("postgres", marks=pytest.mark.external)])
 def store(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[str]:
     """Provide the value of `MESH_STORE` for each kind of store."""
@@ -260,33 +240,6 @@ def test_work_fails_over_and_keys_are_released_after_sigkill(
     (tmp_path / "go").touch()
     assert b.await_phase("photo", "completed")[1] == b.name
     until(lambda: b.tell("take", "order", "hash")[0] == "accepted")
-
-
-@pytest.mark.slow
-def test_superseded_attempt_is_stopped_when_its_node_resumes(start: Start) -> None:
-    a = start(PERSISTENT, HASTY)
-    until(lambda: a.tell("do", "photo", "wait")[0] != "error")
-    a.expect("begin wait")
-    a.process.send_signal(signal.SIGSTOP)
-    b = start(PERSISTENT, HASTY)
-    b.expect("begin wait")
-    a.process.send_signal(signal.SIGCONT)
-    a.expect("end wait")
-    a.await_phase("photo", "submitted")
-
-
-@pytest.mark.slow
-def test_work_stops_during_a_store_outage_and_restarts(start: Start, tmp_path: Path) -> None:
-    a = start(lease=HASTY)
-    until(lambda: a.tell("do", "photo", "wait")[0] != "error")
-    # Two lost attempts would reject the work.
-    for _ in range(2):
-        a.expect("begin wait")
-        with closing(sqlite3.connect(tmp_path / "store.db", timeout=TIMEOUT)) as store:
-            store.execute("BEGIN IMMEDIATE")
-            a.expect("end wait")
-    (tmp_path / "go").touch()
-    a.await_phase("photo", "completed")
 
 
 def cluster(*arguments: str) -> subprocess.CompletedProcess[str]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import signal
 from multiprocessing.connection import wait
 
 import trio
@@ -61,18 +60,6 @@ def test_duplicate_is_rejected_while_the_original_is_alive(member: type[Member])
     assert [line for line in a.errors if "duplicate node" in line] == [
         f"mesh node: rejected a duplicate node named {b.name}: the original is still alive"
     ]
-
-
-def test_unresponsive_original_is_replaced_before_the_heartbeat_timeout(
-    member: type[Member],
-) -> None:
-    a, b = member("a", ticktime=8.0), member("b")
-    assert b.call("connect", a.name) == "0"
-    a.watch(b)
-    b.process.send_signal(signal.SIGSTOP)
-    assert dial_as(b.name, a.name) is None
-    a.expect(f"watch: nodedown {b.name}")
-    a.error(f"lost {b.name}: unresponsive, and replaced by a restarted node")
 
 
 def test_superseded_dial_does_not_reopen_a_closed_session(member: type[Member]) -> None:

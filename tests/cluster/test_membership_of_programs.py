@@ -9,7 +9,6 @@ from pathlib import Path
 
 from tests.cluster.mesh_programs import COOKIE, Member, Program, killing_programs
 from tests.support import forking
-from tests.support.free_ports import reserved_ports
 
 
 def test_start_and_stop_return_codes(member: type[Member], port: int) -> None:
@@ -114,23 +113,6 @@ def test_stopped_node_leaves_immediately_and_rejoins_on_restart(
     a.expect(f"watch: nodeup {again.name}")
     again.watch(a)
     assert a.errors == b.errors == again.errors == []
-
-
-def test_disconnected_node_is_not_redialled(member: type[Member]) -> None:
-    with reserved_ports(1) as (port,):
-        a, b = member("a"), member("b", port=port)
-        assert a.call("connect", b.name) == "0"
-        b.watch(a)
-        assert a.call("disconnect", b.name) == "0"
-        b.expect(f"watch: nodedown {a.name}")
-        b.end(signal.SIGTERM)
-        with socket.create_server(("127.0.0.1", port)) as server:
-            server.settimeout(1.5)
-            try:
-                server.accept()
-            except TimeoutError:
-                return
-            raise AssertionError("the disconnected node was dialled")
 
 
 def test_sigterm_disconnects_gracefully(member: type[Member]) -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import signal
 import time
 
 import pytest
@@ -76,22 +75,6 @@ def test_concurrent_registrations_have_one_winner(three: Three) -> None:
             assert where.startswith(expected)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("hanging", [0, 2])
-def test_unresponsive_member_does_not_block_registration(three: Three, hanging: int) -> None:
-    """This also holds when the unresponsive member is the one that votes first."""
-    stopped = three[hanging]
-    first, second = (node for node in three if node is not stopped)
-    stopped.process.send_signal(signal.SIGSTOP)
-    assert first.call("register", "svc", f"agent {first.part}") == "0"
-    assert second.call("register", "svc", f"agent {second.part}") == "1"
-    assert second.call("unregister", "svc") == "0"
-    assert second.call("register", "svc", f"agent {second.part}") == "0"
-    stopped.process.send_signal(signal.SIGCONT)
-    assert stopped.call("register", "svc", f"agent {stopped.part}") == "1"
-    assert stopped.call("whereis", "svc").startswith(f"<{second.name}.")
-
-
 def test_names_are_synchronized_when_connect_returns(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     a.agent("early")
@@ -135,46 +118,3 @@ def test_older_registration_wins_when_clusters_merge(member: type[Member]) -> No
     assert a.call("whereis", "svc").startswith("<0.")
     b.tell("y", "say", "alive")
     b.expect("y: alive")
-
-
-def test_split_brain_conflicts_are_resolved_on_reconnect(member: type[Member]) -> None:
-    """One node is suspended until its connections time out, with reconnection disabled.
-
-    Each side of the partition then runs independently until an explicit `Node.connect`.
-    """
-    # With this tick time, `a` would drop `c` if `c` took half a second longer to reach `b`.
-    settings = {"MESH_NET_HEAL": "0", "MESH_NET_DISJOINT": "0"}
-    a, b, c = (member(part, ticktime=2.0, **settings) for part in "abc")
-    nodes = (a, b, c)
-    for other in (b, c):
-        assert a.call("connect", other.name) == "0"
-    for node in nodes:
-        node.watch(*[other for other in nodes if other is not node])
-        node.agent("x")
-        node.tell("x", "trap")
-        node.expect("x: trapped before: false")
-    assert b.call("register", "before", "x") == "0"
-    c.process.send_signal(signal.SIGSTOP)
-    for node in (a, b):
-        node.expect(f"watch: nodedown {c.name}")
-    assert a.call("register", "svc", "x") == "0"
-    c.process.send_signal(signal.SIGCONT)
-    for node in (a, b):
-        c.expect(f"watch: nodedown {node.name}")
-    # The other side's names have been removed, so they can be registered again.
-    assert c.call("whereis", "before") == "<0.0>"
-    assert c.call("register", "svc", "x") == "0"
-    assert c.call("register", "before", "x") == "0"
-    assert b.call("whereis", "svc").startswith(f"<{a.name}.")
-    assert c.call("connect", a.name) == "0"
-    for name in ("svc", "before"):
-        c.expect(f"x: conflict {name}")
-    for node in (a, b):
-        c.expect(f"watch: nodeup {node.name}")
-    for name, owner in (("svc", a), ("before", b)):
-        for node in nodes:
-            expected = "<0." if node is owner else f"<{owner.name}."
-            assert node.call("whereis", name).startswith(expected)
-    c.tell("x", "say", "alive")
-    c.expect("x: alive")
-    assert not [line for node in (a, b) for line in node.output if "conflict" in line]

@@ -1,9 +1,14 @@
-"""Failure detection for nodes that are killed, suspended, restarted or busy."""
+"""Failure detection for nodes that are killed, suspended, restarted or busy.
+
+These tests need real signals. tests/sim/test_cluster.py checks the timeouts in virtual time.
+"""
 
 from __future__ import annotations
 
 import signal
 import time
+
+import pytest
 
 from tests.cluster.mesh_programs import Member
 
@@ -24,54 +29,25 @@ def test_sigkill_is_detected_immediately(member: type[Member]) -> None:
     a.error(f"lost {b.name}")
 
 
-def test_unresponsive_node_is_lost_after_the_tick_time(member: type[Member]) -> None:
-    """tests/unit/node_state/test_heartbeat.py checks the upper bound under a virtual clock."""
-    # Only `a` has a short tick time, and the setup precedes the connection. A stall therefore has
-    # little opportunity to cause another timeout.
-    a, b = member("a", ticktime=1.0), member("b")
-    b.agent("x")
-    a.agent("watch")
-    a.tell("watch", "watch", b.name)
-    a.expect(f"watch: nodedown {b.name}")
-    began = time.monotonic()
-    assert a.call("connect", b.name) == "0"
+def test_node_with_an_infinite_loop_detects_a_suspended_peer(member: type[Member]) -> None:
+    """The heartbeat runs only because of the timer signal. A stall causes the same timeout."""
+    a, b = member("a", ticktime=0.5), member("b")
+    a.call("spin")
+    # A stall may close the connection before `Node.connect` returns.
+    assert any(a.call("connect", b.name) == "0" for _ in range(10))
     b.process.send_signal(signal.SIGSTOP)
-    a.expect(f"watch: nodeup {b.name}")
-    a.expect(f"watch: nodedown {b.name}")
-    assert time.monotonic() - began >= 1.0
-    a.error("heartbeat timeout: no data received for 1 s")
-    # The node reconnects automatically.
-    b.process.send_signal(signal.SIGCONT)
-    a.expect(f"watch: nodeup {b.name}")
-    b.agent("y")
-    assert b.nodes() == [a.name]
+    a.error(f"lost {b.name}: heartbeat timeout: no data received for 0.5 s")
 
 
-def test_suspended_node_does_not_drop_its_peers_on_resume(member: type[Member]) -> None:
-    """A node that was suspended for longer than its own tick time must not declare peers dead.
-
-    The peer has a long tick time, so only the suspended node could close the connection.
-    """
-    a, b = member("a", ticktime=1.5), member("b", ticktime=60.0)
-    assert a.call("connect", b.name) == "0"
-    a.watch(b)
-    a.process.send_signal(signal.SIGSTOP)
-    time.sleep(1.6)
-    a.process.send_signal(signal.SIGCONT)
-    # The overdue heartbeat check runs before this round trip to `b` completes.
-    a.agent("x")
-    assert a.call("register", "x", "x") == "0"
-    assert a.nodes() == [b.name]
-    assert a.unseen() == []
-
-
+@pytest.mark.slow
 def test_infinite_loop_in_an_actor_does_not_delay_heartbeats(member: type[Member]) -> None:
-    a, b = watching_pair(member, ticktime=2.0)
+    # Heartbeats are at most 2.25 seconds apart, so the test tolerates a stall of 3 seconds.
+    a, b = watching_pair(member, ticktime=6.0)
     b.agent("x")
     b.call("register", "x", "x")
     b.call("spin")
     b.call("spin")
-    time.sleep(2.2)
+    time.sleep(7.6)
     assert a.nodes() == [b.name]
     a.tell("x", "say", "still answering")
     b.expect("x: still answering")

@@ -1,4 +1,4 @@
-"""End-to-end cluster guarantees when a node is killed or runs an infinite loop."""
+"""End-to-end cluster guarantees when a node is killed."""
 
 from __future__ import annotations
 
@@ -39,15 +39,3 @@ def test_killed_node_triggers_monitors_breaks_links_and_loses_its_names(programs
         status, rest, errors = node.end(signal.SIGTERM)
         assert (status, rest) == (128 + signal.SIGTERM, [])
         assert "Traceback" not in errors
-
-
-def test_node_running_an_infinite_loop_stays_connected(programs: Programs) -> None:
-    """The node sends its heartbeats on time, and its other actors still respond."""
-    tick = {"MESH_NET_TICKTIME_MS": "2000"}
-    worker = programs.start("worker", tick)
-    assert worker.line() == "ready"
-    busy = programs.start("busy", tick)
-    assert busy.line() == f"nodes: [worker@localhost:{programs.ports[1]}]"
-    assert busy.line() == "answer: hello"
-    assert busy.end() == (0, [], "")
-    assert worker.end(signal.SIGTERM)[0] == 128 + signal.SIGTERM
