@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import shlex
 import textwrap
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Iterator, Sequence
 
 from meshrt.repl.pretty import shown
 from meshrt.sim import diagram
@@ -43,11 +44,11 @@ def describe(
     summary += "."
     if needed:
         summary += (
-            f" The failure needs {needed} of {result.planned} random faults."
-            " To keep it as a regression test, replace the call of `Sim.chaos` with:"
+            f" The failure occurs with {needed} of the seed's {result.planned} random faults."
+            " For a regression test, replace `Sim.chaos` with:"
         )
     elif result.planned:
-        summary += " The failure needs none of the random faults."
+        summary += " The failure occurs without any of the random faults."
     paragraphs = [
         textwrap.wrap(summary, max(width, 40) - 2),
         [f"  {line}" for line in faults_as_mesh(result.faults)] if needed else [],
@@ -63,8 +64,8 @@ def describe(
 def faults_as_mesh(faults: Sequence[Fault]) -> list[str]:
     """Return the statements that inject the same faults at the same times as `Sim.chaos` did.
 
-    The statements take as long as the call that they replace. If there were several calls, a
-    comment precedes the statements for each.
+    The statements take as long as the call that they replace, and they also repair all faults. If
+    there were several calls, a comment precedes the statements for each.
     """
     calls: list[list[Fault]] = []
     for fault in faults:
@@ -81,9 +82,10 @@ def faults_as_mesh(faults: Sequence[Fault]) -> list[str]:
             if (delay := round((fault.time - call.time) * 1000) - elapsed) > 0:
                 lines.append(f"Timer.sleep({delay})")
                 elapsed += delay
-            lines.append(f"Sim.{fault.function}({', '.join(map(_literal, fault.arguments))})")
+            lines.append(_statement(fault.function, *fault.arguments))
         if (rest := int(str(call.arguments[0])) - elapsed) > 0:
             lines.append(f"Timer.sleep({rest})")
+        lines += _missing_repairs(injected)
     return lines
 
 
@@ -111,6 +113,26 @@ def trace_lines(trace: Sequence[Event]) -> list[str]:
 def mermaid(result: Result) -> str:
     """Return the sequence diagram of a run in Mermaid syntax."""
     return diagram.mermaid(result.trace)
+
+
+def _missing_repairs(faults: Sequence[Fault]) -> Iterator[str]:
+    """Yield the repairs of the faults that were still in effect when the run failed."""
+    network = [fault.function for fault in faults if fault.function in ("partition", "cut", "heal")]
+    if network and network[-1] != "heal":
+        yield _statement("heal")
+    steps = Counter(fault.number for fault in faults)
+    for _, number, function, arguments in faults:
+        match function, arguments:
+            case "crash" | "stop" | "pause", [machine] if steps[number] == 1:
+                yield _statement("resume" if function == "pause" else "restart", machine)
+            case "skew", [machine, int(ms)] if steps[number] == 1:
+                yield _statement("skew", machine, -ms)
+
+
+def _statement(function: str, *arguments: object) -> str:
+    call = f"Sim.{function}({', '.join(map(_literal, arguments))})"
+    # `Sim.stop` waits for the shutdown, but `Sim.chaos` does not.
+    return f"Job.async(fn -> {call} end)" if function == "stop" else call
 
 
 def _literal(value: object) -> str:

@@ -149,8 +149,22 @@ def test_faults_are_printed_for_each_call_of_chaos() -> None:
         "Sim.heal()",
         'Sim.skew("a", -300)',
         "Timer.sleep(499)",
+        'Sim.skew("a", 300)',
         "# In place of call 2 of Sim.chaos:",
         "Timer.sleep(50)",
+    ]
+
+
+def test_printed_faults_are_repaired_although_the_run_failed_before_that() -> None:
+    calls = [(0, "crash", "a"), (0, "restart", "a"), (1, "stop", "a"), (2, "pause", "b")]
+    faults = [Fault(0, number, function, (name,)) for number, function, name in calls]
+    lines = report.faults_as_mesh([Fault(0, -1, "chaos", (9,)), *faults])
+    assert lines[2:] == [
+        'Job.async(fn -> Sim.stop("a") end)',
+        'Sim.pause("b")',
+        "Timer.sleep(9)",
+        'Sim.restart("a")',
+        'Sim.resume("b")',
     ]
 
 
