@@ -90,13 +90,13 @@ def faults_as_mesh(faults: Sequence[Fault]) -> list[str]:
 
 
 def replay_command(file: str, test_name: str, *options: str) -> str:
-    """Return the POSIX shell command that runs one test of a file with `options`."""
+    """Return the POSIX shell command that runs one test with `options`. `file` may be empty."""
     # `-k` matches substrings, so a name with control characters is selected by its longest part.
     parts = "".join(char if char.isprintable() else "\n" for char in test_name).split("\n")
     name = max(parts, key=len)
     selection = [f"-k={name}"] if name.startswith("-") else ["-k", name]
-    path = f"./{file}" if file.startswith("-") else file
-    return shlex.join(["meshc", "test", path, *selection, *options])
+    path = [f"./{file}" if file.startswith("-") else file] if file else []
+    return shlex.join(["meshc", "test", *path, *selection, *options])
 
 
 def trace_lines(trace: Sequence[Event]) -> list[str]:
