@@ -20,6 +20,8 @@ _EARLIER: Final = 20
 _UNFOLDED: Final = 10
 """The number of final events that are never folded, because their order may be the bug."""
 _REPEATING: Final = ("message", "note", "output")
+_MEMBERSHIP_LOG: Final = re.compile(r"mesh node: (lost |partition:|discovery:|\S+ (joined|left))")
+"""The log lines that a diagram leaves out, because it shows the peers that join and leave."""
 _NARROWEST, _WIDEST = 12, 36
 """The limits of a column's width, in cells."""
 _MAX_TEXT: Final = 160
@@ -133,6 +135,8 @@ def _select(trace: list[Event]) -> tuple[list[str], list[_Row]]:
 def _row(event: Event, by_process: bool) -> _Row | None:
     """Return the row of an event, or None if the diagram leaves it out."""
     if event.kind == "start" and (event.machine == TEST or by_process):
+        return None
+    if event.kind == "output" and _MEMBERSHIP_LOG.match(event.text):
         return None
     if event.kind != "message":
         return _Row(event.time, event.text, "" if event.kind == "fault" else event.machine)

@@ -39,7 +39,7 @@ def describe(
     place = "{}:{}: ".format(*failure.position) if failure.position else ""
     summary = f"Seed {seed} failed at {failure.time:.3f} s of virtual time"
     if passed:
-        summary += f", after {passed} {'seed' if passed == 1 else 'seeds'} had passed"
+        summary += f", after {passed} passing {'seed' if passed == 1 else 'seeds'}"
     needed = len({fault.number for fault in result.faults if fault.function != "chaos"})
     summary += "."
     if needed:

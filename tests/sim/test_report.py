@@ -47,6 +47,7 @@ def two_leaders() -> Result:
             trace.append(message(second, "a <0.2>", "a <0.3>", ":local"))
             trace.append(message(second + 0.01, "a", f"{name} <0.2>", f"{second}"))
     trace.append(Event(154, "c", "peer", "lost a: no data has arrived for 60 seconds"))
+    trace.append(Event(154, "c", "output", "mesh node: a@a:4370 left: the connection was lost"))
     trace.append(Event(154.172, "c", "note", "role = leader", "role"))
     faults = [Fault(5, -1, "chaos", (180000,)), Fault(94.1, 4, "partition", (("c",),))]
     return failed(trace, 'invariant "at most one leader" violated', faults)
