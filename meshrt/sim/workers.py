@@ -123,12 +123,12 @@ class Workers:
                 self._reap(reading, pid)
 
     def _collect(self, reading: Any, pid: int) -> Result:
-        result: Result
         try:
-            result, lines, has_breakpoint = reading.recv()
+            answer: tuple[Result, set[tuple[str, int]], bool] = reading.recv()
         except (EOFError, OSError):
             return self._death(self._reap(reading, pid))
         self._reap(reading, pid)
+        result, lines, has_breakpoint = answer
         self.lines |= lines
         self.has_breakpoint |= has_breakpoint
         return result

@@ -211,8 +211,9 @@ class Runner:
         options = self.options
         try:
             nothing = os.open(os.devnull, os.O_RDWR)
-            # Only a replay may read the real standard input, at a breakpoint.
-            stdin = os.dup(0) if options.sim.replay and not (events or options.quiet) else None
+            # Only a replay reads the real standard input, if the debugger's prompt is visible.
+            is_hidden = events or options.quiet or self.parallel_files > 1
+            stdin = os.dup(0) if options.sim.replay and not is_hidden else None
             os.dup2(nothing, 0)
             if events is not None or options.quiet:
                 for stream in 1, 2:
