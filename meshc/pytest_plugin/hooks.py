@@ -7,8 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from meshc.cli.parser import UsageError
-from meshc.cli.testing.sim_options import add_sim_options, sim_options
+from meshc.sim_options import add_sim_options, sim_options
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -30,7 +29,7 @@ def pytest_configure(config: pytest.Config) -> None:
     """Reject conflicting options."""
     try:
         sim_options(config.option, None)
-    except UsageError as error:
+    except ValueError as error:
         raise pytest.UsageError(str(error)) from None
 
 

@@ -199,7 +199,7 @@ def test_plugin_imports_the_compiler_lazily(tmp_path: Path) -> None:
     (tmp_path / "test_a.py").write_text(
         "import sys\n\n\ndef test_a():\n"
         "    assert not [m for m in sys.modules if m.startswith(('meshrt', "
-        "'meshc.')) and 'pytest' not in m]\n"
+        "'meshc.')) and 'pytest' not in m and m != 'meshc.sim_options']\n"
     )
     assert "1 passed" in run(tmp_path)
 

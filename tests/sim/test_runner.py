@@ -86,7 +86,7 @@ def test_timeout_stops_the_simulator(tmp_path: Path) -> None:
         ("--sim-seed 9:", "not a seed"),
         ("--sim-seed 9:1,", "not a seed"),
         ("--sim-seeds 0", "not a number of seeds"),
-        ("--sim-seeds 5..5", "not a non-empty range"),
+        ("--sim-seeds 5..5", "or a range such as"),
         ("--sim-seconds 1.5", "not a time in seconds"),
         ("--sim-limit 0", "not a time in seconds"),
         ("--sim-seed 0 --sim-seeds 2", "cannot be used with"),

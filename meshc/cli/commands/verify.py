@@ -10,8 +10,8 @@ from meshc.cli.github_annotations import wants_annotations
 from meshc.cli.report import Reporter
 from meshc.cli.testing.command import run_tests
 from meshc.cli.testing.runner import Options
-from meshc.cli.testing.sim_options import SimOptions
 from meshc.discovery import ProjectError, discover
+from meshc.sim_options import SimOptions
 
 
 def verify(path: str, *, jobs: int = 0, no_color: bool = False) -> int:

@@ -8,7 +8,7 @@ from importlib.util import find_spec
 from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes
 from meshc.cli.parser import Parser, UsageError, add_jobs, whole_number
 from meshc.cli.report import Reporter
-from meshc.cli.testing.sim_options import add_sim_options, sim_options
+from meshc.sim_options import add_sim_options, sim_options
 
 HELP = "run the tests of a project"
 DESCRIPTION = (
@@ -85,7 +85,10 @@ def execute(options: argparse.Namespace) -> int:
         raise UsageError("--json cannot be used with --watch or --quiet")
     if 0 < options.timeout <= 1000 * options.sim_seconds:
         raise UsageError("--timeout includes all seeds, so it must be longer than --sim-seconds")
-    sim = sim_options(options, options.shuffle, options.jobs)
+    try:
+        sim = sim_options(options, options.shuffle, options.jobs)
+    except ValueError as conflict:
+        raise UsageError(str(conflict)) from None
     if options.coverage and find_spec("coverage") is None:
         return Reporter(json=options.json, no_color=options.no_color).failure(
             "--coverage requires coverage.py: pip install 'mesh-lang-py[coverage]'"

@@ -10,7 +10,6 @@ events            `--json` output
 junit             JUnit XML reports
 last_failed       the cache of failed tests
 watch             finds the tests that depend on changed files
-sim_options       the `--sim-*` options
 sim_client        `Sim.run`: starts the simulator process and reports its verdicts
 coverage_run      collects and reports coverage
 coverage_plugin   the file reporter plug-in for coverage.py

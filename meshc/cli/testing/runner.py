@@ -26,10 +26,10 @@ from meshc.cli.testing.console import say
 from meshc.cli.testing.events import Events
 from meshc.cli.testing.last_failed import WHOLE, Failed
 from meshc.cli.testing.results import FileResult, TestResult
-from meshc.cli.testing.sim_options import SimOptions
 from meshc.cli.testing.targets import program_of, snapshots_of
 from meshc.diagnostics import Diagnostic, render
 from meshc.discovery import Inputs, ProjectError
+from meshc.sim_options import SimOptions
 from meshrt.system.terminal import escape_controls, safe_line, styled
 
 

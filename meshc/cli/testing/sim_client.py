@@ -25,9 +25,9 @@ from typing import Any, Final
 import trio
 
 import meshrt
-from meshc.cli.testing.sim_options import DEFAULT_LIMIT, SimOptions
 from meshc.confinement import writable
 from meshc.discovery import ProjectError, project_root
+from meshc.sim_options import DEFAULT_LIMIT, SimOptions
 from meshrt.multicore.driver import available
 from meshrt.process import Process
 from meshrt.sim import report

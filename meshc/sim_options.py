@@ -1,4 +1,7 @@
-"""The `--sim-*` options, which `meshc test` and the pytest plugin share."""
+"""The `--sim-*` options, which `meshc test` and the pytest plugin share.
+
+Every pytest session loads this module, so it imports nothing else of Mesh.
+"""
 
 from __future__ import annotations
 
@@ -7,11 +10,10 @@ from argparse import ArgumentTypeError, Namespace
 from collections.abc import Callable
 from typing import NamedTuple
 
-from meshc.cli.parser import UsageError, whole_number
-
 DEFAULT_LIMIT = 10
 
 _NUMBER = "[0-9]{1,18}"
+_POSITIVE = "[1-9][0-9]{0,8}"
 
 
 class SimOptions(NamedTuple):
@@ -52,14 +54,14 @@ def add_sim_options(add: Callable[..., object]) -> None:
     )
     add(
         "--sim-seconds",
-        type=whole_number("a time in seconds"),
+        type=_seconds,
         default=0,
         metavar="N",
         help="run further seeds until each simulation has taken N seconds",
     )
     add(
         "--sim-limit",
-        type=whole_number("a time in seconds"),
+        type=_seconds,
         default=DEFAULT_LIMIT,
         metavar="N",
         help=f"fail a seed after N seconds of CPU time (default: {DEFAULT_LIMIT})",
@@ -68,9 +70,9 @@ def add_sim_options(add: Callable[..., object]) -> None:
 
 
 def sim_options(parsed: Namespace, shuffle: int | None, cores: int = 0) -> SimOptions:
-    """Return the options of a parsed command line. Raises UsageError if they conflict."""
+    """Return the options of a parsed command line. Raises ValueError if they conflict."""
     if parsed.sim_seed and (parsed.sim_seeds or parsed.sim_seconds):
-        raise UsageError("--sim-seed cannot be used with --sim-seeds or --sim-seconds")
+        raise ValueError("--sim-seed cannot be used with --sim-seeds or --sim-seconds")
     return SimOptions(
         parsed.sim_seed,
         parsed.sim_seeds,
@@ -89,10 +91,16 @@ def _replay(text: str) -> tuple[int, frozenset[int] | None]:
     return seed, frozenset(faults) if ":" in text else None
 
 
+def _seconds(text: str) -> int:
+    if not re.fullmatch(_POSITIVE, text):
+        raise ArgumentTypeError(f"not a time in seconds: '{text}'")
+    return int(text)
+
+
 def _seeds(text: str) -> int | range:
-    if ".." not in text:
-        return whole_number("a number of seeds")(text)
+    if re.fullmatch(_POSITIVE, text):
+        return int(text)
     ends = re.fullmatch(rf"({_NUMBER})\.\.({_NUMBER})", text)
     if ends is None or int(ends[1]) >= int(ends[2]):
-        raise ArgumentTypeError(f"not a non-empty range of seeds such as 100..200: '{text}'")
+        raise ArgumentTypeError(f"not a number of seeds or a range such as 100..200: '{text}'")
     return range(int(ends[1]), int(ends[2]))
