@@ -124,9 +124,11 @@ def _trace_peers() -> None:
 
 @patches.each_copy("meshrt.entities.driver")
 def _trace_entity_calls(module: Any) -> None:
-    from meshrt.entities.protocol import OK, Reply, Request
+    from meshrt.entities.protocol import OK, REDIRECTED, Reply, Request
     from meshrt.entities.serialization import decode_term
     from meshrt.entities.store.interface import decode_key
+
+    outcomes = {OK: "reply", REDIRECTED: "call redirected"}
 
     def entity(type_: str, key: bytes) -> str:
         return f"{type_}({_show((decode_key(key),)) if key else ''})".removeprefix("Main.")
@@ -136,7 +138,7 @@ def _trace_entity_calls(module: Any) -> None:
 
     def call(driver: object, me: object, call: Any) -> Generator[Any, Any, None]:
         target = entity(*call.address)
-        _record(_call_text(target, call.fields[2], call.arguments), me, target)
+        _record(_call_text(target, call.fields[2] or "send", call.arguments), me, target)
         yield from real_call(driver, me, call)
         reply = _show(decoded(call)) if call.status == OK else f"failed: {call.value}"
         _record(f"reply {reply}", target, me)
@@ -145,9 +147,9 @@ def _trace_entity_calls(module: Any) -> None:
         for item in module.protocol.parse_batch(batch)[2]:
             if isinstance(item, Request):
                 target = entity(item.type, item.key)
-                _record(f"{target}.{item.handler}", None, target)
+                _record(f"{target}.{item.handler or 'send'}", None, target)
             elif isinstance(item, Reply):
-                _record("entity reply" if item.status == OK else "entity error")
+                _record(f"entity {outcomes.get(item.status, 'call failed')}")
         real_receive(driver, batch)
 
     real_call = patches.replace(module.Driver, "call", call)

@@ -55,7 +55,7 @@ class Cut(NamedTuple):
 CUTS: Final[list[Cut]] = []
 
 _listeners: Final[dict[tuple[str, int], _Listener]] = {}
-# The connected sockets that are open, and those whose segments wait behind a cut.
+# The open connected sockets, and the number of segments that cuts hold for each socket.
 _connected: Final[dict[_Socket, None]] = {}
 _held: Final[dict[_Socket, int]] = {}
 
@@ -96,7 +96,7 @@ _stream: Final = cache(sim.stream)
 
 def _delay(source: str, target: str) -> float:
     """Return a delay of 0.2 to 20 ms. Half of them are below 0.4 ms."""
-    return 0.0002 * 100.0 ** (_stream("link", source, target).random() ** 3)
+    return float(0.0002 * 100 ** (_stream("link", source, target).random() ** 3))
 
 
 def _error(number: int) -> OSError:
