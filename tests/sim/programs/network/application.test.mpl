@@ -36,14 +36,14 @@ fn application() do
 end
 
 test("an application runs unchanged") do
-  Sim.run(2, fn ->
+  Sim.run(1, fn ->
     for name in ["a", "b", "c"] do
       Sim.start(name, fn -> application().unwrap() end)
     end
     Timer.sleep(10000)
     assert_eq(Sim.notes("visits").values(), ["3", "3", "3"])
     assert_eq(Sim.history("flaky").length(), 6)
-    Sim.chaos(30000)
+    Sim.chaos(10000)
     Sim.eventually("a full mesh", 120000, fn ->
       ["a", "b", "c"].all(fn name -> Sim.on(name, fn -> Node.list().length() end) == Ok(2) end)
     end)

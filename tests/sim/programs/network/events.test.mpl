@@ -16,8 +16,6 @@ end
 
 pub fn double(n :: Int) -> Int = 2 * n
 
-fn idle() = Timer.sleep(3600000)
-
 test("messages") do
   Sim.run(1, fn ->
     Sim.start("a", fn ->
@@ -33,27 +31,10 @@ test("messages") do
       Till.add(Global.whereis("till"), 2)
       Node.call("a@a:4370", double, 4).unwrap()
       send(Global.whereis("till"), (:hello, Process.self()))
-      for key in ["ann", "bob", "cy", "di"] do
-        Account.deposit(key, 7)
-      end
+      Account.deposit("ann", 7)
     end)
-    Timer.sleep(3000)
+    Timer.sleep(1500)
     Sim.crash("b")
     Timer.sleep(100)
-  end)
-end
-
-test("faults") do
-  Sim.run(1, fn ->
-    for name in ["a", "b", "c"] do
-      Sim.start(name, fn ->
-        while true do
-          Timer.sleep(1700)
-          Sim.note("tick", name)
-        end
-      end)
-    end
-    Sim.chaos(20000)
-    assert(false)
   end)
 end

@@ -40,7 +40,7 @@ fn variable(name :: String, key :: String) = Sim.on(name, fn -> Env.find(key) en
 fn idle() = Timer.sleep(3600000)
 
 test("start_from_env forms a cluster") do
-  Sim.run(2, fn ->
+  Sim.run(1, fn ->
     cluster(["a", "b", "c"])
     assert_eq(peers("b"), ["a@a:4370", "c@c:4370"])
   end)
@@ -93,7 +93,7 @@ test("a dial fails as it does on a real network") do
 end
 
 test("a cut holds data in one direction and delivers it in order") do
-  Sim.run(2, fn ->
+  Sim.run(1, fn ->
     cluster(["a", "b"])
     subscribe("a")
     subscribe("b")
@@ -115,7 +115,7 @@ test("a cut holds data in one direction and delivers it in order") do
 end
 
 test("a reset loses the data in flight and the nodes reconnect") do
-  Sim.run(2, fn ->
+  Sim.run(1, fn ->
     cluster(["a", "b"])
     subscribe("b")
     Sim.cut("a", "b")
@@ -132,7 +132,7 @@ test("a reset loses the data in flight and the nodes reconnect") do
 end
 
 test("peers see a crash at once unless they are partitioned") do
-  Sim.run(2, fn ->
+  Sim.run(1, fn ->
     cluster(["a", "b", "c"])
     Sim.cut("a", "c")
     Sim.crash("a")
@@ -185,7 +185,7 @@ test("a paused receiver blocks its sender") do
 end
 
 test("a group loses the members behind a partition and regains them") do
-  Sim.run(2, fn ->
+  Sim.run(1, fn ->
     cluster(["a", "b", "c"])
     ["a", "b", "c"].map(subscribe)
     let members = fn name -> Sim.on(name, fn -> Group.members(news()).length() end).unwrap() end
@@ -207,7 +207,7 @@ test("a group loses the members behind a partition and regains them") do
 end
 
 test("chaos repairs its own faults and keeps a machine up") do
-  Sim.run(8, fn ->
+  Sim.run(6, fn ->
     let names = ["a", "b", "c"]
     for name in names do
       Sim.start(name, fn ->

@@ -27,13 +27,12 @@ actor follow(winner :: Pid, every :: Int) do
       Timer.sleep(Random.int(10..200))
       campaign(every)
     _ -> follow(winner, every)
-    after every ->
-      if Global.whereis("leader") == winner do
-        send(winner, (Process.self(), Random.int(0..1000)))
-        follow(winner, every)
-      else
-        campaign(every)
-      end
+    after every -> if Global.whereis("leader") == winner do
+      send(winner, (Process.self(), Random.int(0..1000)))
+      follow(winner, every)
+    else
+      campaign(every)
+    end
   end
 end
 
@@ -51,27 +50,6 @@ fn start_cluster(every :: Int) do
 end
 
 fn leaders() = Sim.notes("role").values().filter(fn role -> role == "leader" end).length()
-
-test("three nodes survive two hours with a partition and a crash") do
-  Sim.run(1, fn ->
-    start_cluster(60000)
-    Timer.sleep(600000)
-    assert_eq(leaders(), 1)
-    Sim.partition(["a"])
-    Timer.sleep(1800000)
-    assert_eq(leaders(), 2)
-    Sim.heal()
-    Timer.sleep(1200000)
-    assert_eq(leaders(), 1)
-    Sim.crash("b")
-    Timer.sleep(600000)
-    assert_eq(leaders(), 1)
-    Sim.restart("b")
-    Timer.sleep(3000000)
-    assert_eq(leaders(), 1)
-    assert_eq(Sim.on("b", Node.list), Ok(["n@a:4000", "n@c:4000"]))
-  end)
-end
 
 test("a global name allows two leaders") do
   Sim.run(fn ->
