@@ -12,7 +12,6 @@ from typing import Any
 
 import pytest
 
-from tests.support import forking
 from tests.support.late_preemption import late_tick_handler
 
 # Definitions available to every test program. `receive` is the generated code for a receive with
@@ -167,6 +166,6 @@ def in_own_process() -> Callable[..., subprocess.Popen[str]]:
         text = f"{PRELUDE}\nimport sys\n{source}\nsys.exit({call})\n"
         options.setdefault("stdout", subprocess.PIPE)
         options.setdefault("stderr", subprocess.PIPE)
-        return forking.Popen([sys.executable, "-c", text], text=True, **options)
+        return subprocess.Popen([sys.executable, "-c", text], text=True, **options)
 
     return start
