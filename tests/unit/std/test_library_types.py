@@ -135,6 +135,7 @@ def hashes() -> dict[str, int]:
     return {name: hash_value(value) for name, value in values.items() if name != "Iter"}
 
 
+@pytest.mark.slow
 def test_hashes_are_the_same_in_another_interpreter() -> None:
     done = subprocess.run(
         [sys.executable, "-c", f"from {__name__} import hashes; print(hashes())"],
