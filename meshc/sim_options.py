@@ -75,7 +75,7 @@ def sim_options(parsed: Namespace, shuffle: int | None, cores: int = 0) -> SimOp
         raise ValueError("--sim-seed cannot be used with --sim-seeds or --sim-seconds")
     return SimOptions(
         parsed.sim_seed,
-        parsed.sim_seeds,
+        range(*parsed.sim_seeds) if isinstance(parsed.sim_seeds, tuple) else parsed.sim_seeds,
         parsed.sim_seconds,
         parsed.sim_limit,
         not parsed.sim_no_shrink,
@@ -97,10 +97,11 @@ def _seconds(text: str) -> int:
     return int(text)
 
 
-def _seeds(text: str) -> int | range:
+def _seeds(text: str) -> int | tuple[int, int]:
+    # pytest-xdist sends the parsed options to its workers, and cannot serialize a range.
     if re.fullmatch(_POSITIVE, text):
         return int(text)
     ends = re.fullmatch(rf"({_NUMBER})\.\.({_NUMBER})", text)
     if ends is None or int(ends[1]) >= int(ends[2]):
         raise ArgumentTypeError(f"not a number of seeds or a range such as 100..200: '{text}'")
-    return range(int(ends[1]), int(ends[2]))
+    return int(ends[1]), int(ends[2])
