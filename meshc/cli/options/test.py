@@ -83,16 +83,16 @@ def execute(options: argparse.Namespace) -> int:
         raise UsageError("--html and --lcov require --coverage")
     if options.json and (options.watch or options.quiet):
         raise UsageError("--json cannot be used with --watch or --quiet")
+    if options.coverage and find_spec("coverage") is None:
+        return Reporter(json=options.json, no_color=options.no_color).failure(
+            "--coverage requires coverage.py: pip install 'mesh-lang-py[coverage]'"
+        )
     if 0 < options.timeout <= 1000 * options.sim_seconds:
         raise UsageError("--timeout includes all seeds, so it must be longer than --sim-seconds")
     try:
         sim = sim_options(options, options.shuffle, options.jobs)
     except ValueError as conflict:
         raise UsageError(str(conflict)) from None
-    if options.coverage and find_spec("coverage") is None:
-        return Reporter(json=options.json, no_color=options.no_color).failure(
-            "--coverage requires coverage.py: pip install 'mesh-lang-py[coverage]'"
-        )
     from meshc.cli.testing.command import run_tests
     from meshc.cli.testing.runner import Options
 
