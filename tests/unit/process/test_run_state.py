@@ -42,7 +42,7 @@ PROCESS_WIDE = {
     "web.client.pool": {"POOLS", "_contexts"},
     # The state of threads, signal handlers, standard streams and debuggers.
     "observe.cpu_sampler": {"_asked", "_begun", "_samples", "_spent"},
-    "observe.interception": {"_debugging"},
+    "observe.interception": {"_debugging", "_observer"},
     "process.scheduling.async_stdio": {"_streams"},
     "process.scheduling.stall_detector": {"_before", "_held", "_last", "_reported"},
     "python.asyncio": {"_loop"},
