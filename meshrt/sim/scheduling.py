@@ -29,7 +29,11 @@ _STEP: Final = 20e-6
 # The number of processes at the front of the run queue from which the next one is drawn.
 _WINDOW: Final = 64
 
-_DEMOTION_PROBABILITY: Final = 0.05
+# The maximum number of steps for which a demoted process is kept behind all others.
+_MAX_DELAY: Final = 200
+
+_DEMOTION_PROBABILITY: Final = 0.25
+_TRIO_PROBABILITY: Final = 0.9
 _PREEMPTION_PROBABILITY: Final = 0.3
 _STEPS_PER_COLLECTION: Final = 50_000
 
@@ -46,14 +50,21 @@ _INTERCEPTORS: Final = ("meshrt.observe.interception", "meshrt.observe.mailbox_w
 class _RunQueue(deque[Any]):
     """A run queue that draws the next process. Callbacks of the runtime keep their place."""
 
-    def __init__(self) -> None:
+    def __init__(self, scheduler: Any) -> None:
+        self.scheduler = scheduler
         self.priorities: dict[int, float] = {}
+        self.demoted, self.delay_ends = 0, 0.0
 
     @property
     def popleft(self) -> Callable[[], Any]:  # type: ignore[override]
         # This is a property, because the dispatcher recognizes an empty queue by an IndexError
         # that has no Python frame.
         if self:
+            incarnation = sim.running
+            has_competitors = self.scheduler.starting or incarnation.inbox
+            if has_competitors and incarnation.random.random() < _TRIO_PROBABILITY:
+                # End the dispatcher's slice, so that new processes and incoming data can compete.
+                return deque[Any]().popleft
             sim.steps += 1
             sim.now += _STEP
             if not sim.steps % _STEPS_PER_COLLECTION:
@@ -85,14 +96,17 @@ class _RunQueue(deque[Any]):
             if number not in priorities:
                 priorities[number] = random()
         best = max(numbers, key=priorities.__getitem__)
-        if random() < _DEMOTION_PROBABILITY:
+        # Another demotion would let a delayed process catch up.
+        is_delaying = self.demoted in numbers and sim.steps < self.delay_ends
+        if not is_delaying and random() < _DEMOTION_PROBABILITY:
             priorities[best] = -sim.steps
+            self.demoted, self.delay_ends = best, sim.steps + _MAX_DELAY * random() ** 2
         return numbers.index(best)
 
 
 @patches.each_copy("meshrt.process.core.scheduler")
 def _patch_run_queue(module: Any) -> None:
-    queue = module.per_run(_RunQueue())
+    queue = module.per_run(_RunQueue(module.scheduler))
     patches.replace(module, "QUEUE", queue)
     patches.replace(module, "ready", queue.append)
 
