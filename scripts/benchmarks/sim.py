@@ -1,0 +1,70 @@
+"""Benchmark of deterministic simulation, in seeds per second on one core.
+
+    ./scripts/bench sim [--quick] [--rounds N] [--markdown]
+
+It runs each test of `sim_programs/workloads.test.mpl` with `meshc test -j 1`. The rates include the
+start of the simulator and the repeated runs of the reproducibility check, but not the compilation.
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+import statistics
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from scripts.benchmarks.local import markdown, text
+from scripts.benchmarks.options import Parser, setting
+
+PROGRAM = Path(__file__).parent / "sim_programs" / "workloads.test.mpl"
+
+WORKLOADS = {
+    "one node, a race": (400, 40.0),
+    "three nodes, 180 virtual s of faults": (100, 8.0),
+    "three nodes, SQLite lease, 120 virtual s": (20, 6.0),
+    "three nodes, 2 virtual hours": (10, 1 / 1.5),
+    "five nodes with many calls, 180 virtual s": (20, 1.8),
+}
+"""The number of seeds of each test, and its goal in seeds per second."""
+
+START_GOAL = 0.6
+
+
+def seconds(name: str, seeds: int) -> float:
+    """Run one test in a new project, and return its duration. Raises RuntimeError if it fails."""
+    with tempfile.TemporaryDirectory() as directory:
+        shutil.copy(PROGRAM, directory)
+        (Path(directory) / "main.mpl").write_text("fn main() = ()\n")
+        options = ["-k", name, "--sim-seeds", str(seeds), "-j", "1", "--json"]
+        command = [sys.executable, "-m", "meshc", "test", directory, *options]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
+    if done.returncode:
+        raise RuntimeError(f"{name} failed:\n{done.stdout}{done.stderr}")
+    events = map(json.loads, done.stdout.splitlines())
+    return float(next(each["seconds"] for each in events if each["action"] == "pass"))
+
+
+def main(arguments: list[str]) -> int:
+    """Run the benchmark and print the results."""
+    parser = Parser("sim", "Measure the speed of simulation.", "a tenth of the seeds", rounds=3)
+    options = parser.options(arguments)
+
+    def median(name: str, seeds: int) -> float:
+        return statistics.median(seconds(name, seeds) for _ in range(options.rounds))
+
+    table = [["workload", "measured", "goal"]]
+    for name, (seeds, goal) in WORKLOADS.items():
+        count = seeds // 10 if options.quick else seeds
+        table.append([name, f"{count / median(name, count):.1f} seeds/s", f"{goal:.1f} seeds/s"])
+    start = median(next(iter(WORKLOADS)), 1)
+    table.append(["start, without compiling", f"{start:.2f} s", f"{START_GOAL:.2f} s"])
+    print(setting(options.rounds))
+    print((markdown if options.markdown else text)(table))
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
