@@ -7,11 +7,12 @@ inside a function therefore finds the running machine's copy.
 
 from __future__ import annotations
 
+import marshal
 import os
 import sys
 from collections.abc import Sequence
 from importlib.machinery import ModuleSpec
-from types import CodeType, ModuleType
+from types import ModuleType
 from typing import Any, Final
 
 from meshrt.sim import patches
@@ -71,7 +72,7 @@ class Isolate:
 
 
 class Importer:
-    """The finder and loader that executes cached code objects in the active isolate.
+    """The finder and loader that executes cached code in the active isolate.
 
     Attributes:
         host: The isolate of the simulator itself, whose modules are not patched.
@@ -86,7 +87,7 @@ class Importer:
         self.shared_types: dict[str, Any] = {}
         self.preloaded: list[str] = []
         self.depth = 0
-        self._found: dict[str, tuple[ModuleSpec, CodeType | None]] = {}
+        self._found: dict[str, tuple[ModuleSpec, bytes]] = {}
 
     def install(self) -> None:
         """Start to load private modules. All shared modules that define types must be loaded."""
@@ -112,7 +113,7 @@ class Importer:
                 return None
             # Each machine has its own working directory.
             found.origin = found.origin and os.path.abspath(found.origin)
-            self._found[name] = found, found.loader.get_code(name)
+            self._found[name] = found, marshal.dumps(found.loader.get_code(name))
         original = self._found[name][0]
         spec = ModuleSpec(name, self, origin=original.origin)  # type: ignore[arg-type]
         spec.submodule_search_locations = original.submodule_search_locations
@@ -129,7 +130,8 @@ class Importer:
         was made in advance.
         """
         name = module.__name__
-        code = self._found[name][1]
+        # The interpreter specializes code for its globals, so each copy gets its own code.
+        code = marshal.loads(self._found[name][1])
         running, sim.current = sim.current, None
         self.active.imported.append(name)
         self.depth += 1

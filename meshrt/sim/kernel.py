@@ -101,8 +101,10 @@ class Incarnation:
 
         Only the running incarnation may call this. None of its processes runs meanwhile.
         """
-        # The event loop itself evaluates invariants in the name of an incarnation.
-        if getcurrent() is not sim.loop:
+        if sim.events and until < sim.events[0][0] and self.alive and not self.paused:
+            sim.now = max(sim.now, until)
+        elif getcurrent() is not sim.loop:
+            # The event loop must not wait when it evaluates an invariant as an incarnation.
             self.wake(until)
             self.greenlet = getcurrent()
             sim.loop.switch()
@@ -180,6 +182,7 @@ class Simulation:
         self.failure: Failure | None = None
         self.events: list[list[Any]] = []
         self._order = count()
+        self._abandoned: greenlet | None = None
 
     @property
     def running(self) -> Incarnation:
@@ -263,7 +266,7 @@ class Simulation:
     def finish(self) -> NoReturn:
         """Finish the run, and continue in the greenlet that started the event loop."""
         self.current = None
-        self.abandoned = getcurrent()
+        self._abandoned = getcurrent()
         assert self.loop.parent is not None
         self.loop.parent.switch()
         raise AssertionError("a finished run was continued")

@@ -57,7 +57,8 @@ def prepare(codes: Mapping[str, CodeType]) -> None:
         patch()
     machines.PROGRAM.extend(name for name in codes if name.startswith(f"{loader.PACKAGE}."))
     threading.stack_size(_STACK_BYTES)
-    reserve(1)
+    # This is enough for the test's machine and three others.
+    reserve(4)
 
 
 def reserve(count: int) -> None:
@@ -84,17 +85,14 @@ def run_seed(function: bytes, options: Options) -> Result:
     allow_recursion(_DEPTH, least=_DEPTH)
     sim.loop = greenlet(_run_events)
     machines.boot(Machine(TEST, function, {}))
-    sim.loop.switch()
-    IMPORTER.host.enter()
+    try:
+        sim.loop.switch()
+    finally:
+        sim.current = None
+        IMPORTER.host.enter()
     return files.without_root(sim.result())
 
 
 def _run_events() -> None:
-    try:
-        sim.run()
-        failures.fail_with_deadlock()
-    except Exception as error:
-        from traceback import format_exc
-
-        message = f"internal error: {error!r} (this is a bug in Mesh, please report it)"
-        sim.fail("internal error", f"{message}\n{format_exc()}", name=type(error).__name__)
+    sim.run()
+    failures.fail_with_deadlock()
