@@ -24,7 +24,7 @@ LOCAL_MODULES = frozenset(
         *("Command", "Continuity", "Entity", "Expr", "Global", "Group", "HTTP", "Http", "IO"),
         *("Job", "Lease", "Log", "Migration", "Name", "Node", "Orm", "Pg", "Pool", "Process"),
         *("Query", "Repo", "Request", "Response", "Service", "Sqlite", "Supervisor", "Test"),
-        *("Health", "Metric", "Timer", "Trace", "Ws"),
+        *("Health", "Metric", "Sim", "Timer", "Trace", "Ws"),
     }
 )
 

@@ -355,7 +355,7 @@ def always(name: str, condition: Callable[[], bool]) -> None:
 def eventually(
     me: Process, name: str, ms: int, condition: Callable[[], bool]
 ) -> Generator[Any, Any, None]:
-    """Wait until `condition` is true, and fail the run if that takes over `ms` virtual milliseconds.
+    """Wait until `condition` is true, and fail the run after `ms` virtual milliseconds.
 
     The condition is checked after each note, after each fault and once per virtual second. It may
     wait, for example in `Sim.on`.

@@ -22,7 +22,7 @@ def run(me: Process, function: Callable[[], Any]) -> Generator[Any, Any, None]:
     captures. The lowest failing seed is recorded as a failure, and the test continues. Panics
     outside a test and inside another simulation.
 
-    Example: (if 1 > 2 do Sim.run(fn -> Timer.sleep(60000) end) else () end) == ()
+    Example: Sim.run(fn -> Timer.sleep(60000) end) == ()
     """
     return (yield from run_seeds(me, 100, function))
 
@@ -33,7 +33,7 @@ def run_seeds(me: Process, seeds: int, function: Callable[[], Any]) -> Generator
 
     `meshc test --sim-seeds N` overrides the number. Panics if it is less than 1.
 
-    Example: (if 1 > 2 do Sim.run(1000, fn -> Timer.sleep(60000) end) else () end) == ()
+    Example: Sim.run(3, fn -> Timer.sleep(60000) end) == ()
     """
     record = running()
     if SETTINGS.simulate is None or record is None:

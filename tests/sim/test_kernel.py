@@ -25,7 +25,7 @@ MESSAGES = {
     "eventually": '"never" did not become true within 2500 ms',
     "negative duration": "the duration must not be negative, but is -1 ms",
     "deadlock": "in idle at failures.test.mpl:3",
-    "captured pid": "variable `helpers` cannot be copied to another machine, because it contains a pid",
+    "captured pid": "`helpers` cannot be copied to another machine, because it contains a pid",
     "returned pid": "the result of `Sim.on` cannot be copied",
     "unknown machine": 'there is no machine "test". The machines are a',
     "duplicate machine": 'the machine "a" already exists',

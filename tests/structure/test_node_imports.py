@@ -19,7 +19,7 @@ EXEMPT = {
     "meshrt.system.recursion_limit": {"_enlarge"},
 }
 
-# Preloads for a program that uses the whole standard library, except for tests and the debugger.
+# Preloads for a program that uses the whole standard library, except for testing and debugging.
 SCRIPT = """
 import sys
 from importlib import import_module
@@ -28,7 +28,7 @@ from types import ModuleType
 import meshrt.node.api, meshrt.process.lifecycle, meshrt.std
 from meshrt.node.preload import preload
 for found in iter_modules(meshrt.std.__path__):
-    if not found.name.startswith(("test", "debug")):
+    if not found.name.startswith(("test", "sim", "debug")):
         program = sys.modules["mesh." + found.name] = ModuleType(found.name)
         library = vars(import_module("meshrt.std." + found.name))
         vars(program).update({name: library[name] for name in library if name[0] != "_"})

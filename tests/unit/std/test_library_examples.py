@@ -7,6 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 import meshrt.std
 from meshrt.library import LIBRARY, LibraryFunction
 from tests.support import forking
@@ -105,7 +107,12 @@ def library() -> list[LibraryFunction]:
 
 
 def entries(*, process: bool) -> list[LibraryFunction]:
-    return [e for e in library() if e.process is process and e.name not in IN_HANDLER + IN_TEST]
+    elsewhere = IN_HANDLER + IN_TEST + [e.name for e in simulated()]
+    return [e for e in library() if e.process is process and e.name not in elsewhere]
+
+
+def simulated() -> list[LibraryFunction]:
+    return [e for e in library() if "Sim.run(" in e.example]
 
 
 def test_every_function_has_documentation_and_an_example() -> None:
@@ -138,3 +145,14 @@ def test_examples_for_handlers_and_tests_evaluate_to_true(tmp_path: Path) -> Non
     )
     done = forking.meshc(["test", "."], tmp_path, dict(os.environ))
     assert (done.returncode, "1 passed" in done.stdout) == (0, True), done.stdout + done.stderr
+
+
+@pytest.mark.slow
+def test_examples_with_simulations_evaluate_to_true(tmp_path: Path) -> None:
+    (tmp_path / "main.mpl").write_text("fn main() = ()")
+    (tmp_path / "examples.test.mpl").write_text(
+        "".join(f'test("{e.name}") do\nassert({e.example})\nend\n' for e in simulated())
+    )
+    done = forking.meshc(["test", ".", "-j", "1"], tmp_path, dict(os.environ))
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert f"{len(simulated())} passed" in done.stdout

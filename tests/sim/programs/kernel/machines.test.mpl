@@ -89,6 +89,31 @@ test("each incarnation has its own lets and processes") do
   end)
 end
 
+test("a restart keeps the files, and old pids are dead") do
+  Sim.run(1, fn ->
+    for name in ["a", "b"] do
+      Sim.start(name, fn -> [Node.start_from_env()].length() end)
+    end
+    Timer.sleep(6000)
+    let _ = Sim.on("b", fn ->
+      (File.write("kept", "tea"), Global.register("old", spawn(keeper)))
+    end)
+    let _ = Sim.on("a", fn ->
+      let old = Global.whereis("old")
+      assert(Process.alive(old))
+      Sim.crash("b")
+      Sim.eventually("left", 1000, fn -> Node.list() == [] end)
+      Sim.restart("b")
+      Sim.eventually("rejoined", 9000, fn -> Node.list() != [] end)
+      # The new process has the same number as the old one.
+      let _ = Sim.on("b", fn -> Global.register("new", spawn(keeper)) end)
+      Process.monitor(old)
+      assert_receive (:down, _, _, "noconnection")
+    end).unwrap()
+    assert_eq(Sim.on("b", fn -> File.read("kept") end), Ok(Ok("tea")))
+  end)
+end
+
 test("values and closures are copied in both directions") do
   let outside = %{
     "p" => [
@@ -101,6 +126,8 @@ test("values and closures are copied in both directions") do
   Sim.run(1, fn ->
     Sim.start("a", serve)
     assert_eq(Sim.on("a", fn -> (outside, Some(:tea)) end), Ok((outside, Some(:tea))))
+    let (pattern, price) = (~r/te+a/, String.to_decimal("1.50"))
+    assert_eq(Sim.on("a", fn -> (Regex.is_match(pattern, "teea"), price) end), Ok((true, price)))
     let add = Sim.on("a", fn -> fn n -> n + outside.size() end end).unwrap()
     assert_eq(add(1), 2)
     assert_eq(Sim.on("a", fn -> depth(50000) end), Ok(50000))

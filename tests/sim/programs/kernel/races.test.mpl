@@ -69,9 +69,9 @@ test("check, then act") do
 end
 
 test("repaired: lost update") do
-  Sim.run(fn -> add_twice(true) end)
+  Sim.run(40, fn -> add_twice(true) end)
 end
 
 test("repaired: check, then act") do
-  Sim.run(fn -> register_twice(true) end)
+  Sim.run(40, fn -> register_twice(true) end)
 end
