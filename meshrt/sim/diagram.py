@@ -113,7 +113,8 @@ def mermaid(trace: list[Event]) -> str:
 def _select(trace: list[Event]) -> tuple[list[str], list[_Row]]:
     """Return the names of the columns and the rows of the diagram."""
     machines = list(dict.fromkeys(e.machine for e in trace if e.machine not in ("", TEST)))
-    shown = [(e, row) for e in trace if (row := _row(e, by_process=len(machines) <= 1))]
+    only = "" if len(machines) > 1 else (machines or [TEST])[0]
+    shown = [(e, row) for e in trace if (row := _row(e, only))]
     rows = _folded(shown)
     # Faults explain the recent events, and each machine's last notes describe its state.
     notes = {(e.machine, e.source): row for e, row in shown if e.kind == "note"}
@@ -128,23 +129,28 @@ def _select(trace: list[Event]) -> tuple[list[str], list[_Row]]:
         count = sum(row.events for row in run)
         rows += run if is_pinned or count == 1 else [_Row(None, f"{count} events not shown")]
     rows += recent
-    names = [name for row in rows for name in (row.source, row.target) if name]
-    return list(dict.fromkeys(machines + names if len(machines) > 1 else names)), rows
+    ends = {name for row in rows for name in (row.source, row.target) if name}
+    # Sorting by length first puts pids in numerical order.
+    names = sorted(ends, key=lambda name: (len(name), name))
+    return names if only else list(dict.fromkeys(machines + names)), rows
 
 
-def _row(event: Event, by_process: bool) -> _Row | None:
-    """Return the row of an event, or None if the diagram leaves it out."""
-    if event.kind == "start" and (event.machine == TEST or by_process):
+def _row(event: Event, only: str) -> _Row | None:
+    """Return the row of an event, or None if the diagram leaves it out.
+
+    `only` is the machine whose processes have their own columns, or an empty string.
+    """
+    if event.kind == "start" and event.machine in (TEST, only):
         return None
     if event.kind == "output" and _MEMBERSHIP_LOG.match(event.text):
         return None
     if event.kind != "message":
         return _Row(event.time, event.text, "" if event.kind == "fault" else event.machine)
     ends = (end.partition(" ") for end in (event.source, event.target))
-    source, target = ((by_process and process) or machine for machine, _, process in ends)
+    source, target = (pid if pid and machine == only else machine for machine, _, pid in ends)
     if source != target:
         return _Row(event.time, event.text, source, target)
-    return _Row(event.time, f"to itself: {event.text}", source) if by_process else None
+    return _Row(event.time, f"to itself: {event.text}", source) if event.machine == only else None
 
 
 def _folded(shown: list[tuple[Event, _Row]]) -> list[_Row]:

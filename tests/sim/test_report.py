@@ -54,7 +54,7 @@ def two_leaders() -> Result:
 
 
 def lost_update() -> Result:
-    counter, one, other = "test Counter<0.2>", "test <0.3>", "test <0.4>"
+    counter, one, other = "test <0.2>", "test <0.3>", "test <0.4>"
     sent = [(one, counter, "Get()"), (counter, one, "0"), (other, counter, "Get()")]
     sent += [(counter, other, "0"), (one, counter, "Set(1)"), (other, counter, "Set(1)")]
     sent += [(one, one, ":done")]
@@ -132,6 +132,12 @@ def test_diagram_of_a_run_with_many_faults_and_notes_is_short() -> None:
         trace.append(Event(second, "", "fault", "crash a"))
         trace.append(Event(second, "ab"[second % 2], "note", "x", f"key {second}"))
     assert len(diagram.draw(trace, 80)) < 75
+
+
+def test_processes_of_the_test_are_not_mistaken_for_those_of_the_only_machine() -> None:
+    trace = [message(0, f"{name} <0.1>", f"{name} <0.2>", f"on {name}") for name in ("test", "a")]
+    heading, row = diagram.draw(trace, 80)
+    assert heading.split() == ["time", "<0.1>", "<0.2>"] and "on a" in row
 
 
 def test_faults_are_printed_for_each_call_of_chaos() -> None:
