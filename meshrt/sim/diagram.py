@@ -129,9 +129,9 @@ def _select(trace: list[Event]) -> tuple[list[str], list[_Row]]:
         count = sum(row.events for row in run)
         rows += run if is_pinned or count == 1 else [_Row(None, f"{count} events not shown")]
     rows += recent
-    ends = {name for row in rows for name in (row.source, row.target) if name}
+    used = {name for row in rows for name in (row.source, row.target) if name}
     # Sorting by length first puts pids in numerical order.
-    names = sorted(ends, key=lambda name: (len(name), name))
+    names = sorted(used, key=lambda name: (len(name), name))
     return names if only else list(dict.fromkeys(machines + names)), rows
 
 

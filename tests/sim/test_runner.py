@@ -135,7 +135,7 @@ def test_shrunk_failure_recurs_in_the_replay_and_in_the_printed_mesh() -> None:
     failure = outcomes(ELECTION, "--sim-seeds", f"{seed}..{seed + 1}", "-j", "1")[name].failure
     heading = failure.partition("\n")[0]
     assert "at most one leader" in heading
-    assert "needs 1 of 10 random faults" in " ".join(failure.split())
+    assert "1 of the seed's 10 random faults" in " ".join(failure.split())
     statements = re.findall(r"(?m)^    (?:Timer|Sim)\..*", failure)
     assert [line for line in statements if "Sim.partition" in line]
 
