@@ -131,7 +131,7 @@ def _select(trace: list[Event]) -> tuple[list[str], list[_Row]]:
     rows += recent
     used = {name for row in rows for name in (row.source, row.target) if name}
     # Sorting by length first puts pids in numerical order.
-    names = sorted(used, key=lambda name: (len(name), name))
+    names = sorted(sorted(used), key=len)
     return names if only else list(dict.fromkeys(machines + names)), rows
 
 
