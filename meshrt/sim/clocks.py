@@ -27,7 +27,7 @@ def _monotonic() -> float:
 
 def _wall() -> float:
     _monotonic()
-    return sim.wall_time(sim.current and sim.current.machine)
+    return sim.wall_time(None if sim.current is None else sim.current.machine)
 
 
 def _entropy() -> random.Random:

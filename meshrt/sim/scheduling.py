@@ -56,7 +56,7 @@ class _RunQueue(deque[Any]):
         self.demoted, self.delay_ends = 0, 0.0
 
     @property
-    def popleft(self) -> Callable[[], Any]:  # type: ignore[override]
+    def popleft(self) -> Callable[[], Any]:
         # This is a property, because the dispatcher recognizes an empty queue by an IndexError
         # that has no Python frame.
         if self:
@@ -76,7 +76,7 @@ class _RunQueue(deque[Any]):
 
     def _draw(self) -> None:
         if len(self) > 1:
-            candidates = []
+            candidates: list[int] = []
             for entry in self:
                 if not hasattr(entry, "budget") or len(candidates) == _WINDOW:
                     break

@@ -122,7 +122,7 @@ def _patch_trio() -> None:
     for name, method in vars(_Wakeup).items():
         if callable(method):
             patches.replace(wakeup, name, method)
-    run = patches.replace(trio, "run", lambda main, *rest: run(main, *rest, clock=_Clock()))
+    run: Any = patches.replace(trio, "run", lambda main, *rest: run(main, *rest, clock=_Clock()))
     last: dict[str, Any] = {}
 
     @patches.on_switch
