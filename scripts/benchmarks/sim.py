@@ -4,6 +4,7 @@
 
 It runs each test of `sim_programs/workloads.test.mpl` with `meshc test -j 1`. The rates include the
 start of the simulator and the repeated runs of the reproducibility check, but not the compilation.
+They are in wall-clock time, so the machine must be idle.
 """
 
 from __future__ import annotations
@@ -58,7 +59,7 @@ def main(arguments: list[str]) -> int:
     table = [["workload", "measured", "goal"]]
     for name, (seeds, goal) in WORKLOADS.items():
         count = seeds // 10 if options.quick else seeds
-        table.append([name, f"{count / median(name, count):.1f} seeds/s", f"{goal:.1f} seeds/s"])
+        table.append([name, f"{count / median(name, count):.2f} seeds/s", f"{goal:.2f} seeds/s"])
     start = median(next(iter(WORKLOADS)), 1)
     table.append(["start, without compiling", f"{start:.2f} s", f"{START_GOAL:.2f} s"])
     print(setting(options.rounds))
