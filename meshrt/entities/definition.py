@@ -21,7 +21,7 @@ from meshrt.entities import protocol
 from meshrt.entities.client import Call
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.placement import shard_of
-from meshrt.entities.runtime import current_driver, register
+from meshrt.entities.runtime import TYPES, current_driver, register
 from meshrt.entities.serialization import UnreadableState, decode_term
 from meshrt.entities.store.interface import Key, Message, Store, decode_key, encode_key
 from meshrt.entities.turn import RUNNING, Behaviour, Handler, current_turn, encode_name, serialize
@@ -62,6 +62,10 @@ class EntityType(Behaviour):
     ) -> None:
         super().__init__(name, init, key_type, state_type, upgrades or {})
         register(self)
+
+    def __reduce__(self) -> tuple[Callable[[str], Behaviour], tuple[str]]:
+        """Serialize the type by name, so that `Sim` can copy a client function to a machine."""
+        return _registered, (self.name,)
 
     def call(
         self,
@@ -197,6 +201,10 @@ class EntityType(Behaviour):
             return List.adopt([decode_key(key) for key in pages[0] if key.startswith(prefix)])
         except ValueError:
             raise self._failed("keys", protocol.REFUSED, "the store has a corrupt key") from None
+
+
+def _registered(name: str) -> Behaviour:
+    return TYPES[name]
 
 
 def _encode_key(key: Key) -> bytes:
