@@ -1,0 +1,148 @@
+"""Instrumentation of the simulated bank: store faults, removed safeguards and the history check.
+
+All machines of a run share this module, but each has its own copy of the entity runtime. The
+functions therefore import the runtime's modules when a machine calls them.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import random
+import time
+from collections.abc import Awaitable, Callable
+from contextlib import suppress
+from typing import Any
+
+import trio
+
+from tests.entities.history import Account, History
+
+# An evicted member puts its row back, and continues as if nothing had happened.
+_NO_FENCE = """
+INSERT INTO _mesh_store_members VALUES ($1, $2, $3, $4, $5, 1)
+ON CONFLICT (id) DO UPDATE SET leaving = $4, seq = $5 WHERE seq < $5 RETURNING 1"""
+
+_seen: set[str] = set()
+
+
+def calm_down() -> None:
+    """Stop the clients and the faults of the store."""
+    _seen.add("calm")
+
+
+def is_calm() -> bool:
+    return "calm" in _seen
+
+
+def has_seen(event: str) -> bool:
+    """Return whether there was a "failover", a "fenced commit" or a "deduplicated retry"."""
+    return event in _seen
+
+
+def violations(events: list[str], books: str, pause_ms: int) -> list[str]:
+    """Check a history whose times are in milliseconds. `books` has the final accounts as JSON."""
+    history = History("".join(f"{event}\n" for event in events))
+    accounts = {
+        f"k{number}": Account(book["cents"], book["count"], book["writes"])
+        for number, book in enumerate(json.loads(books))
+    }
+    return history.violations(accounts) + history.lease_violations(pause_ms)
+
+
+class FaultyStore:
+    """A store behind a connection that fails at random, which `Sim.chaos` does not simulate."""
+
+    def __init__(self, store: Any, lease: float) -> None:
+        self._store = store
+        self._lease = lease
+        self._fault_rate = random.choice((0, 0.02, 0.05))
+        self._down_until = 0.0
+        self._members: set[int] = set()
+
+    def __getattr__(self, name: str) -> Callable[..., Awaitable[Any]]:
+        operation = getattr(self._store, name)
+
+        async def perform(*arguments: Any) -> Any:
+            if name == "commit":
+                _check_commit(*arguments)
+            is_down = time.monotonic() < self._down_until
+            may_fail = name != "aclose" and not is_calm()
+            if may_fail and (is_down or random.random() < self._fault_rate):
+                return await self._fail(lambda: operation(*arguments), is_down)
+            result = await operation(*arguments)
+            if name == "commit" and not result:
+                _seen.add("fenced commit")
+            elif name == "join":
+                self._members.add(arguments[0].id)
+            elif name == "evict" and arguments[0] not in self._members:
+                _seen.add("failover")
+            return result
+
+        return perform
+
+    async def _fail(self, operation: Callable[[], Awaitable[Any]], is_down: bool) -> Any:
+        from meshrt.entities.store.interface import StoreError, StoreUnavailable
+        from meshrt.process.core.scheduler import scheduler
+
+        async def arrive_late() -> None:
+            await trio.sleep(delay)
+            with suppress(StoreError):
+                await operation()
+
+        delay = self._lease * random.choice((0.02, 0.3, 3))
+        match "" if is_down else random.choice(("outage", "lost answer", "late", "slow answer")):
+            case "outage":
+                self._down_until = time.monotonic() + delay
+            case "lost answer":
+                await operation()
+            case "late":
+                scheduler.nursery.start_soon(arrive_late)
+            case "slow answer":
+                result = await operation()
+                await trio.sleep(delay)
+                return result
+        raise StoreUnavailable("the connection was lost")
+
+
+def _check_commit(commit: Any) -> None:
+    """Check the rules of `Commit` that PostgreSQL needs and SQLite does not."""
+    for rows in (
+        [*commit.claim, *commit.release],
+        [*commit.consumed, *(retry.id for retry in commit.retries)],
+        [row[:2] for row in commit.states],
+        [row[:3] for row in commit.requests],
+    ):
+        if len(set(rows)) != len(rows):
+            raise ValueError(f"a commit affects a row twice: {rows}")
+
+
+def install(removed: str) -> None:
+    """Instrument the calling machine, and remove "fence", "deduplication" or "read gate"."""
+    from meshrt.entities import placement, runtime
+    from meshrt.entities.owner import Owner
+    from meshrt.entities.replies import Replies
+    from meshrt.entities.settings import Settings
+    from meshrt.entities.store import tables
+
+    # Fewer shards and fewer polls of the store make a seed several times cheaper.
+    placement.SHARDS = 8
+    Settings.heartbeat = property(lambda self: self.lease / 4)
+
+    store, lease = runtime.configured_store, Settings.from_environment(os.environ).lease
+    runtime.configured_store = lambda: FaultyStore(store(), lease)
+    find, defer_reply = Replies.find, Owner.defer_reply
+
+    def find_reply(self: Replies, request: Any) -> bytes | None:
+        if (reply := find(self, request)) is not None:
+            _seen.add("deduplicated retry")
+        return None if removed == "deduplication" else reply
+
+    def reply_to_reads_at_once(self: Owner, entity: Any, turn: Any) -> None:
+        (Owner.reply if turn.request.handler == "count" else defer_reply)(self, entity, turn)
+
+    Replies.find = find_reply
+    if removed == "fence":
+        tables.FENCE = _NO_FENCE
+    elif removed == "read gate":
+        Owner.defer_reply = reply_to_reads_at_once

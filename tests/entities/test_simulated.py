@@ -1,0 +1,48 @@
+"""Entities under `Sim`: the history check with random faults, and single failovers."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+from tests.sim.running import outcomes
+
+_PROGRAMS = Path(__file__).with_name("simulated")
+
+
+def failure(test: str, *options: str, removed: str = "") -> str:
+    """Run one test of the bank, and return its failure or ""."""
+    options = "-k", test, "--sim-no-shrink", "-j", "1", *options
+    results = outcomes(str(_PROGRAMS / "bank.test.mpl"), *options, REMOVED_SAFEGUARD=removed)
+    return results[test].failure
+
+
+def test_history_is_correct_under_random_faults() -> None:
+    assert failure("a few histories are correct") == ""
+
+
+@pytest.mark.slow
+def test_seeds_reach_failovers_fencing_and_retries() -> None:
+    assert failure("the history is correct", "--sim-seeds", "40") == ""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("removed", "violation"),
+    [
+        ("fence", "assert_eq failed|wrong delivery"),
+        ("deduplication", "extra write"),
+        ("read gate", "stale (read|write)|count not stored|count without a write"),
+    ],
+    ids=["fence", "deduplication", "read gate"],
+)
+def test_history_check_fails_without_a_safeguard(removed: str, violation: str) -> None:
+    assert re.search(violation, failure("the history is correct", removed=removed))
+
+
+@pytest.mark.slow
+def test_single_faults_with_the_default_settings() -> None:
+    results = outcomes(str(_PROGRAMS / "failover.test.mpl"), "-j", "1")
+    assert [each.failure for each in results.values()] == [""] * 6
