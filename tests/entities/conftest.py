@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import ExitStack
-from pathlib import Path
 
 import pytest
 
@@ -45,14 +44,6 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
     """Provide a cluster on SQLite, without nodes."""
     with ExitStack() as resources:
         yield _start(resources, tmp_path_factory, "sqlite")
-
-
-@pytest.fixture(params=_STORES)
-def private_cluster(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Cluster]:
-    """Provide a cluster without nodes on each store, for a test that corrupts its data."""
-    url = request.getfixturevalue("postgres") if request.param == "postgres" else None
-    with running_cluster(tmp_path, url, LEASE, **_ENVIRONMENT) as cluster:
-        yield cluster
 
 
 @pytest.fixture(scope="package", params=_STORES)

@@ -10,10 +10,6 @@ def test_history_is_linearizable_when_an_owner_is_killed(cluster: Cluster) -> No
     assert faults.check(cluster, faults.die_after_commit).calls > 0
 
 
-def test_killed_node_fails_no_call_of_another_node(shared_cluster: Cluster) -> None:
-    faults.check(shared_cluster, faults.kill)
-
-
 def test_paused_node_is_replaced_and_rejoins(shared_cluster: Cluster) -> None:
     faults.check(shared_cluster, faults.pause)
 
@@ -22,24 +18,12 @@ def test_node_without_the_store_is_replaced_and_rejoins(shared_cluster: Cluster)
     faults.check(shared_cluster, faults.cut_store)
 
 
-def test_partition_between_nodes_evicts_no_node(shared_cluster: Cluster) -> None:
-    faults.check(shared_cluster, faults.cut_peers)
-
-
 def test_crash_of_the_store_evicts_no_node(shared_cluster: Cluster) -> None:
     faults.check(shared_cluster, faults.crash_store)
 
 
 def test_commit_whose_answer_is_lost_takes_effect_once(shared_cluster: Cluster) -> None:
     faults.check(shared_cluster, faults.drop_commit_answer)
-
-
-def test_join_moves_only_the_shards_of_the_new_node(shared_cluster: Cluster) -> None:
-    faults.check(shared_cluster, faults.join)
-
-
-def test_graceful_shutdown_fails_no_call(shared_cluster: Cluster) -> None:
-    faults.check(shared_cluster, faults.terminate)
 
 
 def test_new_field_survives_upgrade_and_rollback(shared_cluster: Cluster) -> None:

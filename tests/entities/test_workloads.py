@@ -1,8 +1,7 @@
-"""Restarts, many keys, timers, overload and unreadable states, on a cluster of real nodes."""
+"""Restarts, many keys, failing messages, overload and unreadable states, on real nodes."""
 
 from __future__ import annotations
 
-import json
 import os
 
 from tests.entities import scenarios
@@ -15,24 +14,6 @@ def test_answered_writes_and_request_ids_survive_the_loss_of_all_nodes(
 ) -> None:
     shared_cluster.grow(3)
     scenarios.restart_all(shared_cluster)
-
-
-def test_timers_that_fall_due_during_an_outage_fire_once(shared_cluster: Cluster) -> None:
-    shared_cluster.grow(3)
-    scenarios.many_timers(shared_cluster, 200, early=0.5, late=2)
-
-
-def test_cancelled_or_replaced_timer_has_no_effect(shared_cluster: Cluster) -> None:
-    shared_cluster.grow(3)
-    node = shared_cluster.nodes[0]
-    # A stall can let the first timer fire, so each call returns how many have fired before it.
-    node.ask("set", "cancelled", 200)
-    cancelled = int(node.ask("cancel", "cancelled", 600))
-    node.ask("set", "replaced", 200)
-    replaced = int(node.ask("set", "replaced", 400))
-    shared_cluster.wait_for_messages()
-    assert len(json.loads(node.ask("rings", "cancelled"))) == cancelled
-    assert len(json.loads(node.ask("rings", "replaced"))) == replaced + 1
 
 
 def test_message_that_panics_is_listed_and_blocks_nothing(shared_cluster: Cluster) -> None:

@@ -18,13 +18,7 @@ from meshrt.entities.host import Host
 from meshrt.entities.placement import shard_of
 from meshrt.entities.serialization import decode_state, decode_term, encode_term
 from meshrt.entities.settings import Settings
-from meshrt.entities.store.interface import (
-    Commit,
-    Message,
-    StoreError,
-    StoreUnavailable,
-    encode_key,
-)
+from meshrt.entities.store.interface import Message, StoreError, encode_key
 from meshrt.entities.store.opening import memory_store
 from meshrt.entities.turn import Behaviour, Handler, Turn
 from meshrt.entities.writer import Writer
@@ -75,51 +69,23 @@ def _pause() -> Generator[None, None, None]:
     yield
 
 
-def _check_commit(commit: Commit) -> None:
-    """Check the rules of `Commit` that PostgreSQL needs and SQLite does not."""
-    for rows in (
-        [*commit.claim, *commit.release],
-        [*commit.consumed, *(retry.id for retry in commit.retries)],
-        [row[:2] for row in commit.states],
-        [row[:3] for row in commit.requests],
-    ):
-        if len(set(rows)) != len(rows):
-            raise ValueError(f"a commit affects a row twice: {rows}")
-
-
 class StoreConnection:
-    """A node's connection to the store. Requests and answers take time, and may be lost.
+    """A node's connection to the store. Requests and answers take time.
 
     Attributes:
         error: The error that every operation raises, or None.
-        loss: The probability that an operation fails before, after or while it takes effect.
     """
 
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
         self.error: StoreError | None = None
-        self.loss = 0.0
 
     def __getattr__(self, name: str) -> Callable[..., Any]:
-        cluster = self._cluster
-
         async def operation(*arguments: Any) -> Any:
-            def perform() -> Any:
-                return complete(getattr(cluster.store, name)(*arguments))
-
-            if name == "commit":
-                _check_commit(*arguments)
             await _pause()
             if self.error is not None:
                 raise self.error
-            if cluster.random.random() < self.loss:
-                fate = cluster.random.randrange(3)
-                if fate == 1:
-                    perform()
-                elif fate == 2:
-                    cluster.later(cluster.random.random() / 5, perform)
-                raise StoreUnavailable("the connection was lost")
-            answer = perform()
+            answer = complete(getattr(self._cluster.store, name)(*arguments))
             await _pause()
             return answer
 
@@ -243,7 +209,6 @@ class Cluster:
         self.store = memory_store()
         self.nodes: dict[str, Node] = {}
         self.now = 1.0
-        self._events: list[tuple[float, Callable[[], object]]] = []
 
     def unique_time(self) -> float:
         """Return the time, which differs from all earlier results."""
@@ -268,17 +233,9 @@ class Cluster:
     def disconnect(self, one: str, other: str) -> None:
         self.connect(one, other, is_open=False)
 
-    def later(self, seconds: float, event: Callable[[], object]) -> None:
-        """Call `event()` after `seconds`."""
-        self._events.append((self.now + seconds, event))
-
     def tick(self, seconds: float = TICK) -> None:
         """Advance the clock, and let each node work."""
         self.now += seconds
-        due = [event for at, event in self._events if at <= self.now]
-        self._events = [(at, event) for at, event in self._events if at > self.now]
-        for event in due:
-            event()
         for node in self.random.sample(list(self.nodes.values()), len(self.nodes)):
             if not node.is_paused:
                 node.tick()

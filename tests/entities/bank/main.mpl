@@ -103,13 +103,6 @@ fn wall_clock() = DateTime.to_unix_ms(DateTime.utc_now())
     (rings, rings.length())
   end
 
-  # Waits first, so that the timer can become due while this turn runs.
-  call Cancel(wait :: Int) :: Int do |rings|
-    Timer.sleep(wait)
-    Entity.cancel("ring")
-    (rings, rings.length())
-  end
-
   cast Ring(due :: Int) do |rings|
     rings ++ [wall_clock() - due]
   end
@@ -266,7 +259,6 @@ fn run(words :: List<String>) -> String do
     ["flag", name, value] -> done(set_flag(name, value == "on"))
     ["report", name] -> report(name)
     ["connect", node] -> "${Node.connect(node)}"
-    ["ping", node] -> "${Node.ping(node)}"
     ["export", token] -> "${export(open_exports(), int(token))}"
     ["load"] -> done(concurrently((0..Env.get_int("CLIENTS", 12)).to_list(), client))
     ["read", key] -> read(key)
@@ -286,11 +278,9 @@ fn run(words :: List<String>) -> String do
       .join(" ")
     ["fill", first, limit] -> done(in_batches(int(first), int(limit), fill))
     ["flood", key, ms] -> done(flood(key, int(ms)))
-    ["set", key, delay] -> "${set(key, int(delay))}"
     ["set-all", first, limit, delay] -> done(
       in_batches(int(first), int(limit), fn n -> set("n${n}", int(delay)) end)
     )
-    ["cancel", key, wait] -> "${retried(fn -> Alarm.cancel(key, int(wait)) end)}"
     ["sabotage", key] -> done(retried(fn -> Alarm.sabotage(key, id: "sabotage") end))
     ["rings", key] -> "${rings(key)}"
     ["rings", first, limit] -> "${concurrently((int(first)..int(limit)).to_list(), fn n -> rings("n${n}") end)}"

@@ -5,7 +5,6 @@ A test switches a fault on by setting the flag of its name:
 * `hold-store`: the store's operations wait, as if the network had dropped their packets.
 * `die-after-commit`: the node kills itself after it has committed a state, before it can reply.
 * `drop-answer`: the next commit of a state succeeds, but the node sees a failure.
-* `no-fence`, `no-deduplication` and `no-read-gate` each remove a safeguard from the runtime.
 """
 
 from __future__ import annotations
@@ -25,8 +24,6 @@ import trio
 from meshrt.entities import runtime
 from meshrt.entities.activation import Activation
 from meshrt.entities.client import Call
-from meshrt.entities.owner import Owner
-from meshrt.entities.replies import Replies
 from meshrt.entities.store.interface import Commit, Member, StoreUnavailable, View
 from meshrt.entities.store.opening import configured_store
 from meshrt.entities.turn import Turn
@@ -56,8 +53,6 @@ def set_flag(name: str, value: bool) -> None:
     (_flags.add if value else _flags.discard)(name)
     if name == "flood" and value:
         _counts.clear()
-    if name in _REMOVALS:
-        _REMOVALS[name]()
 
 
 def flag(name: str) -> bool:
@@ -69,7 +64,7 @@ def count(name: str) -> None:
 
 
 def report(name: str) -> str:
-    """Return a measurement as JSON: blocks, records, flags, child, members or counts."""
+    """Return a measurement as JSON: blocks, records, flags, child or counts."""
     if name == "blocks":
         # Unlike the resident size, this does not depend on what the allocator keeps for reuse.
         gc.collect()
@@ -82,8 +77,6 @@ def report(name: str) -> str:
         return json.dumps(sorted(_flags))
     if name == "child":
         return json.dumps(_stores[-1].store.child.pid)
-    if name == "members":
-        return json.dumps([member.node for member in _stores[-1].last_view.members])
     return json.dumps(_counts)
 
 
@@ -92,7 +85,6 @@ class FaultyStore:
 
     def __init__(self, store: Any) -> None:
         self.store = store
-        self.last_view = View([], 0, None)
         _stores.append(self)
 
     def __getattr__(self, name: str) -> Any:
@@ -110,11 +102,8 @@ class FaultyStore:
 
     async def view(self, version: object) -> View:
         await self._reachable()
-        if flag("no-fence"):
-            # The members would show the node that it has been evicted.
-            return self.last_view._replace(claims=None)
-        self.last_view = await self.store.view(version)
-        return self.last_view
+        view: View = await self.store.view(version)
+        return view
 
     async def evict(self, member: int, seq: int) -> None:
         await self._reachable()
@@ -123,13 +112,10 @@ class FaultyStore:
 
     async def is_current(self, member: int, seq: int) -> bool:
         await self._reachable()
-        return flag("no-fence") or await self.store.is_current(member, seq)
+        return bool(await self.store.is_current(member, seq))
 
     async def commit(self, commit: Commit) -> bool:
         await self._reachable()
-        if flag("no-fence"):
-            # Restoring the member's row makes the compare-and-swap succeed.
-            await self.store.join(commit.member._replace(seq=commit.member.seq - 1))
         committed: bool = await self.store.commit(commit)
         if committed and commit.states and flag("die-after-commit"):
             os.kill(os.getpid(), signal.SIGKILL)
@@ -137,23 +123,6 @@ class FaultyStore:
             set_flag("drop-answer", False)
             raise StoreUnavailable("the answer to a commit was dropped")
         return committed
-
-
-def _remove_deduplication() -> None:
-    Replies.find = lambda _self, _request: None
-
-
-def _remove_read_gate() -> None:
-    defer_reply = Owner.defer_reply
-
-    def reply_to_reads_at_once(self: Owner, entity: Activation, turn: Turn) -> None:
-        is_read = turn.after is turn.before and not turn.casts and entity.unanswered == 1
-        (Owner.reply if is_read else defer_reply)(self, entity, turn)
-
-    Owner.defer_reply = reply_to_reads_at_once
-
-
-_REMOVALS = {"no-deduplication": _remove_deduplication, "no-read-gate": _remove_read_gate}
 
 
 def install() -> None:
