@@ -22,6 +22,7 @@ import trio
 
 from meshrt.sim import files, guard, patches
 from meshrt.sim.kernel import mesh_position, sim
+from meshrt.sim.results import TEST
 from meshrt.sim.threads import delay
 
 # The number of arguments that precede the time value of each date and time function.
@@ -243,3 +244,14 @@ def _patch_store(module: Any) -> None:
         return results[0].unwrap()
 
     patches.replace(module.SqliteProcessStore, "_exchange", exchange)
+
+
+@patches.each_copy("meshrt.entities.runtime")
+def _reject_private_store(module: Any) -> None:
+    def current_driver() -> Any:
+        # An assertion would otherwise read an empty store, and might pass.
+        if sim.running.name == TEST and len(sim.machines) > 1:
+            guard.reject("an entity or a lease outside the machines. Use it through `Sim.on`")
+        return real()
+
+    real = patches.replace(module, "current_driver", current_driver)

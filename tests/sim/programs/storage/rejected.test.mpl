@@ -139,3 +139,7 @@ end
 test("/dev/urandom") do
   on_machine(fn -> Sim.note("entropy", entropy()) end)
 end
+
+test("entity in the test") do
+  Sim.run(1, fn -> (Sim.start("b", fn -> () end), Counter.keys(None, 1)) end)
+end
