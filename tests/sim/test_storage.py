@@ -38,7 +38,14 @@ def test_sqlite(name: str) -> None:
     assert outcomes(SQLITE, "-j", "1")[name].failure == ""
 
 
-@pytest.mark.parametrize("name", names(MACHINE))
+# The admin routes need `prometheus_client`.
+@pytest.mark.parametrize(
+    "name",
+    [
+        pytest.param(name, marks=[pytest.mark.external] if "admin" in name else [])
+        for name in names(MACHINE)
+    ],
+)
 def test_machine(name: str) -> None:
     assert on_machine(name).failure == ""
 

@@ -94,10 +94,7 @@ end
 
 test("servers open no port and wait") do
   Sim.run(1, fn ->
-    let environment = %{
-      "MESH_ADMIN" => "9464",
-      "OTEL_EXPORTER_OTLP_ENDPOINT" => "http://localhost:9"
-    }
+    let environment = %{"OTEL_EXPORTER_OTLP_ENDPOINT" => "http://localhost:9"}
     for name in ["a", "b"] do
       Sim.start(name, environment, fn ->
         Ws.serve(fn _conn -> 1 end, fn _conn, _text -> 1 end, fn _conn -> 1 end, 81)
@@ -151,5 +148,13 @@ test("jobs run on the machine, and file operations take time") do
     end
     assert(Timer.now_ms() - began > 20)
     assert(File.exists(Path.join(Env.folder(), "outside.py")))
+  end)
+end
+
+test("the admin port is not opened") do
+  Sim.run(1, fn ->
+    Sim.start("a", %{"MESH_ADMIN" => "9464"}, idle)
+    Timer.sleep(1000)
+    assert_eq(Sim.on("a", fn -> 1 end), Ok(1))
   end)
 end
