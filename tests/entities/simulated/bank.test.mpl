@@ -9,9 +9,9 @@
 @python("probes.violations", :here)
 fn violations(events :: List<String>, books :: String, pause_ms :: Int) -> List<String>
 
-let lease_ms = 400
+let lease_ms = 360
 
-let chaos_ms = 1600
+let chaos_ms = 1100
 
 let nodes = ["a", "b", "c"]
 

@@ -119,7 +119,7 @@ def _check_commit(commit: Any) -> None:
 
 def install(removed: str) -> None:
     """Instrument the calling machine, and remove "fence", "deduplication" or "read gate"."""
-    from meshrt.entities import placement, runtime
+    from meshrt.entities import placement, runtime, writer
     from meshrt.entities.owner import Owner
     from meshrt.entities.replies import Replies
     from meshrt.entities.settings import Settings
@@ -127,7 +127,8 @@ def install(removed: str) -> None:
 
     # Fewer shards and fewer polls of the store make a seed several times cheaper.
     placement.SHARDS = 8
-    Settings.heartbeat = property(lambda self: self.lease / 4)
+    Settings.heartbeat = property(lambda self: self.lease / 3)
+    writer._VIEW_INTERVAL = 0.06
 
     store, lease = runtime.configured_store, Settings.from_environment(os.environ).lease
     runtime.configured_store = lambda: FaultyStore(store(), lease)
