@@ -17,11 +17,16 @@ _RECENT: Final = 30
 """The number of rows at the end of the trace that a diagram shows."""
 _EARLIER: Final = 20
 """The maximum number of faults and notes that it shows from before those rows."""
+_CONTEXT: Final = 24
+"""The number of further rows that it shows around those faults, in equal shares."""
 _UNFOLDED: Final = 10
 """The number of final events that are never folded, because their order may be the bug."""
 _REPEATING: Final = ("message", "note", "output")
-_MEMBERSHIP_LOG: Final = re.compile(r"mesh node: (lost |partition:|discovery:|\S+ (joined|left))")
-"""The log lines that a diagram leaves out, because it shows the peers that join and leave."""
+_REDUNDANT_LOG: Final = re.compile(
+    r"mesh node: (lost |partition:|discovery:|\S+ (joined|left)|.* closed during the handshake$)"
+    r"|Mesh panic at |  process: <|  in \S+ at \S+:\d+$"
+)
+"""The log lines that a diagram leaves out, because it shows peers and panics as events."""
 _NARROWEST, _WIDEST = 12, 36
 """The limits of a column's width, in cells."""
 _MAX_TEXT: Final = 160
@@ -123,9 +128,13 @@ def _select(trace: list[Event]) -> tuple[list[str], list[_Row]]:
     kept = [row for row in earlier if row in last_notes][-_EARLIER // 2 :]
     faults = [row for row in earlier if row.time is not None and not row.source]
     pinned = {*kept, *faults[len(kept) - _EARLIER :]}
+    # A fault often does its damage at once, long before a check notices it.
+    centres = [at for at, row in enumerate(earlier) if row in pinned and not row.source]
+    reach = _CONTEXT // (2 * len(centres) or 1)
+    near = {at + offset for at in centres for offset in range(-reach, reach + 1)}
     rows = []
-    for is_pinned, group in groupby(earlier, pinned.__contains__):
-        run = list(group)
+    for is_pinned, group in groupby(enumerate(earlier), lambda e: e[0] in near or e[1] in pinned):
+        run = [row for _, row in group]
         count = sum(row.events for row in run)
         rows += run if is_pinned or count == 1 else [_Row(None, f"{count} events not shown")]
     rows += recent
@@ -142,15 +151,21 @@ def _row(event: Event, only: str) -> _Row | None:
     """
     if event.kind == "start" and event.machine in (TEST, only):
         return None
-    if event.kind == "output" and _MEMBERSHIP_LOG.match(event.text):
+    if event.kind == "output" and _REDUNDANT_LOG.match(event.text):
         return None
+    if event.kind == "panic":
+        return _Row(event.time, f"panic: {event.text}", event.machine)
     if event.kind != "message":
         return _Row(event.time, event.text, "" if event.kind == "fault" else event.machine)
     ends = (end.partition(" ") for end in (event.source, event.target))
     source, target = (pid if pid and machine == only else machine for machine, _, pid in ends)
     if source != target:
         return _Row(event.time, event.text, source, target)
-    return _Row(event.time, f"to itself: {event.text}", source) if event.machine == only else None
+    if event.machine == only:
+        return _Row(event.time, f"to itself: {event.text}", source)
+    # Only the caller's events have the arguments and the result of an entity call.
+    is_entity_call = event.source.endswith(")") or event.target.endswith(")")
+    return _Row(event.time, event.text, source) if is_entity_call and source != TEST else None
 
 
 def _folded(shown: list[tuple[Event, _Row]]) -> list[_Row]:

@@ -140,6 +140,14 @@ def test_processes_of_the_test_are_not_mistaken_for_those_of_the_only_machine() 
     assert heading.split() == ["time", "<0.1>", "<0.2>"] and "on a" in row
 
 
+def test_diagram_shows_local_entity_calls_and_each_panic_once() -> None:
+    trace = [message(0, "a <0.2>", "a C(1)", "C(1).add(2)"), message(0, "b <0.1>", "b <0.2>", "x")]
+    log = ["Mesh panic at a.mpl:1: boom", "  process: <0.2>, f", "  in f at a.mpl:1"]
+    trace += [*(Event(1, "b", "output", line) for line in log), Event(1, "b", "panic", "boom")]
+    rows = [line.split("● ")[1].rstrip("│ ") for line in diagram.draw(trace, 80)[1:]]
+    assert rows == ["C(1).add(2)", "panic: boom"]
+
+
 def test_faults_are_printed_for_each_call_of_chaos() -> None:
     faults = [
         Fault(1, -1, "chaos", (1000,)),
