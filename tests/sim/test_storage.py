@@ -79,6 +79,7 @@ def test_second_server_on_a_port_fails() -> None:
 
 SUBJECTS = {
     "entity in the test": "an entity or a lease outside the machines",
+    "Entity.advance": "`Entity.advance`. Use `Timer.sleep`",
     "Pg.connect": "PostgreSQL",
     "Pool.open": "PostgreSQL",
     "HTTP.get": "the HTTP client",

@@ -140,6 +140,10 @@ test("/dev/urandom") do
   on_machine(fn -> Sim.note("entropy", entropy()) end)
 end
 
+test("Entity.advance") do
+  Sim.run(1, fn -> (Sim.start("b", fn -> Entity.advance(1) end), Timer.sleep(9)) end)
+end
+
 test("entity in the test") do
   Sim.run(1, fn -> (Sim.start("b", fn -> () end), Counter.keys(None, 1)) end)
 end
