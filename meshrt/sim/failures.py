@@ -1,9 +1,12 @@
-"""Panics, failed assertions and deadlocks as failures of a run."""
+"""Panics, failed assertions, error exits and deadlocks as failures of a run."""
 
 from __future__ import annotations
 
+import signal
+import sys
 from collections.abc import Callable, Generator
-from types import FrameType, GeneratorType
+from traceback import walk_stack
+from types import GeneratorType
 from typing import TYPE_CHECKING, Any, Final, NoReturn
 
 from meshrt.sim import patches
@@ -25,27 +28,20 @@ _FAULT_ERRORS: Final = ("NoConnection", "NoProcess", "Timeout", "Unavailable", "
 _LISTED: Final = 20
 
 
-class _AssertionFailed(Panic):
-    """A failed assertion. It is a panic, so that `assert_raises` can expect it."""
-
-
 def fail_with(failure: BaseException) -> NoReturn:
     """Fail the run with an exception that the running machine has raised."""
     from meshrt.crash_report import message_of, position_of
     from meshrt.process import ExitSignal
 
     where = "" if sim.running.name == TEST else f" on {sim.running.name}"
-    kind = "panic"
-    if isinstance(failure, _AssertionFailed):
-        kind, message = "assertion", failure.message
-    elif isinstance(failure, ExitSignal):
+    if isinstance(failure, ExitSignal):
         message = f"the test received the exit signal {failure.reason.text}"
     elif isinstance(failure, SystemExit):
         message = f"the test called exit({failure.code})"
     else:
         message = f"panic{where}: {message_of(failure)}"
     position = position_of(failure)
-    sim.fail(kind, message, position=position if position[1] else None)
+    sim.fail("panic", message, position=position if position[1] else None)
 
 
 def _examine(failure: BaseException) -> None:
@@ -59,8 +55,40 @@ def _examine(failure: BaseException) -> None:
         failure.error.mesh_name in _FAULT_ERRORS or failure.crash_site or failure.by_shutdown
     )
     is_allowed = any(text in message for text in ALLOWED)
-    if isinstance(failure, _AssertionFailed) or not (is_expected or is_allowed):
+    if not (is_expected or is_allowed):
         fail_with(failure)
+
+
+def examine_exit(status: int, cause: BaseException | None) -> None:
+    """Fail the run if the running machine exits with an error, unless it is allowed or explained.
+
+    `cause` is the exception that has terminated `main` or requested the exit, if any.
+    """
+    from meshrt.crash_report import message_of, position_of
+    from meshrt.process import ExitSignal
+
+    name = sim.running.name
+    if name == TEST:
+        sim.fail("panic", f"the test exited with status {status}")
+    if status == 0:
+        return
+    message = f'the machine "{name}" exited with status {status}'
+    is_expected = status == 128 + signal.SIGTERM
+    # A panic has been examined already, so it is either allowed or a failed call.
+    if isinstance(cause, ExitSignal):
+        reason = cause.reason
+        message += f", because `main` received the exit signal {reason.text}"
+        is_expected |= bool(reason.crash_site) or reason.text in ("noconnection", "noproc")
+    elif isinstance(cause, Exception):
+        message += f", because `main` panicked: {message_of(cause)}"
+        is_expected = True
+    is_explained = is_expected and any(event.kind == "fault" for event in sim.trace)
+    if not (is_explained or any(text in message for text in ALLOWED)):
+        position = cause and position_of(cause)
+        message += (
+            f'\n  If that is intended, call `Sim.allow_panic("exited with status {status}")`.'
+        )
+        sim.fail("panic", message, position=position if position and position[1] else None)
 
 
 @patches.each_copy("meshrt.crash_report")
@@ -90,9 +118,13 @@ def _examine_terminate_clauses(module: Any) -> None:
 
 
 @patches.each_copy("meshrt.std.test")
-def _raise_failed_assertions(module: Any) -> None:
-    def record_failed(message: str, _frame: FrameType | None, _place: object = None) -> None:
-        raise _AssertionFailed(message)
+def _fail_at_assertions(module: Any) -> None:
+    def record_failed(message: str, _frame: object, place: Position | None = None) -> None:
+        # Only `assert_raises` gets an exception, because Python code could swallow it.
+        callers = (frame.f_code for frame, _ in walk_stack(sys._getframe(2)))
+        if module.check_raises.__code__ in callers:
+            raise Panic(message)
+        sim.fail("assertion", message, position=place if place and place[1] else None)
 
     patches.replace(module, "record_failed", record_failed)
 

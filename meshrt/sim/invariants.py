@@ -18,6 +18,9 @@ if TYPE_CHECKING:
 HISTORY: Final[dict[str, list[tuple[str, str]]]] = {}
 """For each key, all notes as (machine, text)."""
 
+# The virtual seconds between two checks of `Sim.eventually` if no note or fault occurs.
+_INTERVAL: Final = 1.0
+
 
 def note(key: str, text: str) -> None:
     """Record a note of the running machine, and check the invariants before it continues."""
@@ -78,14 +81,15 @@ def eventually(me: Process, name: str, ms: int, condition: Any) -> Generator[Any
         elif owner.alive and not owner.paused and _evaluate(owner, condition, position):
             waiter.wake(True)
 
-    while not (yield from call(me, condition)):
+    # A condition that waits must answer within one interval of the deadline.
+    while not (yield from call(me, condition)) or sim.now > deadline + _INTERVAL:
         if sim.now >= deadline:
             message = f'"{name}" did not become true within {ms} ms'
             sim.fail("eventually", message, name=name, position=position)
         waiter = Waiter(me)
         sim.observers.append(check)
         try:
-            if (yield from waiter.wait(min(1.0, deadline - sim.now))):
+            if (yield from waiter.wait(min(_INTERVAL, deadline - sim.now))):
                 return
         finally:
             sim.observers.remove(check)

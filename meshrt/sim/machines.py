@@ -42,6 +42,9 @@ _CALL_DELAY: Final = 0.001
 # For each incarnation that is still evaluating its `let`s, the actions that wait for that.
 _starting: Final[dict[Incarnation, list[Callable[[], object]]]] = {}
 
+# For each incarnation, the first exception that has terminated its `main` or requested its exit.
+_exit_causes: Final[dict[Incarnation, BaseException]] = {}
+
 
 def new_isolate() -> Isolate:
     """Create an isolate with the program and the parts of the runtime that it will need.
@@ -106,16 +109,14 @@ def _run_program() -> None:
     entity_hooks.is_testing = incarnation.name == TEST
     for hook in patches.START:
         hook(incarnation)
-    status = run(_main, admin=True) if start_logging() else 1
-    if incarnation.name == TEST:
-        sim.fail("panic", f"the test exited with status {status}")
-    exit_program(status)
+    exit_program(run(_main, admin=True) if start_logging() else 1)
 
 
 def exit_program(status: int) -> None:
     """Terminate the running incarnation with an exit status. This does not return."""
     incarnation = sim.running
     sim.record(incarnation.name, "exit", f"exited with status {status}")
+    failures.examine_exit(status, _exit_causes.get(incarnation))
     incarnation.kill()
     incarnation.suspend(sim.now)
 
@@ -141,9 +142,25 @@ def _main(me: Process) -> Generator[Any, Any, None]:
     except (Exception, ExitSignal, SystemExit) as failure:
         if incarnation.name == TEST:
             failures.fail_with(failure)
+        _exit_causes.setdefault(incarnation, failure)
         raise
     if incarnation.name == TEST:
-        sim.finish()
+        _finish()
+
+
+def _finish() -> None:
+    """Finish the run, because the function of `Sim.run` has returned."""
+    for each in _starting:
+        if each.alive and not (each.paused or each.number):
+            message = (
+                f'the test returned before the machine "{each.name}" could run. '
+                "Wait for it with `Sim.eventually`, `Sim.on` or `Timer.sleep`"
+            )
+            sim.fail("panic", message)
+    # An invariant may depend on files or on the time, which change without a note.
+    sim.changed()
+    sim.yield_to_due_events()
+    sim.finish()
 
 
 @patches.each_copy("meshrt.process.lifecycle")
@@ -153,6 +170,11 @@ def _patch_lifecycle(module: Any) -> None:
         sim.running.terminate = lambda: handler(signal.SIGTERM, None)
         yield
 
+    def status_of(request: BaseException) -> Any:
+        _exit_causes.setdefault(sim.running, request)
+        return plain_status_of(request)
+
+    plain_status_of = patches.replace(module, "_status_of", status_of)
     patches.replace(module, "_signals", signals)
     # The recursion limit and the garbage collector belong to the whole simulation.
     patches.replace(module, "_interpreter_settings", nullcontext)

@@ -10,7 +10,6 @@ from typing import Any
 
 from meshrt.sim import machines, patches
 from meshrt.sim.kernel import Incarnation, sim
-from meshrt.sim.results import TEST
 
 
 class _Output(io.BufferedIOBase):
@@ -51,8 +50,6 @@ def _exit_one_machine() -> None:
     def exit_machine(status: int) -> None:
         if sim.current is None:
             exit_process(status)
-        if sim.running.name == TEST:
-            sim.fail("panic", f"the test exited with status {status}")
         machines.exit_program(status)
 
     exit_process = patches.replace(os, "_exit", exit_machine)

@@ -61,7 +61,7 @@ def start(name: str, function: Callable[[], Any]) -> None:
     `Node.start_from_env()` joins the other machines. Panics if the name is taken or is not a host
     name, or if the function captures a pid or a connection.
 
-    Example: Sim.run(1, fn -> Sim.start("a", Node.start_from_env) end) == ()
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Timer.sleep(10)] end) == ()
     """
     start_with(name, Map.from_pairs(()), function)
 
@@ -70,7 +70,8 @@ def start(name: str, function: Callable[[], Any]) -> None:
 def start_with(name: str, environment: Map, function: Callable[[], Any]) -> None:
     """Start a machine with additional environment variables.
 
-    Example: Sim.run(1, fn -> Sim.start("a", %{"ROLE" => "primary"}, Node.start_from_env) end) == ()
+    Example: Sim.run(1, fn -> [Sim.start("a", %{"ROLE" => "primary"}, Node.start_from_env),
+        Timer.sleep(10)] end) == ()
     """
     _simulation("start")
     from meshrt.sim import machines
@@ -162,7 +163,8 @@ def pause(name: str) -> None:
 def resume(name: str) -> None:
     """Continue a paused machine, like SIGCONT. It has no effect on any other machine.
 
-    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.resume("a")] end) == ()
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.resume("a"),
+        Timer.sleep(10)] end) == ()
     """
     _inject("resume", name)
 
@@ -173,7 +175,8 @@ def skew(name: str, ms: int) -> None:
 
     The offsets add up and survive a restart. They do not affect the monotonic clock or timers.
 
-    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.skew("a", -500)] end) == ()
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.skew("a", -500),
+        Timer.sleep(10)] end) == ()
     """
     _inject("skew", name, ms)
 
@@ -193,7 +196,8 @@ def partition(names: List) -> None:
 
     Data waits until `Sim.heal`, as it does in TCP. Partitions and cuts add up.
 
-    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.partition(["a"])] end) == ()
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.partition(["a"]),
+        Timer.sleep(10)] end) == ()
     """
     sim, side = _simulation("partition"), [_machine("partition", name).name for name in names]
     if not side:
@@ -208,8 +212,8 @@ def partition(names: List) -> None:
 def cut(source: str, target: str) -> None:
     """Cut the network from `source` to `target`, in that direction only.
 
-    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env),
-        Sim.start("b", Node.start_from_env), Sim.cut("a", "b")] end) == ()
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.start("b",
+        Node.start_from_env), Sim.cut("a", "b"), Timer.sleep(10)] end) == ()
     """
     sim = _check_link("cut", source, target)
     from meshrt.sim import network
@@ -235,8 +239,8 @@ def heal() -> None:
 def reset(one: str, other: str) -> None:
     """Break the connections between two machines. Data in flight is lost.
 
-    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env),
-        Sim.start("b", Node.start_from_env), Sim.reset("a", "b")] end) == ()
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.start("b",
+        Node.start_from_env), Sim.reset("a", "b"), Timer.sleep(10)] end) == ()
     """
     sim = _check_link("reset", one, other)
     from meshrt.sim import network
@@ -338,7 +342,7 @@ def history(key: str) -> List:
 
 @mesh("Sim.always", "(String, () -> Bool) -> ()", process=True)
 def always(name: str, condition: Callable[[], bool]) -> None:
-    """Fail the run if `condition` is false now, or after any later note or fault.
+    """Fail the run if `condition` is false now, after any later note or fault, or at the end.
 
     Only the function of `Sim.run` and its processes may call this. The condition must not wait.
 
@@ -358,7 +362,7 @@ def eventually(
     """Wait until `condition` is true, and fail the run after `ms` virtual milliseconds.
 
     The condition is checked after each note, after each fault and once per virtual second. It may
-    wait, for example in `Sim.on`.
+    wait, for example in `Sim.on`, but an answer that is more than a second late counts as false.
 
     Example: Sim.run(1, fn -> Sim.eventually("later", 9000, fn -> Timer.now_ms() > 5000 end) end)
         == ()
@@ -389,7 +393,8 @@ def sometimes(name: str, condition: bool) -> None:
 def allow_panic(text: str) -> None:
     """Let the run continue after later panics whose message contains `text`, on any machine.
 
-    A failed assertion, or a panic of the function of `Sim.run` itself, still fails the run.
+    The text `exited with status 3` lets a machine exit with that status. A failed assertion, or a
+    panic of the function of `Sim.run` itself, still fails the run.
 
     Example: Sim.run(1, fn -> Sim.allow_panic("database is locked") end) == ()
     """

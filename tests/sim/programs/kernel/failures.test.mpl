@@ -15,6 +15,8 @@ actor careless() do
   end
 end
 
+@python("lenient.swallow") fn swallow(function :: Fun() -> ()) -> ()
+
 fn serve() = Timer.sleep(86400000)
 
 fn run(function) = Sim.run(1, function)
@@ -53,6 +55,38 @@ test("exit") do
   run(fn -> exit(0) end)  # exit
 end
 
+test("exit status") do
+  run(fn ->
+    Sim.start("a", fn -> exit(3) end)  # exit status
+    serve()
+  end)
+end
+
+test("invalid setting") do
+  Sim.run(1, fn ->  # invalid setting
+    Sim.start("a", %{"MESH_LOG" => "loud"}, serve)
+    serve()
+  end)
+end
+
+test("main is killed") do
+  run(fn ->
+    Sim.start("a", fn -> (Process.exit(Process.self(), "kill"), serve()) end)  # main is killed
+    serve()
+  end)
+end
+
+test("early return") do
+  Sim.run(1, fn -> Sim.start("a", fn -> assert(false) end) end)  # early return
+end
+
+test("always at the end") do
+  run(fn ->
+    Sim.always("early", fn -> Timer.now_ms() < 100 end)  # always at the end
+    serve()
+  end)
+end
+
 test("always") do
   run(fn ->
     Sim.always("calm", fn -> Sim.notes("mood") != %{"a" => "angry"} end)  # always
@@ -86,6 +120,14 @@ end
 
 test("eventually") do
   run(fn -> Sim.eventually("never", 2500, fn -> false end) end)  # eventually
+end
+
+test("late answer") do
+  run(fn -> Sim.eventually("soon", 100, fn -> serve() == () end) end)  # late answer
+end
+
+test("swallowed assertion") do
+  run(fn -> swallow(fn -> assert(2 > 3) end) end)  # swallowed assertion
 end
 
 test("negative duration") do

@@ -197,6 +197,15 @@ test("allowed panics and calls that time out do not fail the run") do
   end)
 end
 
+test("a machine may exit because a fault made a call of its main fail") do
+  Sim.run(1, fn ->
+    Sim.start("a", fn -> Slow.wait(Slow.start()) end)
+    Sim.skew("a", 1)
+    Timer.sleep(10000)
+    assert_eq(Sim.on("a", fn -> 1 end), Err("down"))
+  end)
+end
+
 test("a loop that waits for the clock terminates") do
   Sim.run(1, fn ->
     while Timer.now_ms() < 2 do
