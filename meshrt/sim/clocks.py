@@ -5,10 +5,13 @@ The simulator itself still gets the real values. A module that is being imported
 
 from __future__ import annotations
 
+import ctypes
+import gc
 import os
 import random
 import time
 from collections.abc import Callable
+from datetime import UTC, datetime
 from typing import Any, Final
 
 from meshrt.sim import patches
@@ -49,11 +52,21 @@ def _patch_clocks() -> None:
     for name, clock in (clocks | {"thread_time": float, "process_time": float}).items():
         _virtualize(time, name, clock)
         _virtualize(time, f"{name}_ns", lambda clock=clock: int(clock() * 1e9))
-    gmtime = time.gmtime
-    for name in ("gmtime", "localtime"):
-        _virtualize(
-            time, name, lambda seconds=None: gmtime(_wall() if seconds is None else seconds)
-        )
+    for name, convert in ("gmtime", time.gmtime), ("localtime", time.gmtime), ("ctime", time.ctime):
+        _virtualize(time, name, lambda at=None, f=convert: f(_wall() if at is None else at))
+    _virtualize(time, "asctime", lambda at=None, f=time.asctime: f(at or time.gmtime()))
+    _virtualize(
+        time, "strftime", lambda text, at=None, f=time.strftime: f(text, at or time.gmtime())
+    )
+
+
+@patches.once
+def _patch_datetime() -> None:
+    # The class is immutable, and C extensions would not use a subclass that took its name.
+    (attributes,) = gc.get_referents(vars(datetime))
+    attributes["now"] = classmethod(lambda cls, tz=None: cls.fromtimestamp(time.time(), tz))
+    attributes["utcnow"] = classmethod(lambda cls: cls.now(UTC).replace(tzinfo=None))
+    ctypes.pythonapi.PyType_Modified(ctypes.py_object(datetime))
 
 
 @patches.once

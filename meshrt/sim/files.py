@@ -14,6 +14,7 @@ import sys
 import tempfile
 from collections.abc import Callable
 from contextlib import suppress
+from fcntl import F_DUPFD, fcntl
 from functools import cache, partial
 from typing import Any, Final
 
@@ -30,6 +31,9 @@ _CHANGES: Final = {
     **dict.fromkeys(("os.rename", "os.link"), (0, 1)),
     "os.symlink": (1,),
 }
+
+# This is above the descriptors that a run inherits, and below the usual limit of 1024.
+_ALIAS_DESCRIPTOR: Final = 900
 
 _stat: Final = os.stat
 
@@ -53,19 +57,27 @@ def root() -> str:
 
 
 def without_root(result: Result) -> Result:
-    """Return `result` with `/sim` in place of the run's directory, whose name is random."""
-    real, failure = root(), result.failure
-    trace = [
-        event._replace(text=event.text.replace(real, "/sim")) if real in event.text else event
-        for event in result.trace
-    ]
-    if failure is not None:
-        failure = failure._replace(message=failure.message.replace(real, "/sim"))
-    return result._replace(trace=trace, failure=failure)
+    """Return `result` with `/sim` in place of the run's directory and of its alias."""
+    return result.replacing(root(), "/sim").replacing(_alias(), "/sim")
+
+
+@cache
+def _alias() -> str:
+    """Return a name of the run's directory that is the same in every run, if `/proc` exists."""
+    if not os.path.isdir("/proc/self/fd"):
+        return root()
+    return f"/proc/self/fd/{fcntl(os.open(root(), os.O_RDONLY), F_DUPFD, _ALIAS_DESCRIPTOR)}"
+
+
+@patches.each_copy("meshrt.std.path")
+def _hide_root(module: Any) -> None:
+    patches.replace(module, "getcwd", lambda: f"{_alias()}/machines/{sim.running.name}/work")
 
 
 @cache
 def _home(name: str) -> str:
+    # A machine would not be allowed to open the run's directory.
+    _alias()
     home = f"{root()}/machines/{name}"
     for path in (f"{home}/work", f"{home}/tmp"):
         os.makedirs(path)

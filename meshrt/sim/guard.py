@@ -75,8 +75,8 @@ def _rejecting(subject: str, outside: Callable[..., Any] | None = None) -> Calla
     """Return a function that rejects `subject`, or calls `outside` if no machine is running."""
 
     def call(*arguments: Any, **options: Any) -> Any:
-        # Trio tests whether it is in the main thread with `signal`, and the watchdog has a timer.
-        is_exempt = (
+        # The main thread is the watchdog. Trio calls `signal` to test whether it is in that thread.
+        is_exempt = threading.get_ident() == threading.main_thread().ident or (
             sys._getframe(1).f_globals.get("__name__", "").startswith(("trio.", "meshrt.sim."))
         )
         if outside is None or not (sim.current is None or is_exempt):
@@ -123,6 +123,7 @@ def _install() -> None:
         (time, "sleep", "Python's `time.sleep`"),
         (threading.Thread, "start", "a thread"),
         (_thread, "start_new_thread", "a thread"),
+        (threading.Condition, "wait", "waiting for a Python event, queue or condition"),
         (select, "select", "Python's `select.select`"),
         # A Python module may have opened a socket when it was imported, before the run.
         *((socket.socket, name, _SOCKET) for name in ("listen", "send", "sendall", "recv")),

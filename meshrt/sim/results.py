@@ -59,7 +59,7 @@ class Failure(NamedTuple):
 
     Attributes:
         kind: `assertion`, `always`, `eventually`, `panic`, `deadlock`, `not simulated`,
-            `CPU limit` or `internal error`.
+            `CPU limit`, `blocked` or `internal error`.
         name: The identity of the failure, which does not depend on times or values. Shrinking
             preserves `kind` and `name`.
         message: The complete description without the position. It may have several lines.
@@ -98,3 +98,14 @@ class Result(NamedTuple):
     time: float
     steps: int
     incarnations: int
+
+    def replacing(self, old: str, new: str) -> Result:
+        """Return the result with the path `new` in place of `old` in its trace and its failure."""
+        trace = [
+            event._replace(text=event.text.replace(old, new)) if old in event.text else event
+            for event in self.trace
+        ]
+        if failure := self.failure:
+            at = failure.position and (failure.position[0].replace(old, new), failure.position[1])
+            failure = failure._replace(message=failure.message.replace(old, new), position=at)
+        return self._replace(trace=trace, failure=failure)

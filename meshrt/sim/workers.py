@@ -8,6 +8,7 @@ thread is the watchdog.
 from __future__ import annotations
 
 import os
+import resource
 import shutil
 import signal
 import sys
@@ -28,7 +29,7 @@ from meshrt.sim.kernel import mesh_position, sim
 from meshrt.sim.results import Failure, Options, Position, Result
 from meshrt.sim.run import run_seed
 
-INCOMPLETE: Final = ("CPU limit", "killed")
+INCOMPLETE: Final = ("CPU limit", "blocked", "killed")
 """The kinds of failure that interrupt a run at an arbitrary point, which no rerun can match."""
 
 # The CPU seconds beyond the limit after which the OS kills a run whose C code blocks the watchdog.
@@ -36,6 +37,12 @@ _GRACE: Final = 5
 
 # The CPU seconds beyond the limit in which the event loop can still list the processes.
 _LAST_EVENT: Final = 0.3
+
+# The minimum number of seconds without progress after which a run counts as blocked.
+_MIN_BLOCKED: Final = 5
+
+# The CPU seconds that the watchdog itself may use during one wait.
+_IDLE_CPU_TIME: Final = 0.001
 
 _SHOWN_FRAMES: Final = 10
 
@@ -189,16 +196,19 @@ class Workers:
         results: list[Result] = []
         thread = threading.Thread(target=lambda: results.append(self._simulate(task)))
         thread.start()
-        if _finishes(thread, self._limit):
+        if _finishes(thread, self._limit, inf if task.debugs else max(self._limit, _MIN_BLOCKED)):
             return results[0]
+        if _cpu_time() < self._limit:
+            message = "not simulated: a Python call that blocks in real time, such as on a lock"
+            return _failed("blocked", message, mesh_position(_frame_of(thread)))
         # If virtual time still passes, the test usually waits for something that never happens.
         heading = f"{self._exceeded()}. The function of `Sim.run` has not returned"
         sim.at(-inf, partial(fail_with_processes, "CPU limit", heading))
-        if _finishes(thread, self._limit + _LAST_EVENT):
+        if _finishes(thread, self._limit + _LAST_EVENT, _MIN_BLOCKED):
             return results[0]
         # One step does not finish. Keep the GIL, so that its stack does not change any more.
         sys.setswitchinterval(_GRACE)
-        frame = sys._current_frames().get(thread.ident or 0)
+        frame = _frame_of(thread)
         stack = [
             f"\n  in {title(each.f_code, line)} at {each.f_code.co_filename}:{line}"
             for each, line in (traceback.walk_stack(frame) if frame else ())
@@ -208,12 +218,28 @@ class Workers:
         return _failed("CPU limit", message, mesh_position(frame))
 
 
-def _finishes(thread: threading.Thread, cpu_time: float) -> bool:
-    """Wait for `thread`, and return False if this process reaches `cpu_time` seconds first."""
-    # A thread cannot use more CPU time than real time, so no wait overshoots the limit.
-    while thread.is_alive() and (left := cpu_time - sum(os.times()[:2])) > 0:
-        thread.join(left + 0.01)
+def _finishes(thread: threading.Thread, cpu_time: float, blocked_time: float) -> bool:
+    """Wait for `thread`, and return whether it finishes within two limits, in seconds.
+
+    `cpu_time` limits the CPU time of this process, and `blocked_time` a wait that uses none.
+    """
+    # This counts waits instead of reading a clock, so a stall of the whole process counts once.
+    blocked = 0.0
+    while thread.is_alive() and blocked < blocked_time and (used := _cpu_time()) < cpu_time:
+        # A thread cannot use more CPU time than real time, so no wait overshoots the limit.
+        seconds = min(cpu_time - used + 0.01, 1.0)
+        thread.join(seconds)
+        blocked = blocked + seconds if _cpu_time() - used < _IDLE_CPU_TIME else 0.0
     return not thread.is_alive()
+
+
+def _cpu_time() -> float:
+    # `time.process_time` is constant while a machine is running.
+    return sum(resource.getrusage(resource.RUSAGE_SELF)[:2])
+
+
+def _frame_of(thread: threading.Thread) -> FrameType | None:
+    return sys._current_frames().get(thread.ident or 0)
 
 
 def describe_defect(defect: BaseException) -> str:

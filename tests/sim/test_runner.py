@@ -59,8 +59,10 @@ def test_verdicts(tmp_path: Path) -> None:
 
 def test_endless_loop_fails_with_its_stack() -> None:
     failure = outcomes(ENDLESS, "-k", "loops", "--sim-limit", "1", "-j", "1")["loops"].failure
-    assert re.match(r".*counting.mpl:[1-4]: the run exceeded its limit of 1 s of CPU time", failure)
-    assert re.search(r"in collatz at .*:[1-4]\n  in closure at endless.test.mpl:\d", failure)
+    assert re.match(r"counting.mpl:[1-4]: the run exceeded its limit of 1 s of CPU time", failure)
+    assert re.search(
+        r"in collatz at counting.mpl:[1-4]\n  in closure at endless.test.mpl:\d", failure
+    )
     assert "-k loops --sim-seed 0 --sim-limit 1\n" in failure
 
 
@@ -69,6 +71,12 @@ def test_endless_wait_fails_where_the_test_waits() -> None:
     (outcome,) = outcomes(ENDLESS, "-k", "waits", "--sim-limit", "1", "-j", "1").values()
     assert re.match(r"endless.test.mpl:\d+: the run exceeded .* has not returned", outcome.failure)
     assert re.search(r" on test in closure\w* at .*\n.* on a in ticker at ", outcome.failure)
+
+
+@pytest.mark.slow
+def test_python_lock_that_blocks_fails_the_run() -> None:
+    (outcome,) = outcomes(ENDLESS, "-k", "blocks", "--sim-limit", "1", "-j", "1").values()
+    assert re.match(r"endless.test.mpl:\d+: not simulated: .* blocks in real time", outcome.failure)
 
 
 @pytest.mark.slow

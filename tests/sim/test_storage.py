@@ -102,6 +102,7 @@ SUBJECTS = {
     "thread": "a thread",
     "asyncio": "asyncio",
     "sleep": "Python's `time.sleep`",
+    "event": "waiting for a Python event",
     "signal": "a signal",
     "kill": "a signal",
     "system": "starting another program",

@@ -105,6 +105,11 @@ class SimClient:
 
             add_lines(self.coverage_directory, verdict.lines)
         result = verdict.result
+        # Imported modules are compiled with absolute paths.
+        prefix = os.path.join(os.path.abspath(self.directory), "")
+        for path in (code.co_filename for code in self.codes.values()):
+            if result is not None and path.startswith(prefix):
+                result = result.replacing(path, path.removeprefix(prefix))
         if result is not None and request.replay is not None:
             print_text(_trace_text(result))
         seeds_run = f"{verdict.passed} seed{'s' * (verdict.passed != 1)}"
@@ -121,7 +126,8 @@ class SimClient:
             for name, (held, position) in verdict.sometimes.items():
                 if not held:
                     message = f'Sim.sometimes("{name}") was never true in {seeds_run}'
-                    test.record_failed(message, None, position or here)
+                    place = position and (position[0].removeprefix(prefix), position[1])
+                    test.record_failed(message, None, place or here)
 
     def _request(self, function: bytes, count: int) -> Request:
         options = self.options

@@ -1,6 +1,7 @@
 """Python functions that defeat a simulation."""
 
 import posix
+import threading
 
 
 def die() -> None:
@@ -10,3 +11,9 @@ def die() -> None:
 def noise() -> str:
     with open("/dev/urandom", "rb") as source:
         return source.read(16).hex()
+
+
+def block() -> None:
+    lock = threading.Lock()
+    with lock:
+        lock.acquire()

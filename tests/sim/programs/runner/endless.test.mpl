@@ -1,5 +1,7 @@
 import Counting
 
+@python("accidents.block") fn block() -> ()
+
 test("loops") do
   Sim.run(fn ->
     Sim.start("a", fn -> println("${Counting.collatz(27)}") end)
@@ -19,4 +21,8 @@ test("waits for ever") do
       "never sent" -> ()
     end
   end)
+end
+
+test("blocks") do
+  Sim.run(fn -> block() end)
 end

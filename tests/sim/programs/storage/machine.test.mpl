@@ -56,6 +56,9 @@ test("paths are the same in every run") do
     let directory = File.temp_dir().unwrap()
     File.write(Path.join(directory, "a"), "").unwrap()
     println("${Path.absolute("menu")} ${directory} ${Sim.shared("menu")}")
+    println("${Path.absolute("menu").split("/")}")
+    File.write(Path.absolute(Sim.shared("menu")), "tea").unwrap()
+    assert_eq(File.read(Sim.shared("menu")), Ok("tea"))
     assert_eq(File.delete_all(directory), Ok(()))
   end)
 end
@@ -81,6 +84,7 @@ end
 
 test("exit stops only its machine") do
   Sim.run(1, fn ->
+    Sim.allow_panic("exited with status 3")
     Sim.start("a", fn -> exit(3) end)
     Sim.start("c", fn ->
       attempt("exit")
@@ -110,6 +114,7 @@ end
 
 test("a port cannot be used twice on one machine") do
   Sim.run(1, fn ->
+    Sim.allow_panic("exited with status 1")
     Sim.start("a", fn ->
       Ws.serve(fn _conn -> 1 end, fn _conn, _text -> 1 end, fn _conn -> 1 end, 80)
       HTTP.serve(router(), 80)
@@ -123,7 +128,7 @@ test("Python runs in place with virtual time") do
     Timer.sleep(60000)
     let seen = observe()
     Sim.note("seen", seen)
-    assert(seen.starts_with("30000001 "))
+    assert(seen.starts_with("30000001 08:01 08:01 "))
     let doubled = apply(fn number ->
       Timer.sleep(1000)
       number * 2

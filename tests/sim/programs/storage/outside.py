@@ -10,6 +10,7 @@ import socket
 import sqlite3
 import threading
 import time
+from datetime import datetime
 
 ATTEMPTS = {
     "connect": lambda: socket.socket().connect(("127.0.0.1", 9)),
@@ -18,6 +19,7 @@ ATTEMPTS = {
     "thread": lambda: threading.Thread(target=int).start(),
     "asyncio": lambda: asyncio.run(asyncio.sleep(0)),
     "sleep": lambda: time.sleep(0),
+    "event": lambda: threading.Event().wait(),
     "signal": lambda: signal.alarm(0),
     "kill": lambda: os.kill(os.getpid(), 0),
     "system": lambda: os.system("true"),
@@ -44,7 +46,8 @@ def entropy():
 def observe():
     print("from", "Python")
     logging.getLogger("outside").warning("careful")
-    return f"{int(time.time()) // 60} {random.random()}"
+    clocks = f"{int(time.time()) // 60} {datetime.now():%H:%M} {time.strftime('%H:%M')}"
+    return f"{clocks} {random.random()}"
 
 
 def apply(function):

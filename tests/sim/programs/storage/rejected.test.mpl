@@ -105,6 +105,10 @@ test("sleep") do
   on_machine(fn -> attempt("sleep") end)
 end
 
+test("event") do
+  on_machine(fn -> attempt("event") end)
+end
+
 test("signal") do
   on_machine(fn -> attempt("signal") end)
 end
