@@ -5,6 +5,8 @@
   Sim.note("resized", photo)
 end
 
+@cluster pub fn migrate() = Sim.note("migrated", "yes")
+
 actor flaky() do
   Sim.note("flaky", "started")
   Timer.sleep(7000)
@@ -43,6 +45,7 @@ test("an application runs unchanged") do
     Timer.sleep(10000)
     assert_eq(Sim.notes("visits").values(), ["3", "3", "3"])
     assert_eq(Sim.history("flaky").length(), 6)
+    assert_eq(Sim.history("migrated").length(), 1)
     Sim.chaos(10000)
     Sim.eventually("a full mesh", 120000, fn ->
       ["a", "b", "c"].all(fn name -> Sim.on(name, fn -> Node.list().length() end) == Ok(2) end)
