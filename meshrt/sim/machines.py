@@ -151,7 +151,8 @@ def _main(me: Process) -> Generator[Any, Any, None]:
 def _finish() -> None:
     """Finish the run, because the function of `Sim.run` has returned."""
     for each in _starting:
-        if each.alive and not (each.paused or each.number):
+        # `Sim.chaos` may have paused a machine from its start until now.
+        if each.alive and not (each.paused or each.number or sim.faults):
             message = (
                 f'the test returned before the machine "{each.name}" could run. '
                 "Wait for it with `Sim.eventually`, `Sim.on` or `Timer.sleep`"

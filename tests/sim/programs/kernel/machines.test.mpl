@@ -206,6 +206,13 @@ test("a machine may exit because a fault made a call of its main fail") do
   end)
 end
 
+test("chaos may pause a machine for the whole run") do
+  Sim.run(2, fn ->
+    Sim.start("a", serve)
+    Sim.chaos(100, [:pause])
+  end)
+end
+
 test("a loop that waits for the clock terminates") do
   Sim.run(1, fn ->
     while Timer.now_ms() < 2 do
