@@ -156,6 +156,8 @@ def _install() -> None:
     sys.path[:] = map(os.path.abspath, sys.path)
     guard.AUDITED.update({event: partial(_on_change, at) for event, at in _CHANGES.items()})
     guard.AUDITED["open"] = _on_open
+    for event in ("os.listdir", "os.scandir"):
+        guard.AUDITED[event] = lambda path: check_access(path or ".", writes=False)
     guard.AUDITED["os.utime"] = _on_utime
     guard.AUDITED["os.chdir"] = lambda _path: guard.reject("changing the working directory")
     for name in ("stat", "fstat"):

@@ -91,6 +91,7 @@ SUBJECTS = {
     "File.write": "writing /",
     "File.delete_all": "writing ../../a,",
     "File.read": "reading ../../a/work/secret,",
+    "File.list": "reading ../../a/work,",
     "File.rename": "writing /nonexistent/other,",
     "Sqlite.open": "writing /nonexistent/shop.db,",
     "ATTACH": "writing /no/b,",

@@ -61,6 +61,10 @@ test("File.read") do
   on_machine(fn -> File.read("../../a/work/secret") end)
 end
 
+test("File.list") do
+  on_machine(fn -> File.list("../../a/work") end)
+end
+
 test("File.rename") do
   on_machine(fn -> File.rename("own", "/nonexistent/other") end)
 end
