@@ -71,7 +71,7 @@ def new_isolate() -> Isolate:
 
 
 def add(name: str, function: Callable[[], Any], environment: dict[str, str]) -> None:
-    """Add a machine and start it. Panics if the name is invalid or the function is not copyable."""
+    """Add a machine and start it. Panics if an argument is invalid or cannot be copied."""
     if not re.fullmatch(r"[a-z]([a-z0-9-]{0,61}[a-z0-9])?", name) or name in (TEST, "localhost"):
         raise Panic(
             f'Sim.start: "{name}" is not a valid machine name. Use lowercase letters, digits and '
@@ -79,6 +79,12 @@ def add(name: str, function: Callable[[], Any], environment: dict[str, str]) -> 
         )
     if name in sim.machines:
         raise Panic(f'Sim.start: the machine "{name}" already exists. Use `Sim.restart`')
+    for variable, value in environment.items():
+        if not variable or "=" in variable or "\0" in variable + value:
+            raise Panic(
+                f"Sim.start: invalid environment variable {variable!r}. A name must not be empty "
+                "or contain `=`, and neither a name nor a value may contain a NUL character"
+            )
     boot(Machine(name, pack(function), environment))
 
 

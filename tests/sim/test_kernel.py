@@ -37,6 +37,7 @@ MESSAGES = {
     "unknown machine": 'there is no machine "test". The machines are a',
     "duplicate machine": 'the machine "a" already exists',
     "invalid name": '"../a" is not a valid machine name',
+    "invalid variable": "invalid environment variable 'A=B'",
     "nested": "Sim.run",
     "outside": "Sim.crash was called outside a simulation",
 }

@@ -175,6 +175,10 @@ test("invalid name") do
   run(fn -> Sim.start("../a", serve) end)  # invalid name
 end
 
+test("invalid variable") do
+  run(fn -> Sim.start("a", %{"A=B" => ""}, serve) end)  # invalid variable
+end
+
 test("nested") do
   run(fn -> Sim.run(fn -> () end) end)  # nested
 end
