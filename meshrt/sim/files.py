@@ -103,7 +103,8 @@ def check_access(path: Any, *, writes: bool) -> str | None:
     if real.startswith(root()) or (writes and real != os.devnull):
         guard.reject(
             f"{'writing' if writes else 'reading'} {os.fsdecode(path)}, which is outside the "
-            "machine's working directory and `Sim.shared`"
+            "machine's working directory and `Sim.shared`",
+            "Use a relative path, or one from `Sim.shared`",
         )
     return None
 

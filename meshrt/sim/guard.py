@@ -27,6 +27,8 @@ AUDITED: Final[dict[str, Callable[..., object]]] = {}
 CALLER: Final[list[Position | None]] = [None]
 """The position of the process on whose behalf the runtime is working outside that process."""
 
+_ADVICE: Final = "Pass this operation to the code as a function, so that the test can replace it"
+
 _SOCKET: Final = "a socket"
 _PROGRAM: Final = "starting another program"
 _SIGNAL: Final = "a signal"
@@ -56,10 +58,10 @@ _FUNCTIONS: Final = {
 _DRIVERS: Final = {"psycopg.waiting": "wait_conn", "psycopg2": "_connect"}
 
 
-def reject(subject: str) -> NoReturn:
+def reject(subject: str, advice: str = _ADVICE) -> NoReturn:
     """Fail the run, because `subject` is not simulated. The program cannot catch the failure."""
     position = mesh_position(sys._getframe()) or CALLER[0] or _position_of_main()
-    sim.fail("not simulated", f"not simulated: {subject}", position=position)
+    sim.fail("not simulated", f"not simulated: {subject}. {advice}", position=position)
 
 
 def _position_of_main() -> Position | None:

@@ -126,7 +126,7 @@ class Importer:
     def exec_module(self, module: ModuleType) -> None:
         """Execute and patch a copy.
 
-        No machine counts as running meanwhile, so it makes no difference to a run whether a copy
+        No machine counts as running during the import, so a run does not depend on whether a copy
         was made in advance.
         """
         name = module.__name__

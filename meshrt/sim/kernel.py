@@ -99,7 +99,7 @@ class Incarnation:
     def suspend(self, until: float) -> None:
         """Let other events happen until the time `until`, or until `wake` or `post` is called.
 
-        Only the running incarnation may call this. None of its processes runs meanwhile.
+        Only the running incarnation may call this. None of its processes runs until it returns.
         """
         if sim.events and until < sim.events[0][0] and self.alive and not self.paused:
             sim.now = max(sim.now, until)

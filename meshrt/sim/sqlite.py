@@ -251,7 +251,7 @@ def _reject_private_store(module: Any) -> None:
     def current_driver() -> Any:
         # An assertion would otherwise read an empty store, and might pass.
         if sim.running.name == TEST and len(sim.machines) > 1:
-            guard.reject("an entity or a lease outside the machines. Use it through `Sim.on`")
+            guard.reject("an entity or a lease outside the machines", "Use it through `Sim.on`")
         return real()
 
     real = patches.replace(module, "current_driver", current_driver)
@@ -262,7 +262,7 @@ def _reject_test_clock(module: Any) -> None:
     def require_test(me: object, function: str) -> None:
         if len(sim.machines) > 1:
             advice = "Use `Timer.sleep` or `Sim.skew` for timers, and `Sim.restart` for restarts"
-            guard.reject(f"`{function}`. {advice}")
+            guard.reject(f"`{function}`", advice)
         real(me, function)
 
     real = patches.replace(module, "_require_test", require_test)
