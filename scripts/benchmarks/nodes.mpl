@@ -12,7 +12,8 @@ end
 fn steps_per_ms() -> Int do
   let times = for _ in 0..50 do
     let start = Timer.now_us()
-    let total = count(20000, start)
+    # Large Ints are slower in Python, so this total must be as small as the handler's.
+    let total = count(20000, start % 2)
     (Timer.now_us() - start, total)
   end
   let (fastest, _) = List.head(times.sort())
