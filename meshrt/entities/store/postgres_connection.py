@@ -31,10 +31,12 @@ _DEFAULTS: Final = {
     "fallback_application_name": "mesh store",
 }
 
-# A stricter isolation level would only add serialization failures. Through a pooler, the setting
-# would affect other clients, so the failures are retried instead. A pooler invents its process ID.
-_READ_COMMITTED: Final = """
-SELECT set_config('default_transaction_isolation', 'read committed', false)
+# A stricter isolation level would only add serialization failures, which are retried. JIT
+# compilation takes longer than any of the statements. Through a pooler, the settings would affect
+# other clients, so they are skipped. A pooler invents its process ID.
+_CONFIGURE: Final = """
+SELECT set_config('default_transaction_isolation', 'read committed', false),
+    set_config('jit', 'off', false)
 WHERE pg_backend_pid() = $1"""
 
 # libpq reports no SQLSTATE for a failed connection.
@@ -119,7 +121,7 @@ class Connection:
         self._connection = connection
         if connection.parameter_status(b"server_encoding") not in (b"UTF8", b"SQL_ASCII"):
             raise StoreFailure(f"cannot use {self._name}: the database's encoding must be UTF8")
-        await self.run(_READ_COMMITTED, [connection.backend_pid])
+        await self.run(_CONFIGURE, [connection.backend_pid])
         return connection
 
     async def _result(self, connection: pq.abc.PGconn) -> pq.abc.PGresult:

@@ -117,9 +117,11 @@ DUE_MESSAGES: Final = " UNION ALL ".join(
 )
 """The query for `due_messages`. Its parameters are the member, the time and the limit."""
 
+# Without the limit, PostgreSQL assumes a thousand rows and compiles the query with its JIT.
 _MEMBERS: Final = """
 SELECT claims_version, id, node, types, leaving, seq, age
-FROM _mesh_store LEFT JOIN _mesh_store_members ON true ORDER BY id"""
+FROM (SELECT claims_version FROM _mesh_store LIMIT 1) AS store
+LEFT JOIN _mesh_store_members ON true ORDER BY id"""
 
 
 class _Header(NamedTuple):

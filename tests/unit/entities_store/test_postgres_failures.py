@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Awaitable, Callable, Iterator
 from functools import partial
 from typing import Any
@@ -9,6 +10,7 @@ from typing import Any
 import pytest
 import trio
 
+from meshrt.entities.store import tables
 from meshrt.entities.store.interface import (
     Claim,
     Commit,
@@ -117,6 +119,16 @@ def test_commits_are_synchronous_although_the_server_is_not(
     trio.run(store.evict, 1, 1)
     assert value(admin, "SELECT string_agg(setting, ' ') FROM seen") == "on on on"
     assert trio.run(store.select, "SHOW synchronous_commit") == [("off",)]
+
+
+def test_polls_are_not_jit_compiled(admin: Any, connect: Any) -> None:
+    run(admin, f"ALTER DATABASE {admin.db.decode()} SET jit = on")
+    store = connect()
+    trio.run(store.open)
+    assert trio.run(store.select, "SHOW jit") == [("off",)]
+    # Through a pooler the setting is skipped, so the estimate must stay low as well.
+    (plan,) = json.loads(value(admin, f"EXPLAIN (FORMAT JSON) {tables._MEMBERS}"))
+    assert plan["Plan"]["Total Cost"] < float(value(admin, "SHOW jit_above_cost"))
 
 
 def test_full_disk_is_reported_and_the_commit_can_be_repeated(admin: Any, connect: Any) -> None:
