@@ -275,8 +275,9 @@ def main(arguments: list[str]) -> int:
     rounds = options.rounds
     results: dict[Task, list[dict[str, Measurement]]] = {task: [] for task in TASKS}
     try:
-        for _ in range(rounds):
+        for number in range(1, rounds + 1):
             for task in TASKS:
+                print(f"round {number} of {rounds}: {task.title}", file=sys.stderr)
                 turns = (1, 0.1) if options.quick else (_TURNS, _WARM_UP)
                 pairs = [("mesh", peer) for peer in task.goals if is_installed(peer)] or [("mesh",)]
                 for pair in pairs:
