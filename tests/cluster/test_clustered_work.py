@@ -82,6 +82,7 @@ def runs(payload: str, *workers: Worker) -> int:
     return sum(worker.output.count(f"begin {payload}") for worker in workers)
 
 
+@pytest.mark.slow
 def test_finished_work_is_not_repeated_by_new_or_restarted_nodes(start: Start) -> None:
     a = start()
     outcome, attempt, _ = a.tell("do", "photo", "cat")
@@ -111,6 +112,7 @@ def test_failed_work_is_not_retried_but_can_be_submitted_again(start: Start) -> 
     a.await_phase("k" * 512, "completed")
 
 
+@pytest.mark.slow
 def test_work_runs_where_it_is_defined_and_outlives_the_owner_of_its_record(
     start: Start, tmp_path: Path
 ) -> None:
@@ -142,6 +144,7 @@ def test_rolling_restart_drops_no_accepted_work(start: Start, tmp_path: Path) ->
 
 
 @pytest.mark.parametrize("how", ["signal", *slow("call")])
+@pytest.mark.slow
 def test_shutdown_waits_for_work_that_runs_at_most_once(
     start: Start, tmp_path: Path, how: str
 ) -> None:

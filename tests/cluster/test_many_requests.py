@@ -13,6 +13,7 @@ Run = Callable[..., Program]
 
 
 @pytest.mark.parametrize("what", ["names", *slow("links")])
+@pytest.mark.slow
 def test_4000_concurrent_requests_all_succeed(run: Run, what: str) -> None:
     other = run("many")
     many = run("many", what, other.first_line(), "4000")

@@ -9,6 +9,8 @@ from __future__ import annotations
 import signal
 from collections.abc import Callable
 
+import pytest
+
 from tests.cluster.mesh_programs import Program
 
 Run = Callable[..., Program]
@@ -69,6 +71,7 @@ def test_messages_sent_before_node_stop_are_delivered(run: Run) -> None:
     assert victim.unseen() == []
 
 
+@pytest.mark.slow
 def test_concurrent_large_requests_wait_for_buffer_space(run: Run) -> None:
     served = run("crowd")
     name = served.first_line()

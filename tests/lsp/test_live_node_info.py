@@ -45,6 +45,7 @@ def hover(editor: Editor, cursor: lsp.Position) -> str:
     return shown.contents.value
 
 
+@pytest.mark.slow
 def test_hover_shows_process_statistics_while_the_node_runs(editor: Editor, tmp_path: Path) -> None:
     with reserved_ports(1) as (port,), killing_programs():
         node = f"shop@127.0.0.1:{port}"

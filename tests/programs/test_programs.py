@@ -101,6 +101,7 @@ SLOW = {
     "actors/behaviour/stack_overflow.mpl",
     "actors/cores/failures.mpl",
     "actors/cores/results.mpl",
+    "actors/many.mpl",
     "actors/preemption_in_callbacks.mpl",
     "entities/client_functions.mpl",
     "lowering/message_flood_order.mpl",
@@ -113,7 +114,10 @@ SLOW = {
     "recursion/inside_a_sort.mpl",
     "recursion/lists_in_lists.mpl",
     "recursion/methods.mpl",
+    "recursion/suspending.mpl",
     "semantics/failures/deep_values.mpl",
+    "semantics/failures/overflow_in_closures.mpl",
+    "semantics/failures/overflow_of_mutual_recursion.mpl",
     "semantics/failures/overflow_while_sorting.mpl",
 }
 """Programs that take about a second or more."""

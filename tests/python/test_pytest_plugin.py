@@ -148,6 +148,7 @@ def test_each_test_has_its_own_entity_store(
     assert not list(tmp_path.rglob("store.db"))
 
 
+@pytest.mark.slow
 def test_only_selected_tests_run(project: Path) -> None:
     output = run(project, "-s", "-k", "goes")
     assert "\ndown\n" in output

@@ -58,6 +58,7 @@ def test_verdicts(tmp_path: Path) -> None:
     assert "must be at least 1, but it is 0" in verdicts["has no seeds"].failure
 
 
+@pytest.mark.slow
 def test_endless_loop_fails_with_its_stack() -> None:
     failure = outcomes(ENDLESS, "-k", "loops", "--sim-limit", "1", "-j", "1")["loops"].failure
     assert re.match(r"counting.mpl:[1-4]: the run exceeded its limit of 1 s of CPU time", failure)

@@ -45,6 +45,7 @@ def test_all_nodes_dial_each_other_simultaneously(seed: int) -> None:
         assert set(map(tuple, node.node_events.values())) == {("nodedown", "nodeup")}
 
 
+@pytest.mark.slow
 def test_thirty_nodes_form_a_full_mesh() -> None:
     cluster = SimulatedCluster(3)
     nodes = cluster.start(*(f"n{i:02}@h" for i in range(30)))

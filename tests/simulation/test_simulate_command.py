@@ -48,6 +48,7 @@ def test_seed_replays_exactly() -> None:
     assert run.play(run.Plan(77)).digest in stories.pop()
 
 
+@pytest.mark.slow
 def test_runs_execute_in_parallel() -> None:
     stdout = output("--runs=12", "--seed=1", "--jobs=2", "--nodes=3-5")
     assert "12 runs from seed 1, 2 at a time" in stdout

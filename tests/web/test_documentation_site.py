@@ -126,6 +126,7 @@ def test_search_works_from_a_file_url(site: Path) -> None:
             assert topic.lower() in page.value("found.querySelector('a').textContent").lower()
 
 
+@pytest.mark.slow
 def test_compile_and_file_system_errors_are_reported(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() do x end\n")
     done = write(tmp_path)

@@ -145,6 +145,7 @@ def registry(tmp_path: Path) -> Iterator[tuple[Path, str]]:
         thread.join()
 
 
+@pytest.mark.slow
 def test_published_package_is_fetched_and_verified(
     tmp_path: Path, registry: tuple[Path, str]
 ) -> None:

@@ -109,6 +109,7 @@ end
     )
 
 
+@pytest.mark.slow
 def test_each_file_reports_its_own_duration(project: Path) -> None:
     """The duration of the second file must not include that of the first."""
     slow = 'test("slow") do\n  Timer.sleep(1500)\nend\n'

@@ -122,6 +122,7 @@ def test_other_processes_run_while_one_is_stopped_in_pdb(program: Path) -> None:
             running.kill()
 
 
+@pytest.mark.slow
 def test_pdb_on_a_terminal_completes_names_while_other_processes_run(program: Path) -> None:
     program.write_text(TICKS_ON_REQUEST)
     command = [sys.executable, "-m", "meshc", "run", program.name]
@@ -140,6 +141,7 @@ def test_pdb_on_a_terminal_completes_names_while_other_processes_run(program: Pa
         terminal.close()
 
 
+@pytest.mark.slow
 def test_interrupt_at_the_prompt_exits_and_restores_the_terminal(program: Path) -> None:
     program.write_text(OTHERS)
     line = f"{sys.executable} -m meshc run {program.name}; stty -a | grep -o ' -\\?icanon'"
@@ -154,6 +156,7 @@ def test_interrupt_at_the_prompt_exits_and_restores_the_terminal(program: Path) 
         terminal.close()
 
 
+@pytest.mark.slow
 def test_two_actors_stop_one_after_the_other(program: Path) -> None:
     program.write_text(
         'actor one(n :: Int) do\n  Debug.break()\n  println("${n}")\nend\n\n'
@@ -173,6 +176,7 @@ def test_pdb_sets_breakpoints_by_mesh_file_and_line(program: Path) -> None:
 
 
 @pytest.mark.skipif(sys.version_info >= (3, 13), reason="pdb accepts only Python files")
+@pytest.mark.slow
 def test_standard_pdb_sets_breakpoints_in_a_built_program(tmp_path: Path) -> None:
     project = tmp_path / "app"
     project.mkdir()

@@ -159,6 +159,7 @@ def command_with_override(module: str, name: str, value: object, file: Path) -> 
     return sys.executable, "-c", text, "run", str(file)
 
 
+@pytest.mark.slow
 def test_idle_workers_exit(start: Start, tmp_path: Path) -> None:
     source = """
 fn wait_for_end(pid :: String) do
@@ -179,6 +180,7 @@ end
     assert printed(start(source, command=command)) == ["[]"]
 
 
+@pytest.mark.slow
 def test_jobs_run_locally_if_workers_cannot_start(start: Start, tmp_path: Path) -> None:
     source = """
 fn main() do
@@ -297,6 +299,7 @@ end
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM, signal.SIGKILL])
+@pytest.mark.slow
 def test_workers_exit_when_the_program_is_killed(start: Start, number: signal.Signals) -> None:
     source = """
 fn main() do

@@ -126,6 +126,7 @@ def test_examples_evaluate_to_true(tmp_path: Path) -> None:
     assert len(lines) > 150
 
 
+@pytest.mark.slow
 def test_examples_evaluate_to_true_in_a_program_with_processes(tmp_path: Path) -> None:
     """Run the examples of process functions and suspending functions under the scheduler."""
     checked = entries(process=True) + [entry for entry in entries(process=False) if entry.suspends]

@@ -92,6 +92,7 @@ def test_types_with_shared_subterms_are_not_expanded(check: Callable[[str], Any]
     assert len(checked.report()) < 3000
 
 
+@pytest.mark.slow
 def test_oversized_type_is_reported(check: Callable[[str], Any]) -> None:
     lets = "".join(f"  let p{n} = fn x -> (p{n - 1}(x), p{n - 1}(x)) end\n" for n in range(1, 40))
     checked = check(f"fn f() do\n  let p0 = fn x -> x end\n{lets}end\nfn g() = f() + missing\n")
