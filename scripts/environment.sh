@@ -174,38 +174,45 @@ install_packages() (
     .venv/bin/python -m compileall -qq -j 0 -x '/_?tests/' .venv/lib || true
 )
 
-# The lock is a directory, because mkdir is atomic. It contains its owner's process id, so that a
-# stale lock from a killed process can be detected.
+# Each process creates a claim file that is named after its process id. It owns the lock when it
+# then finds no claim of another live process. In a conflict, the higher id withdraws its claim
+# (Burns, "Mutual exclusion with linear waiting using binary shared variables", 1978).
+#
+# A single lock file would not do: a process that removes it because its owner is dead may remove
+# the lock of the next owner instead. flock(1) has no such race, but macOS does not ship it.
 take_lock() {
-    lock="$root/.venv.lock"
-    waited=
-    missing=0
-    while ! mkdir "$lock" 2> /dev/null; do
-        if [ ! -d "$lock" ]; then
-            # The owner may just have released it. Repeated failures mean that mkdir cannot write.
-            missing=$((missing + 1))
-            if [ "$missing" -lt 10 ]; then
-                continue
-            fi
-            say "meshc: cannot write to $root"
-            exit 1
-        fi
-        owner=$(cat "$lock/pid" 2> /dev/null || true)
-        if [ -n "$owner" ] && ! kill -0 "$owner" 2> /dev/null; then
-            rm -rf "$lock"
-            continue
-        fi
-        [ -n "$waited" ] || say "meshc: waiting for another run to finish creating .venv ..."
-        waited=yes
-        sleep 0.2
-    done
+    claim="$root/.venv.lock.$$"
     trap drop_lock EXIT
     trap 'drop_lock; exit 130' INT
     trap 'drop_lock; exit 143' TERM HUP
-    printf '%s\n' "$$" > "$lock/pid"
+    waited=
+    until try_lock; do
+        [ -n "$waited" ] || say "meshc: waiting for process $rival to finish creating .venv ..."
+        waited=yes
+        sleep 0.2
+    done
+}
+
+# Succeed if this process owns the lock. Otherwise, set `rival` to the id of a competing process.
+try_lock() {
+    if ! true 2> /dev/null > "$claim"; then
+        say "meshc: cannot write to $root"
+        exit 1
+    fi
+    rival=
+    for other in "$root"/.venv.lock.*; do
+        [ "$other" != "$claim" ] || continue
+        if kill -0 "${other##*.}" 2> /dev/null; then
+            rival=${other##*.}
+            [ "$rival" -gt "$$" ] || rm -f "$claim"
+        else
+            rm -f "$other"
+        fi
+    done
+    [ -z "$rival" ]
 }
 
 drop_lock() {
-    rm -rf "$lock"
+    rm -f "$claim"
     trap - EXIT INT TERM HUP
 }

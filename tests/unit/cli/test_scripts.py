@@ -183,17 +183,53 @@ def test_stress_script_installs_the_test_group(project: Path) -> None:
 def test_concurrent_first_runs_create_one_environment(project: Path) -> None:
     runs = [start(project, str(n)) for n in range(4)]
     for n, running in enumerate(runs):
-        assert running.communicate(timeout=60)[0] == f"ran {n}\n"
+        output, errors = running.communicate(timeout=60)
+        assert output == f"ran {n}\n", errors
     assert take_calls(project) == ["venv", "pip"]
-    assert not (project / ".venv.lock").exists()
+    assert not list(project.glob(".venv.lock*"))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("release", ["drop_lock", "kill -9 $$"])
+def test_the_lock_has_one_owner_at_a_time(project: Path, release: str) -> None:
+    # `sleep` returns at once, so that the waiters compete at every change of owner.
+    owner = f"""
+        set -eu; root=$PWD; . scripts/environment.sh
+        sleep() {{ :; }}
+        take_lock
+        mkdir critical; rmdir critical; echo entered
+        {release}
+    """
+    repeat = 'for n in 1 2 3 4 5 6 7 8; do sh -c "$1"; done'
+    contend = f"for n in 1 2 3 4 5 6; do ({repeat}) & done; wait"
+    done = subprocess.run(
+        ["sh", "-c", contend, "sh", owner],
+        cwd=project,
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=True,
+    )
+    assert done.stdout.count("entered") == 8 * 6, done.stderr
 
 
 def test_the_lock_of_a_dead_process_is_ignored(project: Path) -> None:
     dead = subprocess.Popen(["true"])
     dead.wait()
-    (project / ".venv.lock").mkdir()
-    (project / ".venv.lock" / "pid").write_text(f"{dead.pid}\n")
+    (project / f".venv.lock.{dead.pid}").touch()
     assert run(project, "on")[0] == "ran on\n"
+    assert not list(project.glob(".venv.lock*"))
+
+
+def test_a_run_waits_for_the_owner_of_the_lock(project: Path) -> None:
+    claim = project / f".venv.lock.{os.getpid()}"
+    claim.touch()
+    running = start(project, "on")
+    assert running.stderr is not None
+    assert f"waiting for process {os.getpid()} " in running.stderr.readline()
+    assert take_calls(project) == []
+    claim.unlink()
+    assert running.communicate(timeout=60)[0] == "ran on\n"
 
 
 def test_setup_does_not_start_python_in_the_current_directory(
