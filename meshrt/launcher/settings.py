@@ -80,6 +80,9 @@ def with_private_cookie(plans: list[Plan], files: ExitStack, removals: ExitStack
             descriptor = os.open(path, os.O_WRONLY | os.O_CREAT, 0o600)
             files.callback(os.close, descriptor)
             fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            # The previous owner may have deleted the file between `open` and `flock`.
+            if os.fstat(descriptor).st_nlink == 0:
+                raise BlockingIOError
             removals.callback(path.unlink, missing_ok=True)
             os.write(descriptor, cookie.encode())
         except BlockingIOError:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import errno
+import fcntl
 import json
 import select
 import socket
@@ -90,6 +91,24 @@ def test_second_launcher_cannot_replace_a_cookie(
     directory.chmod(0o777)
     with pytest.raises(BadEnvironment, match="not a private directory"):
         with_private_cookie(plans, files, files)
+
+
+def test_cookie_is_not_saved_in_a_file_that_another_launcher_has_deleted(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("TMPDIR", str(tmp_path))
+    plans = node_plans({}, "vm", 1)
+    lock = fcntl.flock
+    with ExitStack() as first, ExitStack() as second:
+        with_private_cookie(plans, first, first)
+
+        def lock_after_first_has_exited(descriptor: int, operation: int) -> None:
+            first.close()
+            lock(descriptor, operation)
+
+        monkeypatch.setattr(fcntl, "flock", lock_after_first_has_exited)
+        with pytest.raises(BadEnvironment, match="another local cluster uses port 4370"):
+            with_private_cookie(plans, second, second)
 
 
 def test_json_lines_stay_valid(monkeypatch: pytest.MonkeyPatch) -> None:
