@@ -103,13 +103,15 @@ def run_persistent(port: int, connections: int, seconds: float, task: str) -> li
     poll = select.epoll()
     open_: dict[int, list[object]] = {}
     times: list[float] = []
-    for _ in range(connections):
-        stream, length = connect(port, task)
+    # A request that was sent while the others connect would be served before the clock starts.
+    streams = [connect(port, task) for _ in range(connections)]
+    end = perf_counter() + seconds
+    length = streams[0][1]
+    for stream, _ in streams:
         stream.setblocking(False)
         open_[stream.fileno()] = [stream, 0, perf_counter()]
         poll.register(stream, select.EPOLLIN)
         stream.send(request(task))
-    end = perf_counter() + seconds
     while (now := perf_counter()) < end:
         for number, _event in poll.poll(1):
             state = open_[number]
