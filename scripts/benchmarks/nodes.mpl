@@ -10,14 +10,14 @@ fn count(n :: Int, total :: Int) -> Int do
 end
 
 fn steps_per_ms() -> Int do
-  let times = for _ in 0..50 do
+  let times = for _ in 0..2000 do
     let start = Timer.now_us()
     # Large Ints are slower in Python, so this total must be as small as the handler's.
     let total = count(20000, start % 2)
     (Timer.now_us() - start, total)
   end
-  let (fastest, _) = List.head(times.sort())
-  20000 * 1000 / fastest
+  let (median, _) = List.get(times.sort(), 1000)
+  20000 * 1000 / median
 end
 
 fn main() do
