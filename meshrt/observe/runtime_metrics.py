@@ -7,7 +7,7 @@ conventions, in Prometheus spelling.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from typing import Final, TypeVar
 
 from meshrt.observe.metrics import REGISTRY, Labels, Metric
@@ -20,6 +20,9 @@ Collector = Callable[[], Iterator[Sample | None]]
 
 COLLECTORS: Final[list[Collector]] = []
 """The collectors of the modules that have been imported."""
+
+REFRESHERS: Final[list[Callable[[], Awaitable[None]]]] = []
+"""Functions that are awaited before the collectors run. Each has its own timeout."""
 
 # The number of objects that a collector reads before it lets processes run.
 _BATCH_SIZE: Final = 1000
@@ -145,6 +148,32 @@ ENTITY_FENCED = _counter(
 )
 ENTITY_FAILED = _counter(
     "mesh_entity_failed_messages_total", "Failed attempts to handle a stored message.", "entity"
+)
+ENTITY_TURN_TIMEOUTS = _counter(
+    "mesh_entity_turn_timeouts_total", "Turns that exceeded their time limit.", "entity"
+)
+ENTITY_BACKLOG = _gauge(
+    "mesh_entity_backlog_messages", "Stored casts and due timers that are not handled.", "entity"
+)
+ENTITY_BACKLOG_AGE = _gauge(
+    "mesh_entity_backlog_age_seconds", "Longest wait of a message in the backlog.", "entity"
+)
+ENTITY_FAILING = _gauge(
+    "mesh_entity_failing_messages", "Stored messages that wait for a retry.", "entity"
+)
+ENTITY_SET_ASIDE = _gauge(
+    "mesh_entity_set_aside_messages", "Stored messages that wait for an operator.", "entity"
+)
+ENTITY_CACHE = _gauge("mesh_entity_cache_bytes", "Stored size of the entities in memory.", "entity")
+ENTITY_UNREACHABLE = _gauge(
+    "mesh_entity_node_unreachable", "1 if the other members cannot reach this node."
+)
+STORE_ERRORS = _counter("mesh_store_errors_total", "Failed operations of the store.", "operation")
+STORE_COMMIT_AGE = _gauge(
+    "mesh_store_last_commit_age_seconds", "Time since this node last committed to the store."
+)
+STORE_CLOCK_OFFSET = _gauge(
+    "mesh_store_clock_offset_seconds", "Time by which this node's clock is ahead of the store's."
 )
 
 SPANS_DROPPED = _counter("mesh_spans_dropped_total", "Trace spans dropped before their export.")
