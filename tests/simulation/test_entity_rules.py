@@ -615,3 +615,55 @@ def test_full_disk_fails_calls_and_loses_nothing(cluster: Cluster, node: Node) -
 def test_invalid_lease_is_an_error(value: str) -> None:
     with pytest.raises(ValueError, match="MESH_LEASE_MS must be an integer from 100"):
         Settings.from_environment({"MESH_LEASE_MS": value})
+
+
+# Safeguards.
+
+
+def test_evicted_owner_does_not_answer_a_read(cluster: Cluster, pair: tuple[Node, Node]) -> None:
+    host, other = pair
+    ask(host, "add", 1)
+    host.is_paused = True
+    assert ask(other, "add", 2) == (OK, 2)
+    # The owner's clock has stood still, so neither a renewal nor a view is due.
+    host.writer.confirmed_at = host.writer._viewed_at = cluster.now + 60
+    host.is_paused = False
+    assert ask(host, "get")[0] == UNKNOWN
+
+
+def test_retry_of_a_turn_that_only_casts_does_not_cast_again(
+    cluster: Cluster, pair: tuple[Node, Node]
+) -> None:
+    ask(pair[0], "add", 0)
+    call = pair[1].call(BOX, "post", "b", 1, b"")
+    cluster.until(lambda: pair[0].host.owner.uncommitted)
+    pair[1].is_paused = True
+    cluster.run(0.1)
+    cluster.connect("n1", "n2")
+    pair[1].is_paused = False
+    assert (cluster.outcome(call), call.attempt) == ((OK, None), 2)
+    cluster.run(0.3)
+    assert cluster.stored(OTHER) == (0,)
+
+
+def test_entity_with_unanswered_turns_is_not_passivated(cluster: Cluster, node: Node) -> None:
+    node.host.settings = Settings(1.0, 1)
+    calls = []
+    for number in range(60):
+        calls.append(node.call(("Box", "abc"[number % 3]), "add", number))
+        cluster.tick()
+    assert [cluster.outcome(call) for call in calls] == [(OK, n // 3 + 1) for n in range(60)]
+
+
+def test_membership_counts_from_the_start_of_a_slow_commit(cluster: Cluster, node: Node) -> None:
+    commit, started = cluster.store.commit, []
+
+    def slow_commit(*arguments: Any) -> Any:
+        started.append(cluster.now)
+        cluster.now += 0.5
+        return commit(*arguments)
+
+    ask(node, "add", 1)
+    cluster.store.commit = slow_commit
+    ask(node, "add", 2)
+    assert node.writer.confirmed_at <= started[-1]

@@ -132,6 +132,12 @@ def test_default_path_is_not_followed_through_a_link(link: str) -> None:
     assert os.listdir("outside") == []
 
 
+def test_commits_are_flushed_to_disk() -> None:
+    store = SqliteStore("store.db")
+    with joined(store):
+        assert trio.run(store.select, "PRAGMA synchronous") == [(2,)]
+
+
 def test_store_shares_a_file_with_application_tables() -> None:
     edit("CREATE TABLE messages (text); CREATE TABLE states (text); PRAGMA user_version = 9")
     with joined(store := SqliteStore("store.db")):
