@@ -16,7 +16,7 @@ from meshrt.entities.checksums import MISMATCH, is_intact, with_checksum
 from meshrt.entities.placement import shard_of
 from meshrt.entities.protocol import OVERLOADED, REDIRECTED, REFUSED
 from meshrt.entities.replies import MAX_KEPT, Replies
-from meshrt.entities.request_digest import is_same_request, request_digest
+from meshrt.entities.request_digest import mismatch, request_digest
 from meshrt.entities.serialization import UnreadableState, decode_state, decode_term
 from meshrt.entities.store.interface import (
     REWRITE,
@@ -162,8 +162,8 @@ class Activation:
                 return True
             if (outcome := self.ids[request.id].outcome) is not None:
                 digest, reply = outcome
-                if not is_same_request(digest, request_digest(request)):
-                    turn.fail("the id was used with another handler or other arguments", REFUSED)
+                if reason := mismatch(digest, request, reply):
+                    turn.fail(reason, REFUSED)
                     return True
         if reply is not None:
             turn.data = reply

@@ -2,19 +2,45 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import msgpack
 import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
 
+from meshrt.calendar.civil import from_microseconds
 from meshrt.entities.protocol import Request
-from meshrt.entities.request_digest import is_same_request, request_digest
-from meshrt.node.wire.terms import LIST, STRUCT
+from meshrt.entities.request_digest import mismatch, request_digest
+from meshrt.entities.serialization import encode_term
+from meshrt.node.wire.terms import DECIMAL, LIST, MAP, MAX_ARRAY, STRUCT
+from meshrt.values import NONE, Atom, Err, List, Map, Ok, Some
+from meshrt.values.collections.queue import Queue
+from meshrt.values.collections.range import Range
+from meshrt.values.collections.set import Set
+from meshrt.values.decimal import decimal_of
+from meshrt.values.sql_strings import EMPTY, NULL, Blob
+from meshrt.values.structs.typed_names import Group
+from meshrt.values.structural import equal
 
 TEA = {"name": "tea", "count": 1, "note#a": ""}
+ITEM = {STRUCT: "Main.Item#x"} | TEA
 
 
-def digest(fields: dict[str, object], handler: str = "add") -> bytes:
-    arguments = ({LIST: [{STRUCT: "Main.Item#x"} | fields]},)
-    return request_digest(Request("Cart", b"", handler, "", msgpack.packb(arguments)))
+def request(data: bytes, signature: str = "", handler: str = "add") -> Request:
+    return Request("Cart", b"", handler, signature, data)
+
+
+def adding(fields: dict[str, object], handler: str = "add") -> Request:
+    return request(msgpack.packb(({LIST: [{STRUCT: "Main.Item#x"} | fields]},)), "", handler)
+
+
+def is_same_request(first: Request, second: Request) -> bool:
+    return not mismatch(request_digest(first), second, b"")
+
+
+def have_same_digest(first: object, second: object) -> bool:
+    return is_same_request(request(encode_term((first,))), request(encode_term((second,))))
 
 
 @pytest.mark.parametrize(
@@ -22,18 +48,159 @@ def digest(fields: dict[str, object], handler: str = "add") -> bytes:
     [TEA, dict(reversed(TEA.items())), TEA | {"gift#b": True}, {"name": "tea", "count": 1}],
 )
 def test_repetition_from_a_compatible_build_is_the_same_request(fields: dict[str, object]) -> None:
-    assert is_same_request(digest(TEA), digest(fields))
+    assert is_same_request(adding(TEA), adding(fields))
 
 
 @pytest.mark.parametrize("change", [{"count": 2}, {"note#a": "x"}, {"count": 2, "gift#b": True}])
 def test_changed_field_is_a_different_request(change: dict[str, object]) -> None:
-    assert not is_same_request(digest(TEA), digest(TEA | change))
+    assert not is_same_request(adding(TEA), adding(TEA | change))
 
 
 def test_another_handler_is_a_different_request() -> None:
-    assert not is_same_request(digest(TEA), digest(TEA, "remove"))
+    assert not is_same_request(adding(TEA), adding(TEA, "remove"))
 
 
 def test_malformed_arguments_have_distinct_digests() -> None:
     cases = [b"", b"\xc1", b"\x91" * 2000, b"\xa1\xff", msgpack.packb({STRUCT: "S", 1: 2})]
     assert len({request_digest(Request("Cart", b"", "add", "", data)) for data in cases}) == 5
+
+
+# Each list is a class of equal values. The classes in one row have the same type.
+LEAVES = [
+    [[0], [1]],
+    [[0.0, -0.0], [1.0]],
+    [["", NULL, EMPTY], ["a", Blob(b"a", "a")]],
+    [[from_microseconds(1000), 1], [from_microseconds(1001)]],
+    [
+        [decimal_of(digits) for digits in equals]
+        for equals in (("0", "-0.00"), ("1", "1.0"), ("10", "10.00"), ("0.1", "0.10"))
+    ],
+]
+
+
+def twins(depth: int) -> st.SearchStrategy[st.SearchStrategy[tuple[Any, Any]]]:
+    """Choose a type, and return a strategy for two equal values that are built independently."""
+
+    def leaves(classes: Any) -> Any:
+        members = st.sampled_from(classes).map(st.sampled_from)
+        return members.flatmap(lambda member: st.tuples(member, member))
+
+    @st.composite
+    def collections(draw: Any, kind: str, parts: Any) -> tuple[Any, Any]:
+        pairs = draw(st.lists(parts, max_size=3, unique_by=lambda pair: pair[0]))
+        shuffled = draw(st.permutations(pairs)) if kind in ("set", "map") else pairs
+        first, second = [pair[0] for pair in pairs], [pair[1] for pair in shuffled]
+        if kind == "queue":
+            return Queue(List.adopt(first)), Queue(List.adopt([None, *second])).rest()
+        make = {
+            "list": List.adopt,
+            "set": Set.from_iterable,
+            "map": lambda items: Map.from_pairs([(item, Some(item)) for item in items]),
+        }[kind]
+        return make(first), make(second)
+
+    if depth == 0:
+        return st.sampled_from(LEAVES).map(leaves)
+    return st.builds(
+        collections, st.sampled_from(["map", "set", "list", "queue"]), twins(depth - 1)
+    )
+
+
+@settings(max_examples=60, deadline=None)
+@given(st.integers(0, 3).flatmap(twins).flatmap(lambda pairs: st.tuples(pairs, pairs)))
+def test_digests_are_equal_exactly_if_the_arguments_are(pairs: Any) -> None:
+    (value, twin), (other, _) = pairs
+    assert equal(value, twin) and have_same_digest(value, twin)
+    assert have_same_digest(value, other) == equal(value, other)
+
+
+@pytest.mark.parametrize("classes", LEAVES)
+def test_representation_of_a_scalar_does_not_count(classes: list[list[object]]) -> None:
+    values = [value for equals in classes for value in equals]
+    for a in values:
+        for b in values:
+            assert have_same_digest(a, b) == have_same_digest(Some(a), Some(b)) == equal(a, b)
+
+
+def test_order_does_not_count_in_collections_of_several_pieces() -> None:
+    pairs = [(n, -n) for n in range(MAX_ARRAY + 1)]
+    for make in (Map.from_pairs, Set.from_iterable):
+        assert have_same_digest(make(pairs), make(pairs[::-1]))
+        assert not have_same_digest(make(pairs), make([*pairs[:-1], (MAX_ARRAY, 0)]))
+
+
+def test_values_of_a_map_stay_with_their_keys() -> None:
+    assert not have_same_digest(Map.from_pairs([(1, 2), (3, 4)]), Map.from_pairs([(1, 4), (3, 2)]))
+
+
+def test_repetition_with_nan_is_the_same_request() -> None:
+    assert have_same_digest(float("nan"), -float("nan"))
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "is_same"),
+    [
+        ("() -> Int", "() -> Result<Int, String>", False),
+        ("() -> Main.Box<Int>", "() -> Main.Box<String>", False),
+        ("(Int)", "(Int) -> Int", False),
+        ("(Group<(Int) -> Int>) -> Int", "(Group<(Int) -> Bool>) -> Int", True),
+    ],
+)
+def test_repetition_needs_the_same_reply_type(first: str, second: str, is_same: bool) -> None:
+    reason = mismatch(request_digest(request(b"\x90", first)), request(b"\x90", second), b"\x01")
+    assert reason == "" if is_same else "has already taken effect" in reason
+
+
+LEGACY_ARGUMENTS = msgpack.packb(({MAP: ["tea", -0.0, "milk", 2.5]}, ITEM, {DECIMAL: "1.50"}))
+# Mesh 0.2.0 computed this digest.
+LEGACY_DIGEST = bytes.fromhex(
+    "f6d1a9ff457e516e679d9ae95081eda6006d2aba8df87e3a"
+    "ebc313a0ea5d86591f50714bc7fcf5bc54e874125c2eea6c"
+)
+REPLIES = {
+    "()": None,
+    "Int": 1,
+    "Bool": True,
+    "Float": 1.0,
+    "String": NULL,
+    "Bytes": b"",
+    "Atom": Atom("ok"),
+    "Decimal": decimal_of(1),
+    "Range": Range(1, 2),
+    "(DateTime, DateTime)": (1, from_microseconds(1)),
+    "(Int, (Int, Json))": (1, (2, "{}")),
+    "List<Int>": List.adopt([1]),
+    "List<String>": List.adopt(["a"]),
+    "Set<Int>": Set.from_iterable([1]),
+    "Queue<Int>": Queue(List.adopt([1])),
+    "Map<String, Option<Int>>": Map.from_pairs([("a", NONE), ("b", Some(1))]),
+    "Map<String, Option<Bool>>": Map.from_pairs([("a", Some(True))]),
+    "Result<Int, String>": Ok(1),
+    "Result<String, Int>": Err(1),
+    "Group<(Int) -> Int>": Group("a", "(Int) -> Int"),
+    "Main.Item": ITEM,
+    "Other.Item": ITEM | {STRUCT: "Other.Item#x"},
+}
+
+
+@pytest.mark.parametrize("stored_type", REPLIES)
+def test_legacy_digest_matches_if_the_stored_reply_has_the_reply_type(stored_type: str) -> None:
+    value = REPLIES[stored_type]
+    reply = msgpack.packb(value) if isinstance(value, dict) else encode_term(value)
+    accepted = [
+        type_
+        for type_ in REPLIES
+        if not mismatch(LEGACY_DIGEST, request(LEGACY_ARGUMENTS, f"(Int) -> {type_}"), reply)
+    ]
+    assert accepted == [stored_type]
+
+
+def test_legacy_digest_covers_the_arguments() -> None:
+    assert mismatch(LEGACY_DIGEST, request(LEGACY_ARGUMENTS, "(Int)"), b"\xc0") == ""
+    other = request(LEGACY_ARGUMENTS.replace(b"milk", b"salt"), "(Int)")
+    assert "other arguments" in mismatch(LEGACY_DIGEST, other, b"\xc0")
+
+
+@pytest.mark.parametrize("reply", [b"", b"\x80", b"\x81\x01\x01", b"\x81\xfd\x01"])
+def test_malformed_legacy_reply_has_no_type(reply: bytes) -> None:
+    assert mismatch(LEGACY_DIGEST, request(LEGACY_ARGUMENTS, "() -> List<Int>"), reply)
