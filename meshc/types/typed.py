@@ -154,6 +154,7 @@ class TypedModule:
         bodies: The HttpResponse expressions that are coerced to their body.
         instances: The type arguments at each use of a generic function.
         foreign: The declared type of each `@python` function.
+        inspected: The other modules whose function or handler bodies the check has read.
     """
 
     name: str
@@ -188,6 +189,7 @@ class TypedModule:
     bodies: set[syntax.Expr] = field(default_factory=set)
     instances: dict[syntax.Node, dict[TVar, Type]] = field(default_factory=dict)
     foreign: dict[syntax.PythonCode, TFun] = field(default_factory=dict)
+    inspected: set[str] = field(default_factory=set)
 
 
 RemoteOperation = Literal["spawn", "spawn_link", "call", "call_within"]

@@ -3,8 +3,9 @@
 A workspace computes the diagnostics, symbols and types of source files, and recomputes only the
 parts that a change affects. Unchanged top-level items reuse their ASTs (`meshc.syntax.item_cache`).
 A module is rechecked when its source or the interface of a visible module changes
-(`module_interface`). Modules are checked one at a time, so a query about a file need not wait for
-its importers. The results always equal those of a fresh workspace with the same sources.
+(`module_interface`), or a module whose bodies the rules for its entities have read. Modules are
+checked one at a time, so a query about a file need not wait for its importers. The results always
+equal those of a fresh workspace with the same sources.
 """
 
 from __future__ import annotations
@@ -123,15 +124,21 @@ class _Needs(NamedTuple):
 
 @dataclass(slots=True, eq=False)
 class _Checked:
-    """A cached analysis, with the inputs that it was computed from."""
+    """A cached analysis, with the inputs that it was computed from.
+
+    `inspected` holds the modules whose bodies the check has read. No fingerprint covers those.
+    """
 
     tree: object
     needs: _Needs
     analysis: Analysis
+    inspected: dict[str, TypedModule]
     names: set[str] | None = None
 
-    def holds(self, tree: object, needs: _Needs) -> bool:
+    def holds(self, tree: object, needs: _Needs, before: Mapping[str, TypedModule]) -> bool:
         """Return whether the cached analysis is still valid for these inputs."""
+        if any(before.get(name) is not module for name, module in self.inspected.items()):
+            return False
         if self.tree is not tree or self.needs.environment != needs.environment:
             return False
         typed = self.analysis.typed
@@ -372,7 +379,7 @@ class Workspace:
             _needs(scope, analyzed, before, self._open) if self._incremental else _Needs((), {}, ())
         )
         last = self._checked.get(module.relative)
-        if last is not None and last.holds(module.tree, needs):
+        if last is not None and last.holds(module.tree, needs, before):
             kept = last.analysis
             others = (label.source for d in kept.diagnostics for label in d.labels)
             if not own and all(s is None or s is module.source for s in others):
@@ -398,7 +405,8 @@ class Workspace:
         if not typed.interface.is_closed:
             self._open.add(scope.name)
         elif not own:
-            self._checked[module.relative] = _Checked(module.tree, needs, analysis)
+            inspected = {name: before[name] for name in typed.inspected}
+            self._checked[module.relative] = _Checked(module.tree, needs, analysis, inspected)
         return analysis
 
 

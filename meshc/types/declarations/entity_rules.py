@@ -8,43 +8,32 @@ processes.
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from itertools import pairwise
-from typing import NamedTuple
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.syntax.walk import children, descendants
+from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
+from meshc.types.declarations.handler_results import find_new_state
+from meshc.types.declarations.reachable_code import Modules, Use, uses
 from meshc.types.environment.declarations import ServiceInfo
-from meshc.types.environment.refs import (
-    ClientRef,
-    FunctionRef,
-    LibraryRef,
-    MethodRef,
-    Ref,
-    SupervisorRef,
-)
+from meshc.types.environment.refs import ClientRef, LibraryRef, Ref, SupervisorRef
 from meshc.types.typed import TypedModule
 
 _TURN_FUNCTIONS = ("Entity.delete", "Entity.cancel")
-# The library modules that run their callbacks in the calling process. "" is the prelude.
-_CALLING_MODULES = ("", "Iter", "List", "Map", "Set", "Range", "Option", "Result")
-
-
-class _Use(NamedTuple):
-    """A node that some code runs. `path` has a label for each function call that leads to it."""
-
-    node: tree.Node
-    ref: Ref | None
-    module: TypedModule
-    path: tuple[Label, ...]
+_EFFECTS = {
+    "Entity.delete": "deletes the entity",
+    "Entity.cancel": "cancels a timer",
+    "Group.publish": "publishes a message",
+}
+_BRANCHES = (tree.If, tree.Case, tree.For, tree.While, tree.Try, tree.Closure, tree.FunctionDef)
 
 
 def check_entities(cx: Context, others: Mapping[str, TypedModule]) -> None:
     """Report the violations in the module. `others` are the modules that were checked earlier."""
-    modules = {**others, cx.scope.name: cx.typed}
+    modules = Modules(cx.typed, others)
     entities = [service for service in cx.world.own.services.values() if service.entity]
     for service in entities:
         _check_members(cx, service)
@@ -52,7 +41,9 @@ def check_entities(cx: Context, others: Mapping[str, TypedModule]) -> None:
         for function in service.definition.functions:
             _check_never_waits(cx, function, modules)
     _check_turn_operations(cx)
-    _check_cycles(cx, entities, modules)
+    cyclic = _check_cycles(cx, entities)
+    for service in entities:
+        _check_changing_calls(cx, service, modules, cyclic)
 
 
 def _check_members(cx: Context, service: ServiceInfo) -> None:
@@ -100,92 +91,12 @@ def _check_stored_name(cx: Context, service: ServiceInfo) -> None:
                 return
 
 
-# ---------------------------------------------------------------- reachable code
-
-
-def _target(module: TypedModule, node: tree.Node) -> Ref | None:
-    ref = module.refs.get(node)
-    if isinstance(node, tree.Try):
-        ref = module.conversions.get(node)
-    return ref.target if isinstance(ref, MethodRef) else ref
-
-
-def _uses(
-    cx: Context,
-    roots: Iterable[tree.Node],
-    modules: Mapping[str, TypedModule],
-    *,
-    with_values: bool = False,
-) -> Iterator[_Use]:
-    """Yield the nodes that `roots` run in their own process, nearest first.
-
-    If `with_values` is true, assume that they call every function that they mention.
-    """
-    seen: set[FunctionRef] = set()
-    pending: deque[tuple[tree.Node, TypedModule, tuple[Label, ...]]]
-    pending = deque((root, cx.typed, ()) for root in roots)
-    while pending:
-        root, module, path = pending.popleft()
-        for node in descendants(root) if with_values else _executed(module, root):
-            ref = _target(module, node)
-            yield _Use(node, ref, module, path)
-            if isinstance(ref, FunctionRef) and ref not in seen and ref.module in modules:
-                seen.add(ref)
-                owner = modules[ref.module]
-                overload = owner.interface.methods.get((ref.name, ref.arity))
-                overload = overload or owner.interface.functions[ref.name].overloads[ref.arity]
-                step = Label(node.span, f"this calls `{ref.name}`", module.source)
-                pending += [(each.clause, owner, (*path, step)) for each in overload.clauses]
-
-
-def _executed(module: TypedModule, root: tree.Node) -> Iterator[tree.Node]:
-    """Yield the descendants of `root`, without the function values that may run elsewhere."""
-    called: set[tree.Node] = set()
-    # The local functions that have not been called so far.
-    local: dict[str, list[tree.Node]] = {}
-    stack = [root]
-    while stack:
-        node = stack.pop()
-        if isinstance(node, tree.Pipe):
-            called.add(node.right)
-        elif isinstance(node, tree.Call):
-            called.add(node.callee)
-            ref = _target(module, node.callee)
-            if isinstance(ref, LibraryRef) and _runs_callbacks_here(ref):
-                called.update(node.args)
-        elif isinstance(node, tree.FunctionDef):
-            local.setdefault(node.name, []).append(node.clause)
-        elif isinstance(node, tree.Let) and isinstance(node.pattern, tree.PName):
-            local[node.pattern.name] = [node.value] if _is_function(module, node.value) else []
-        elif isinstance(node, tree.Name) and node in called:
-            bodies = local.pop(node.name, [])
-            called.update(bodies)
-            stack += bodies
-        if node in called or not _is_function(module, node):
-            yield node
-            stack.extend(reversed(children(node)))
-
-
-def _is_function(module: TypedModule, node: tree.Node) -> bool:
-    return isinstance(node, tree.Closure | tree.FunctionDef) or (
-        isinstance(node, tree.Name | tree.Field)
-        and isinstance(module.refs.get(node), FunctionRef | ClientRef | LibraryRef)
-    )
-
-
-def _runs_callbacks_here(ref: LibraryRef) -> bool:
-    owner, _, name = ref.function.name.rpartition(".")
-    return name == "attempt" or owner in _CALLING_MODULES
-
-
 # ---------------------------------------------------------------- `init` and `upgrade`
 
 
-def _check_never_waits(
-    cx: Context, function: tree.FunctionDef, modules: Mapping[str, TypedModule]
-) -> None:
+def _check_never_waits(cx: Context, function: tree.FunctionDef, modules: Modules) -> None:
     # A state cannot hold a function, so these functions mention one only to call it.
-    for use in _uses(cx, [function.clause], modules, with_values=True):
+    for use in uses(cx.typed, [function.clause], modules, with_values=True):
         if _may_wait(cx, use):
             first, *rest = (*use.path, Label(use.node.span, "this may wait", use.module.source))
             cx.error(
@@ -199,7 +110,7 @@ def _check_never_waits(
             return
 
 
-def _may_wait(cx: Context, use: _Use) -> bool:
+def _may_wait(cx: Context, use: Use) -> bool:
     node, ref = use.node, use.ref
     if isinstance(ref, ClientRef):
         service = cx.world.service(ref)
@@ -257,14 +168,16 @@ def _check_operations(cx: Context, roots: Iterable[tree.Node], entity: str | Non
 # ---------------------------------------------------------------- call cycles
 
 
-def _check_cycles(
-    cx: Context, entities: list[ServiceInfo], modules: Mapping[str, TypedModule]
-) -> None:
-    """Report each cycle of calls once. Imports are acyclic, so a cycle lies within one module."""
-    own = {cx.scope.name: modules[cx.scope.name]}
+def _check_cycles(cx: Context, entities: list[ServiceInfo]) -> set[tuple[str, str]]:
+    """Report each cycle of calls once, and return the caller and the callee of each of its steps.
+
+    Imports are acyclic, so a cycle lies within one module.
+    """
+    own = Modules(cx.typed, {})
+    reported: set[tuple[str, str]] = set()
     calls: dict[str, dict[str, list[Label]]] = {service.name: {} for service in entities}
     for service in entities:
-        for use in _uses(cx, service.definition.handlers, own):
+        for use in uses(cx.typed, service.definition.handlers, own):
             ref = use.ref
             if isinstance(ref, ClientRef) and ref.module in own and ref.service in calls:
                 handler = cx.world.service(ref).clients[ref.name].handler
@@ -288,6 +201,8 @@ def _check_cycles(
                 helps=["replace one of the calls with a cast, which does not wait for a reply"],
             )
             del calls[name][cycle[1]]
+            reported.update(pairwise(cycle))
+    return reported
 
 
 def _shortest_cycle(start: str, calls: Mapping[str, Iterable[str]]) -> list[str] | None:
@@ -302,3 +217,75 @@ def _shortest_cycle(start: str, calls: Mapping[str, Iterable[str]]) -> list[str]
                 seen.add(callee)
                 paths.append([*path, callee])
     return None
+
+
+# ---------------------------------------------------------------- calls that change an entity
+
+
+def _check_changing_calls(
+    cx: Context, service: ServiceInfo, modules: Modules, cyclic: set[tuple[str, str]]
+) -> None:
+    """Report the calls without `id:` that evidently change an entity, except those in `cyclic`.
+
+    `init` and `upgrade` need no check, because they cannot call an entity at all.
+    """
+    with_id: set[tree.Node] = set()
+    # A handler cannot store or return a function, so it mentions one only to have it run. A job
+    # is repeated together with the handler that starts it.
+    for use in uses(cx.typed, service.definition.handlers, modules, with_values=True):
+        node, ref = use.node, use.ref
+        if isinstance(node, tree.Call) and node.callee in use.module.timed_calls:
+            with_id.update(node.callee for keyword in node.keywords if keyword.name == "id")
+        handler = _entity_handler(cx, ref)
+        if handler is None or handler.kind != "call" or node in with_id:
+            continue
+        assert isinstance(ref, ClientRef)
+        if ref.module == cx.scope.name and (service.name, ref.service) in cyclic:
+            continue
+        change = _find_change(cx, modules, modules[ref.module], handler)
+        if change is None:
+            continue
+        callee = f"`{ref.service}.{ref.name}`"
+        first, *rest = *use.path, Label(node.span, "this call has no `id:`", use.module.source)
+        cx.error(
+            "E0061",
+            f"a handler of `{service.name}` changes another entity by calling {callee}",
+            first.span,
+            label=first.text,
+            labels=[*rest, change],
+            notes=["a handler can run more than once, and each run would repeat the change"],
+            helps=[
+                f"make {callee} a cast, which takes effect exactly once; if you need the reply, "
+                "pass an `id:` that is the same in every run of this handler"
+            ],
+        )
+
+
+def _entity_handler(cx: Context, ref: Ref | None) -> tree.Handler | None:
+    """Return the handler if `ref` is the client function of an entity's handler."""
+    if not isinstance(ref, ClientRef):
+        return None
+    service = cx.world.service(ref)
+    return service.clients[ref.name].handler if service.entity else None
+
+
+def _find_change(
+    cx: Context, modules: Modules, module: TypedModule, handler: tree.Handler
+) -> Label | None:
+    """Return a label for the evidence that a handler of `module` changes its entity, or None."""
+    for use in uses(module, [handler.body], modules, enters=_is_unconditional):
+        callee = _entity_handler(cx, use.ref)
+        effect = "sends a cast" if callee is not None and callee.kind == "cast" else None
+        if isinstance(use.ref, LibraryRef):
+            effect = _EFFECTS.get(use.ref.function.name)
+        if effect is not None:
+            return Label(use.node.span, f"`{handler.name}` {effect} here", use.module.source)
+    return find_new_state(modules, module, handler)
+
+
+def _is_unconditional(clauses: list[tree.Clause]) -> bool:
+    """Return whether a function has no branches, which a handler that only reads might avoid."""
+    return len(clauses) == 1 and not any(
+        isinstance(node, _BRANCHES) or (isinstance(node, tree.Binary) and node.op in ("and", "or"))
+        for node in descendants(clauses[0])
+    )

@@ -1,0 +1,145 @@
+"""Analysis of the state that a `call` handler returns.
+
+The runtime treats every result other than the previous state object as a change. This analysis
+finds the results for which that is evident. It is conservative. In particular, a constant is not
+evidence, because `(0, "empty")` may be the branch for the state 0.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from meshc.diagnostics.diagnostic import Label
+from meshc.syntax import tree
+from meshc.syntax.tail_calls import final_statements
+from meshc.syntax.walk import children
+from meshc.types.declarations.declarations import pattern_names
+from meshc.types.declarations.reachable_code import Modules, clauses_of, target
+from meshc.types.environment.refs import FunctionRef, LibraryRef, VariantRef
+from meshc.types.typed import TypedModule
+
+# The library functions whose purpose is to return a modified collection.
+_UPDATES = frozenset(
+    {
+        *("List.append", "List.concat", "List.drop", "List.filter", "List.map", "List.prepend"),
+        *("List.set", "List.tail", "List.take", "Queue.push"),
+        *("Map.delete", "Map.filter", "Map.map_values", "Map.merge", "Map.put", "Map.update"),
+        *("Set.add", "Set.difference", "Set.insert", "Set.remove", "Set.union"),
+    }
+)
+_OPERATORS = frozenset({"+", "-", "*", "/", "%", "<>", "::"})
+_CONSTRUCTORS = (tree.Tuple, tree.StructLiteral, tree.StructUpdate, tree.Interpolation)
+
+_Scope = Mapping[str, tree.Node | None]
+
+
+def find_new_state(modules: Modules, module: TypedModule, handler: tree.Handler) -> Label | None:
+    """Return a label for a result of the handler that evidently has a new state, or None."""
+    analysis = _Analysis(modules)
+    arguments = {name: param for param in handler.params for name in pattern_names(param.pattern)}
+    for result in analysis.results(handler.body, arguments):
+        if analysis.is_new(module, result, is_pair=True, in_handler=True):
+            state = result.items[0] if isinstance(result, tree.Tuple) else result
+            return Label(state.span, f"`{handler.name}` returns a new state here", module.source)
+    return None
+
+
+class _Analysis:
+    """The search through one handler and the functions that compute its result."""
+
+    def __init__(self, modules: Modules) -> None:
+        self._modules = modules
+        # The value of the `let`, or the handler's parameter, that each name refers to.
+        self._origins: dict[tree.Node, tree.Node | None] = {}
+        self._known: dict[tuple[object, bool], bool] = {}
+
+    def results(self, body: tree.Block, scope: _Scope) -> list[tree.Node]:
+        """Resolve the names in a body, and return the expressions that it can return."""
+        found = list(final_statements(body))
+        stack: list[tuple[tree.Node, _Scope]] = [(body, scope)]
+        while stack:
+            node, scope = stack.pop()
+            match node:
+                case tree.Closure() | tree.FunctionDef():
+                    continue
+                case tree.Name():
+                    self._origins[node] = scope.get(node.name)
+                case tree.Return() if node.value is not None:
+                    found += final_statements(node.value)
+                case tree.Arm():
+                    scope = _bind(scope, node.pattern, None)
+                case tree.For():
+                    scope = _bind({**scope, **dict.fromkeys(node.names)}, node.pattern, None)
+            for child in children(node):
+                stack.append((child, scope))
+                if isinstance(child, tree.Let):
+                    scope = _bind(scope, child.pattern, child.value)
+        return [node for node in found if not isinstance(node, tree.Return)]
+
+    def is_new(
+        self, module: TypedModule, expression: tree.Node, *, is_pair: bool, in_handler: bool
+    ) -> bool:
+        """Return whether a value is a new state, or a pair that starts with one if `is_pair`.
+
+        In the handler, one branch is enough. A function needs all of its branches, because a
+        handler that only reads may share it, and never take the branch that makes a change.
+        """
+        key = (expression, is_pair)
+        if key not in self._known:
+            self._known[key] = (any if in_handler else all)(
+                self._is_new_branch(module, node, is_pair, in_handler)
+                for node in [*final_statements(expression)] or [expression]
+            )
+        return self._known[key]
+
+    def _is_new_branch(
+        self, module: TypedModule, node: tree.Node, is_pair: bool, in_handler: bool
+    ) -> bool:
+        if isinstance(node, tree.Name):
+            origin = self._origins.get(node)
+            if origin is None or isinstance(origin, tree.Param):
+                return origin is not None
+            return self.is_new(module, origin, is_pair=is_pair, in_handler=in_handler)
+        if isinstance(node, tree.Call | tree.Pipe):
+            call = node.right if isinstance(node, tree.Pipe) else node
+            ref = target(module, call.callee if isinstance(call, tree.Call) else call)
+            if isinstance(ref, FunctionRef):
+                return ref.module in self._modules and self._returns_new(ref, is_pair)
+            if isinstance(ref, LibraryRef):
+                return ref.function.name in _UPDATES
+            return isinstance(ref, VariantRef)
+        if is_pair:
+            return isinstance(node, tree.Tuple) and self.is_new(
+                module, node.items[0], is_pair=False, in_handler=in_handler
+            )
+        if isinstance(node, tree.List | tree.Map):
+            return bool(children(node))
+        if isinstance(node, tree.Unary):
+            return not isinstance(node.operand, tree.Int | tree.Float)
+        return isinstance(node, _CONSTRUCTORS) or (
+            isinstance(node, tree.Binary) and node.op in _OPERATORS
+        )
+
+    def _returns_new(self, ref: FunctionRef, is_pair: bool) -> bool:
+        key = (ref, is_pair)
+        if key not in self._known:
+            # A recursive call is not evidence.
+            self._known[key] = False
+            module = self._modules[ref.module]
+            results = [
+                result
+                for clause in clauses_of(module, ref)
+                for result in self.results(clause.body, {})
+            ]
+            self._known[key] = bool(results) and all(
+                self.is_new(module, result, is_pair=is_pair, in_handler=False) for result in results
+            )
+        return self._known[key]
+
+
+def _bind(scope: _Scope, pattern: tree.Pattern | None, value: tree.Expr | None) -> _Scope:
+    """Return `scope` with the names of `pattern`. Only a plain name has a known value."""
+    if pattern is None:
+        return scope
+    origin = value if isinstance(pattern, tree.PName) else None
+    return {**scope, **dict.fromkeys(pattern_names(pattern), origin)}

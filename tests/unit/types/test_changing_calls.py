@@ -1,0 +1,163 @@
+"""Calls from a handler that change another entity without an `id:` (E0061)."""
+
+from __future__ import annotations
+
+import pytest
+
+from meshc.discovery import InputFile, Inputs
+from meshc.tools.ide.workspace import Workspace
+from tests.unit.types.test_entities import GET, PUT, Check, entity, running
+
+ADD = "call Add(k :: Int) :: Int do |n| (n + k, n) end"
+HELPERS = """
+fn add(key) = A.add(key, 1)
+fn add_once(key) = A.add(key, 1, id: "i")
+fn retry(f) = f()
+"""
+
+
+def calling(code: str) -> str:
+    return entity(GET, PUT, ADD) + entity(running(code), name="B") + HELPERS
+
+
+def errors(check: Check, text: str) -> list[str]:
+    return [code for code in check(text).codes if code[0] != "W"]
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        'A.add("k", 1)',
+        'A.add("k", 1, timeout: 5)',
+        '"k" |> A.add(1)',
+        '1 |2> A.add("k")',
+        'A.add("k", A.add("k", 1), id: "i")',
+        'add("k")',
+        'List.map(["k"], add)',
+        'List.reduce([1], 0, fn _, k -> A.add("k", k) end)',
+        'Entity.attempt(fn -> A.add("k", 1) end)',
+        'Job.async(fn -> A.add("k", 1) end)',
+        'Job.map(["k"], add)',
+        'spawn(fn -> add("k") end)',
+        'retry(fn -> A.add("k", 1) end)',
+        '0\nlet f = A.add\nlet _ = f("k", 1)',
+    ],
+)
+def test_changing_call_is_rejected_in_any_spelling(check: Check, code: str) -> None:
+    assert errors(check, calling(code)) == ["E0061"]
+
+
+@pytest.mark.parametrize(
+    "code",
+    ['A.get("k")', 'A.put("k", 1)', '"k" |> A.add(1, id: "i")', 'Job.map(["k"], add_once)'],
+)
+def test_read_cast_and_call_with_id_are_accepted(check: Check, code: str) -> None:
+    assert errors(check, calling(code)) == []
+
+
+FUNCTIONS = """
+struct S do
+n :: Int
+end
+fn same(n) = n
+fn next(n) = n + 1
+fn step(n) = (n + 1, n)
+fn spin(n) = if n > 0 do spin(n) else n end
+fn run(n, commit) = if commit do (n + 1, n) else (n, n) end
+fn arm() = A.touch("k", after: 1)
+fn arm_if(flag) = if flag do A.touch("k", after: 1) end
+"""
+
+
+def callee(initial: str, body: str) -> str:
+    """Return a program in which `B` calls a handler with this body."""
+    members = f"call DoIt(k :: Int) :: Int do |n|\n{body}\nend", "cast Touch() do |n| n end"
+    first = entity(*members, init=f"fn init(_key :: String) = {initial}")
+    return first + entity(running('A.do_it("k", 1)'), name="B") + FUNCTIONS
+
+
+@pytest.mark.parametrize(
+    ("initial", "body"),
+    [
+        ("0", "(k, n)"),
+        ("0", "(-n, n)"),
+        ("0", "let n = n + 1\n(n, n)"),
+        ("0", "let result = (n * 2, n)\nresult"),
+        ("0", "if k > n do (n, 0) else (n - k, 1) end"),
+        ("0", "if k > 0 do\nreturn (n + 1, 0)\nend\n(n, n)"),
+        ("0", "(if k > 0 do n + 1 else n end, 0)"),
+        ("0", "(n |> next, n)"),
+        ("0", "step(n)"),
+        ("S { n: 0 }", "(%{n | n: k}, 0)"),
+        ("Some(0)", "(Some(k), 0)"),
+        ("[0]", "([k], 0)"),
+        ("[0]", "(n.append(k), 0)"),
+        ("%{0 => 0}", "(n |> Map.put(k, k), 0)"),
+        ("0", 'A.touch("k")\n(n, n)'),
+        ("0", "arm()\n(n, n)"),
+        ("0", "if k > 0 do\nEntity.delete()\nend\n(n, n)"),
+        ("0", 'Entity.cancel("t")\n(n, n)'),
+        ("0", 'Group.publish(Group.of("g"), k)\n(n, n)'),
+    ],
+)
+def test_evident_change_is_rejected(check: Check, initial: str, body: str) -> None:
+    assert errors(check, callee(initial, body)) == ["E0061"]
+
+
+@pytest.mark.parametrize(
+    ("initial", "body"),
+    [
+        ("0", "(n, n + k)"),
+        ("0", "let k = n\n(k, k + 1)"),
+        ("0", "let old = n\nlet n = n + 1\n(old, n)"),
+        ("0", "if k > 0 do\nlet n = n + 1\nprintln(n.to_string())\nend\n(n, 0)"),
+        ("0", "let (k, _) = (n, 1)\n(k, 0)"),
+        ("0", "case n do\n0 -> (0, 0)\n-1 -> (-1, 0)\nk -> (k, 1)\nend"),
+        ("0", "for k in [n] do\nreturn (k, 0)\nend\n(n, 0)"),
+        ("0", "let f = fn x do\nreturn (x + 1, 0)\nend\n(n, Tuple.first(f(n)))"),
+        ("[0]", "if n == [] do ([], 0) else (n, 1) end"),
+        ("0", "(Math.max(n, 0), 0)"),
+        ("0", "(same(n), 0)"),
+        ("0", "(spin(n), 0)"),
+        ("0", "run(n, false)"),
+        ("0", "arm_if(false)\n(n, n)"),
+        ("0", 'Job.async(fn -> A.touch("k") end)\n(n, n)'),
+    ],
+)
+def test_handler_that_may_only_read_is_accepted(check: Check, initial: str, body: str) -> None:
+    assert errors(check, callee(initial, body)) == []
+
+
+def test_id_that_is_an_entry_of_a_map_argument_does_not_count(check: Check) -> None:
+    tag = "call Tag(_tags :: Map<String, String>) :: Int do |n| (n + 1, n) end"
+    caller = entity(running('A.tag("k", id: "i")'), name="B")
+    assert errors(check, entity(tag) + caller) == ["E0061"]
+
+
+def test_call_that_breaks_another_rule_has_only_that_error(check: Check) -> None:
+    assert errors(check, entity(ADD, running('A.add("k", 1)'))) == ["E0060"]
+    caller = entity(name="B", init='fn init() = A.add("k", 1)')
+    assert errors(check, entity(ADD) + caller) == ["E0058"]
+
+
+def test_workspace_follows_edits_of_bodies_in_other_modules() -> None:
+    texts = {
+        "a.mpl": entity(GET, ADD),
+        "helper.mpl": 'from A import A\npub fn ask() = A.get("k")\n',
+        "main.mpl": "import Helper\n" + entity(running("Helper.ask()"), name="B") + "fn main() = 1",
+    }
+    files = [InputFile(name, name, text.encode()) for name, text in texts.items()]
+    workspace = Workspace(Inputs("project", False, None, files))
+
+    def labels_after(name: str, old: str = "", new: str = "") -> list[str]:
+        workspace.change(name, name, texts[name].replace(old, new))
+        found = workspace.analyses()["main.mpl"].diagnostics
+        return [f"{label.source.path}: {label.text}" for each in found for label in each.labels]
+
+    assert labels_after("a.mpl") == []
+    assert labels_after("a.mpl", "(n, n)", "(n + 1, n)") == [
+        "helper.mpl: this call has no `id:`",
+        "a.mpl: `Get` returns a new state here",
+    ]
+    assert labels_after("a.mpl") == []
+    assert labels_after("helper.mpl", 'get("k")', 'add("k", 1)') != []
