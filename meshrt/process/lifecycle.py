@@ -35,7 +35,7 @@ from meshrt import log
 from meshrt.crash_report import EXAMINE, HISTORY, report
 from meshrt.process.behaviours.definitions import crashed_definition
 from meshrt.process.behaviours.event_counts import CRASHES
-from meshrt.process.behaviours.job import Job
+from meshrt.process.behaviours.job import owners
 from meshrt.process.behaviours.shutdown_order import shutdown_order
 from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.carrier import TERMINATE_SECONDS, assign_carrier
@@ -173,10 +173,8 @@ class _Program:
             assert self.process is not None
             self.process.interrupt(PROGRAM_END)
             # The owner of a job would otherwise continue with an `Err`.
-            caller = scheduler.running
-            while isinstance(job := getattr(caller, "role", None), Job):
-                caller = job.owner
-                caller.interrupt(PROGRAM_END)
+            for owner in owners(scheduler.running):
+                owner.interrupt(PROGRAM_END)
         else:
             _interrupt_all(PROGRAM_END)
 

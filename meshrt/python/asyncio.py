@@ -17,6 +17,7 @@ from outcome import Error, Outcome, Value, capture
 from trio.lowlevel import Abort, current_task, current_trio_token, reschedule, wait_task_rescheduled
 
 from meshrt.process.core.process import Process
+from meshrt.process.core.quiescence import begin_thread_work
 from meshrt.python.errors import carried
 
 # The time that a cancelled task has to clean up before it is abandoned, in seconds.
@@ -43,13 +44,14 @@ def _run(loop: asyncio.AbstractEventLoop) -> None:
 
 def by_asyncio(me: Process, call: Callable[[], Awaitable[Any]]) -> Generator[Any, Any, Any]:
     """Return the result of `await call()` in the asyncio loop. An exit signal cancels the task."""
-    return me.trio(_Call(call).wait)
+    return me.trio(_Call(me, call).wait)
 
 
 class _Call:
     """A bridge between an asyncio task and the Trio task that waits for it."""
 
-    def __init__(self, call: Callable[[], Awaitable[Any]]) -> None:
+    def __init__(self, process: Process, call: Callable[[], Awaitable[Any]]) -> None:
+        self.process = process
         self.call = call
         self.cancelled: Callable[[], Any] | None = None
         self.is_over = False
@@ -65,7 +67,7 @@ class _Call:
     def abort(self, raise_cancel: Callable[[], Any]) -> Abort:
         """Forward a cancellation to the asyncio task. Runs in Trio."""
         self.cancelled = raise_cancel
-        self.loop.call_soon_threadsafe(self.cancel)
+        self.loop.call_soon_threadsafe(self.cancel, begin_thread_work(self.process))
         return Abort.FAILED
 
     def resume(self, result: Outcome[Any]) -> None:
@@ -88,7 +90,9 @@ class _Call:
         except BaseException as failure:
             return Error(carried(failure))
 
-    def cancel(self) -> None:
+    def cancel(self, end_work: Callable[[], None]) -> None:
+        # The task may outlive its grace period, and so its process.
+        self.task.add_done_callback(lambda _task: end_work())
         self.task.cancel()
         self.loop.call_later(_GRACE, self.report, self.task)
 

@@ -12,6 +12,7 @@ from typing import Any, Final
 from outcome import capture
 
 from meshrt.process.core.process import Process
+from meshrt.process.core.quiescence import begin_thread_work
 from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.suspending import call
 from meshrt.python.exception_mapping import own_panic
@@ -59,5 +60,6 @@ def managed(
         # An exiting process cannot wait, so queue `__exit__` after the thread's current call.
         reason = signal
         worker.calls.put(lambda: capture(leave, reason))
+        worker.calls.put(begin_thread_work(me))
         raise
     return result

@@ -8,7 +8,7 @@ exits, its jobs are killed.
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Generator, Iterable
+from collections.abc import Callable, Generator, Iterable, Iterator
 from itertools import islice
 from time import monotonic
 from typing import Any, Final
@@ -16,6 +16,7 @@ from typing import Any, Final
 from meshrt.process.core.mailbox import EXIT
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
+from meshrt.process.core.quiescence import begin_work, end_work, is_quiescent, when_quiescent
 from meshrt.process.core.reason import KILLED, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
@@ -66,6 +67,10 @@ class Job(Pid):
             self.outcome = Err(reason.text)
         self.owner.demonitor(_OWNER, self)
         self.owner.answer(self, None)
+        if is_quiescent(process):
+            end_work(self.owner)
+        else:
+            when_quiescent(process, lambda _process: end_work(self.owner))
 
 
 def start(owner: Process, function: Callable[..., Any], *arguments: Any) -> Process:
@@ -74,8 +79,20 @@ def start(owner: Process, function: Callable[..., Any], *arguments: Any) -> Proc
     process = job.process = spawn(_run, job, function, arguments)
     process.role = job
     process.at_exit(job.ended)
+    begin_work(owner)
     owner.monitor(_OWNER, job)
     return process
+
+
+def owners(process: Process | None) -> Iterator[Process]:
+    """Yield the process that started the running `process` as a job, then its owner, and so on.
+
+    Yields nothing if `process` is not a job. An owner may have just exited, in which case its jobs
+    are about to be killed and the remaining owners may be missing.
+    """
+    while isinstance(job := getattr(process, "role", None), Job):
+        process = job.owner
+        yield process
 
 
 @preemptible_in_callback

@@ -16,6 +16,7 @@ import trio
 from trio.lowlevel import reschedule
 
 from meshrt.process.core.carrier import park
+from meshrt.process.core.quiescence import begin_work, end_work, when_quiescent
 from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.scheduler import ready, scheduler
 
@@ -28,6 +29,13 @@ async def exit_of(process: Process) -> None:
     exited = trio.Event()
     process.at_exit(lambda _process: exited.set())
     await exited.wait()
+
+
+async def quiescence_of(process: Process) -> None:
+    """Wait in a Trio task until `process` has exited and its jobs and threads have finished."""
+    finished = trio.Event()
+    when_quiescent(process, lambda _process: finished.set())
+    await finished.wait()
 
 
 def await_trio(
@@ -70,10 +78,13 @@ def _await_in_own_task(
                 result = await outcome.acapture(function, *arguments)
         finally:
             scheduler.operations -= 1
+            end_work(process)
             process.answer(token, result)
             scheduler.wake()
 
     scheduler.operations += 1
+    # A killed process does not wait for the task, which may be shielded or in a thread.
+    begin_work(process)
     scheduler.nursery.start_soon(run, name="operation")
     try:
         result = yield

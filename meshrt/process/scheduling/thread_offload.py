@@ -1,7 +1,7 @@
 """Thread offloading: long C calls run in a worker thread while the calling process is parked.
 
 If the process cannot be parked (see `parking`), the call runs inline. A process that is killed
-during the call does not wait for the thread.
+during the call does not wait for the thread, but is not quiescent until the thread has returned.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ from trio import CapacityLimiter, to_thread
 from trio.lowlevel import RunVar
 
 from meshrt.process.core.process import Process
+from meshrt.process.core.quiescence import begin_work, end_work
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.parking import parkable
 from meshrt.system.offload import OFFLOAD, make
@@ -47,18 +48,37 @@ def wait(function: Callable[..., Any], *arguments: Any) -> Any:
 
 
 def _steps(me: Process, *arguments: Any) -> Generator[Any, Any, Any]:
-    return me.trio(_work, *arguments)
+    return me.trio(_work, me, *arguments)
 
 
 _parked: Final = Suspending(_steps)
 
 
-async def _work(limit: int, function: Callable[..., Any], *arguments: Any) -> Any:
+class _ProcessLimiter:
+    """A limiter for `to_thread.run_sync` that counts the thread as work of `process`.
+
+    Trio holds a limiter for exactly as long as the thread runs, even if the call is abandoned.
+    """
+
+    def __init__(self, process: Process, limiter: CapacityLimiter) -> None:
+        self._process = process
+        self._limiter = limiter
+
+    async def acquire_on_behalf_of(self, borrower: object) -> None:
+        await self._limiter.acquire_on_behalf_of(borrower)
+        begin_work(self._process)
+
+    def release_on_behalf_of(self, borrower: object) -> None:
+        self._limiter.release_on_behalf_of(borrower)
+        end_work(self._process)
+
+
+async def _work(me: Process, limit: int, function: Callable[..., Any], *arguments: Any) -> Any:
     limiters = _limiters.get()
     if limiters is None:
         limiters = {number: CapacityLimiter(number) for number in (_MAX_CPU_CALLS, _MAX_IO_CALLS)}
         _limiters.set(limiters)
-    limiter = limiters[limit]
+    limiter: Any = _ProcessLimiter(me, limiters[limit])
     return await to_thread.run_sync(function, *arguments, abandon_on_cancel=True, limiter=limiter)
 
 

@@ -19,6 +19,7 @@ import trio
 from psycopg import OperationalError, pq
 
 from meshrt.process import Process, scheduler
+from meshrt.process.core.quiescence import begin_work, end_work
 from meshrt.sockets.reactor import NEVER, READ, WRITE, current_reactor
 from meshrt.sql.postgres.prepared_statements import STALE_PLAN_ERRORS, Plans
 from meshrt.sql.postgres.results import BYTEA, count, rows
@@ -70,6 +71,7 @@ class PostgresSession:
     """
 
     __slots__ = (
+        "_abandoned_by",
         "_connection",
         "_copying",
         "_ending",
@@ -105,6 +107,8 @@ class PostgresSession:
         self._process: Process | None = None
         self._result: Result | None = None
         self._copying = False
+        # The process that no longer waits for the request in flight, which may still commit.
+        self._abandoned_by: Process | None = None
         # Cleanup that must finish before another process gets the connection.
         self._stopping = False
         self._rolling_back = False
@@ -237,6 +241,9 @@ class PostgresSession:
         except UnicodeEncodeError:
             return Err("send query: the statement or a parameter is not valid Unicode")
         finally:
+            if self._in_flight:
+                self._abandoned_by = me
+                begin_work(me)
             self._settle()
 
     def _wrong_settings(self) -> list[bytes]:
@@ -329,6 +336,9 @@ class PostgresSession:
         if self._process is not None:
             # The process was killed while it waited for the response.
             self._answer(None)
+        if self._abandoned_by is not None and not self._in_flight:
+            end_work(self._abandoned_by)
+            self._abandoned_by = None
         if self._in_flight:
             if not self._stopping and self.usable:
                 self._stopping = True

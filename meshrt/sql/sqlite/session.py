@@ -19,6 +19,7 @@ import trio
 from trio.lowlevel import TrioToken, current_trio_token
 
 from meshrt.process import Process, scheduler
+from meshrt.process.core.quiescence import begin_work, end_work
 from meshrt.sql.rows import sqlite_table
 from meshrt.sql.sqlite.database import Database, Table, open_database
 from meshrt.sql.sqlite.statement_scanner import statement
@@ -35,11 +36,12 @@ class _Request:
 
     Attributes:
         process: The process that waits for the result, or None.
+        abandoned_by: The process that was killed while the call was running, or None.
         wanted: False if the request was cancelled and need not be started.
         stoppable: Whether the call is read-only and therefore safe to interrupt.
     """
 
-    __slots__ = ("arguments", "call", "process", "result", "stoppable", "wanted")
+    __slots__ = ("abandoned_by", "arguments", "call", "process", "result", "stoppable", "wanted")
 
     result: outcome.Outcome[Any] | None
 
@@ -47,6 +49,7 @@ class _Request:
         self, process: Process | None, call: Callable[..., Any], arguments: tuple[Any, ...]
     ) -> None:
         self.process = process
+        self.abandoned_by: Process | None = None
         self.call = call
         self.arguments = arguments
         self.stoppable = False
@@ -85,7 +88,7 @@ class _Worker:
         finally:
             scheduler.operations -= 1
             if request.result is None:
-                self._cancel(request)
+                self._cancel(me, request)
         return result.unwrap()
 
     def post(self, call: Callable[..., Any], *arguments: Any) -> None:
@@ -113,13 +116,15 @@ class _Worker:
             self.database = result._0
         return result
 
-    def _cancel(self, request: _Request) -> None:
+    def _cancel(self, me: Process, request: _Request) -> None:
         with self._lock:
             request.process = None
             request.wanted = False
-            stop = request is self._running and request.stoppable
-            if stop and self.database is not None:
-                self.database.interrupt()
+            if request is self._running:
+                request.abandoned_by = me
+                begin_work(me)
+                if request.stoppable and self.database is not None:
+                    self.database.interrupt()
 
     def _work(self) -> None:
         while (request := self._queue.get()) is not None:
@@ -146,6 +151,8 @@ class _Worker:
         request.result = result
         if request.process is not None:
             request.process.answer(request, result)
+        elif request.abandoned_by is not None:
+            end_work(request.abandoned_by)
 
 
 # The workers whose threads are running.

@@ -14,6 +14,7 @@ import pytest
 pytest.importorskip("psycopg")
 
 from meshrt.process import spawn
+from meshrt.process.core.quiescence import await_quiescence
 from meshrt.process.core.reason import KILLED
 from meshrt.sql import ddl
 from meshrt.sql.handle import Handle
@@ -273,6 +274,24 @@ def test_query_of_a_killed_process_is_cancelled(in_process: InProcess, postgres:
         return (yield from db.query(me, "SELECT 1 AS n", []))
 
     assert display(in_process(main)) == "Ok([%{n => 1}])"
+
+
+@pytest.mark.parametrize("is_closed", [False, True])
+def test_killed_process_is_quiescent_when_its_statement_has_finished(
+    in_process: InProcess, postgres: str, is_closed: bool
+) -> None:
+    def main(me: Any) -> Any:
+        db = yield from opened(me, postgres)
+        session: Any = db.session
+        sleeper = spawn(lambda me: db.query(me, "SELECT pg_sleep(1000)", []))
+        yield from running(me, db)
+        if is_closed:
+            sleeper.at_exit(lambda _process: session.close())
+        sleeper.interrupt(KILLED)
+        yield from await_quiescence(me, sleeper)
+        return session._in_flight
+
+    assert in_process(main) is False
 
 
 def test_query_times_out_and_the_connection_stays_usable(
