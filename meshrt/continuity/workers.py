@@ -21,7 +21,9 @@ from meshrt.entities.runtime import TYPES
 from meshrt.entities.settings import integer_setting
 from meshrt.node.remote_pid import text_to_wire
 from meshrt.process.cluster_functions import DECLARED
+from meshrt.process.core.quiescence import when_quiescent
 from meshrt.process.core.reason import SHUTDOWN, Reason
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.process.core.suspending import Suspending
@@ -47,6 +49,9 @@ DRAIN_TIME: Final = 30_000
 
 # The seconds for which a shutdown waits until the ends of all attempts are stored.
 _REPORT_TIMEOUT: Final = 10.0
+
+# The keys whose work is not quiescent yet. A thread can outlive a membership and its `Workers`.
+_running: Final[set[str]] = per_run(set())
 
 
 class Workers:
@@ -120,7 +125,8 @@ class Workers:
     # Functions.
 
     def _offer(self, key: str, attempt: str) -> None:
-        if attempt not in self._attempts and not self._is_draining:
+        # The record repeats an offer that is ignored.
+        if attempt not in self._attempts and key not in _running and not self._is_draining:
             process = self._attempts[attempt] = spawn(self._supervise, key, attempt)
             process.at_exit(lambda _process: self._attempts.pop(attempt))
 
@@ -145,9 +151,15 @@ class Workers:
             if is_spared := record.limit == 1 and not record.life:
                 self._spared[me] = key, started
                 me.at_exit(self._spared.pop)
-            outcome = yield from run_while_member(
-                me, member.id, Suspending(_work), record, started, is_spared=is_spared
-            )
+            title = f"the clustered work `{key}`"
+            work = Suspending(_work), record, started
+            _running.add(key)
+            try:
+                outcome = yield from run_while_member(
+                    me, member.id, *work, is_spared=is_spared, title=title
+                )
+            finally:
+                _running.discard(key)
         if outcome is None or not started:
             yield from call("release", key, attempt, bool(started))
         else:
@@ -160,7 +172,7 @@ class Workers:
         """Fail the attempt if `process` crashes before it is passed to `forget`."""
         if process not in self._held:
             self._held[process] = {}
-            process.at_exit(self._exited)
+            when_quiescent(process, self._exited)
         held, now = self._held[process], monotonic()
         held[attempt] = key, now + self._retention
         # This process never learns that another has completed one of its attempts.

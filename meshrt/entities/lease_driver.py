@@ -1,26 +1,37 @@
-"""The driver of leases, which runs each body for as long as its lease is certain."""
+"""The driver of leases, which runs each body for as long as its lease is certain.
+
+Killing a body does not stop a call that it has made in a thread. A body therefore counts as running
+until it is quiescent (`meshrt.process.core.quiescence`).
+"""
 
 from __future__ import annotations
 
 import time
 from collections.abc import Callable, Generator
+from functools import partial
 from typing import Any, Final
 
+from meshrt import log
 from meshrt.entities.driver import Driver
 from meshrt.entities.leases import Leases
 from meshrt.entities.runtime import current_driver
 from meshrt.entities.turn import encode_name
 from meshrt.process.behaviours import job
 from meshrt.process.core.process import Process
+from meshrt.process.core.quiescence import await_quiescence, is_quiescent, when_quiescent
 from meshrt.process.core.reason import Reason
-from meshrt.process.core.run_state import RunLocal
+from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
-from meshrt.process.core.trio_call import exit_of
+from meshrt.process.core.trio_call import quiescence_of
+from meshrt.system.terminal import safe_line
 from meshrt.values import Err, Variant
 from meshrt.values.panic import Panic
 
 _LOST: Final = Reason("killed", "lost")
+
+# The time after the exit of a body at which its unfinished work is logged, in seconds.
+_LOG_DELAY: Final = 1.0
 
 
 class _Contender:
@@ -34,7 +45,7 @@ class _Watchdog:
     """The leases of `driver`, and the processes that may run only while its membership is certain.
 
     Attributes:
-        bodies: Those processes, each with the name of its lease or None.
+        bodies: Those processes until they are quiescent, each with the name of its lease or None.
         spared: The bodies that a drain does not kill.
     """
 
@@ -67,13 +78,19 @@ class _Watchdog:
         for contender in self.leases.waiters():
             contender.process.answer(contender, text)
 
-    def start(self, me: Process, member: int, name: str | None, *call: Any) -> Process | None:
-        """Start a job of `me` with a function and its arguments, unless `member` is in doubt."""
+    def start(
+        self, me: Process, member: int, name: str | None, title: str, *call: Any
+    ) -> Process | None:
+        """Start a job of `me` with a function and its arguments, unless `member` is in doubt.
+
+        `name` is the name of the lease, and `title` describes the lease or the work in the log.
+        """
         if member != self.driver.host.membership.me.id or not self._may_run():
             return None
         body = job.start(me, *call)
         self.bodies[body] = name
-        body.at_exit(self.bodies.pop)
+        when_quiescent(body, self.bodies.pop)
+        body.at_exit(partial(_log_delay, title))
         self._check()
         return body
 
@@ -92,15 +109,38 @@ class _Watchdog:
     async def _drain(self) -> None:
         self._check()
         for body in [each for each in self.bodies if each not in self.spared]:
-            await exit_of(body)
+            await quiescence_of(body)
+
+
+def _log_delay(title: str, body: Process) -> None:
+    """Log a warning if the work of `body`, which has exited, does not finish soon."""
+    if is_quiescent(body):
+        return
+
+    def warn(_timer: Timer) -> None:
+        text = (
+            f"entities: the release of {title} is delayed: its process has exited, but a Python "
+            "call, file access or SQL statement of that process is still running"
+        )
+        log.write("warning", safe_line(text), logger="mesh.entities")
+
+    timer = scheduler.timers.start(time.monotonic() + _LOG_DELAY, warn)
+    when_quiescent(body, lambda _body: scheduler.timers.cancel(timer))
 
 
 _watchdog: Final[RunLocal[_Watchdog]] = RunLocal()
+
+# The bodies of stopped drivers that are not quiescent yet, each with the name of its lease or None.
+_orphans: Final[dict[Process, str | None]] = per_run({})
 
 
 def _current_watchdog() -> _Watchdog:
     driver = current_driver()
     if _watchdog.value is None or _watchdog.value.driver is not driver:
+        if _watchdog.value is not None:
+            for body, name in _watchdog.value.bodies.items():
+                _orphans[body] = name
+                when_quiescent(body, _orphans.pop)
         _watchdog.value = _Watchdog(driver)
     return _watchdog.value
 
@@ -113,6 +153,11 @@ def hold(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any,
     watchdog = _current_watchdog()
     if watchdog.bodies.get(me) == name:
         raise Panic(f"the process already holds the lease `{name}`, and would wait forever")
+    while orphans := [
+        each for each in _orphans if _orphans[each] == name and not is_quiescent(each)
+    ]:
+        yield from await_quiescence(me, orphans[0])
+        watchdog = _current_watchdog()
 
     def withdraw(_body: object = None) -> None:
         watchdog.leases.withdraw(name, contender)
@@ -128,36 +173,44 @@ def hold(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any,
         if isinstance(granted, str):
             return Err(granted)
         member, token = granted
-        body = watchdog.start(me, member, name, function, token)
+        body = watchdog.start(me, member, name, f"the lease `{name}`", function, token)
     finally:
         scheduler.operations -= 1
         if body is None:
             withdraw()
     if body is None:
         return Err(_LOST.text)
-    # If the caller is killed, the body takes a few more steps to exit.
-    body.at_exit(withdraw)
+    when_quiescent(body, withdraw)
     outcome: Variant = yield from job.wait(me, body)
     return outcome
 
 
 def run_while_member(
-    me: Process, member: int, function: Callable[..., Any], *arguments: Any, is_spared: bool = False
+    me: Process,
+    member: int,
+    function: Callable[..., Any],
+    *arguments: Any,
+    is_spared: bool = False,
+    title: str = "clustered work",
 ) -> Generator[Any, Any, Variant | None]:
     """Call a function value in a job of `me`, which is killed like the body of a lease.
 
-    `member` is the id that this program must still have in the store. The job has stopped one lease
+    `member` is the id that this program must still have in the store. The job has exited one lease
     time after that member's eviction at the latest, unless the node is paused. A drain kills the
     job too, unless `is_spared` is true.
+
+    The call returns only when the job is quiescent, which a thread can delay without a limit. Such
+    a delay is logged with `title`.
 
     Returns `Ok(result)`, `Err(reason)` after a crash, or None if the job was killed or not started.
     """
     watchdog = _current_watchdog()
-    body = watchdog.start(me, member, None, function, *arguments)
+    body = watchdog.start(me, member, None, title, function, *arguments)
     if body is None:
         return None
     if is_spared:
         watchdog.spared.add(body)
         body.at_exit(watchdog.spared.remove)
     outcome: Variant = yield from job.wait(me, body)
+    yield from await_quiescence(me, body)
     return None if body.exit_reason is _LOST and isinstance(outcome, Err) else outcome

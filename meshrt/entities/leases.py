@@ -7,7 +7,9 @@ A lease is a claim in the store, and the claim's epoch is its fencing token (Gra
 * The next holder waits for the whole lease time, unless the previous one released the claim.
 
 The eviction of a member follows its last commit, so the wait outlasts the holder even if the
-eviction was premature. The rules perform no I/O, and all times are monotonic seconds.
+eviction was premature. A holder that cannot stop, because it is in a thread, keeps the claim for as
+long as its member exists. After an eviction, the member claims the name again if it is still free.
+The rules perform no I/O, and all times are monotonic seconds.
 """
 
 from __future__ import annotations
@@ -31,7 +33,7 @@ class _Lease(Generic[Contender]):
         safe_epoch: The epoch that directly follows a release, and so needs no wait.
         epoch: The last epoch that this member has won.
         usable_at: The time from which no holder of an earlier epoch can be running.
-        is_spent: Whether `epoch` has had its holder.
+        is_spent: Whether `epoch` belongs to this member and has had its holder.
     """
 
     def __init__(self) -> None:
@@ -68,7 +70,9 @@ class Leases(Generic[Contender]):
         lease = self._leases[_PREFIX + name]
         if lease.holder is contender:
             lease.holder = None
-            self._host.to_release[_PREFIX + name] = None
+            # After an eviction, only `advance` can tell whether a new claim may be released.
+            if lease.is_spent:
+                self._host.to_release[_PREFIX + name] = None
         else:
             lease.waiters.remove(contender)
 
@@ -83,21 +87,21 @@ class Leases(Generic[Contender]):
             claim = host.membership.claims.get(name)
             is_wanted = may_grant and bool(lease.waiters)
             host.to_claim.pop(name, None)
-            if lease.holder is not None:
-                continue
+            is_held = lease.holder is not None
             if claim is None or claim.owner != host.membership.me.id:
+                lease.is_spent = False
                 if claim is not None and claim.released:
                     lease.safe_epoch = claim.epoch + 1
-                if is_wanted and (claim is None or claim.owner is None):
+                if (is_wanted or is_held) and (claim is None or claim.owner is None):
                     host.to_claim[name] = None
-                elif not lease.waiters:
+                elif not (lease.waiters or is_held):
                     del self._leases[name]
                 continue
             if claim.epoch != lease.epoch:
                 wait = 0.0 if claim.epoch == lease.safe_epoch else host.settings.lease
                 lease.epoch, lease.usable_at, lease.is_spent = claim.epoch, now + wait, False
             # An earlier release would tell the next member that it need not wait.
-            if now < lease.usable_at:
+            if is_held or now < lease.usable_at:
                 continue
             if is_wanted and not lease.is_spent:
                 lease.holder = lease.waiters.popleft()

@@ -10,13 +10,15 @@ import pytest
 
 from meshrt.continuity import workers
 from meshrt.continuity.entity import CHECK_INTERVAL, Records
-from meshrt.continuity.record import COMPLETED, LOST, RUNNING, WAITING, Record
+from meshrt.continuity.record import COMPLETED, LOST, REJECTED, RUNNING, WAITING, Record
 from meshrt.entities import runtime
 from meshrt.entities.testing import advance
-from meshrt.process import Process, run
+from meshrt.process import Process, run, spawn
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.reason import KILLED
 from meshrt.process.core.spawning import FUNCTIONS
+from tests.support.blocked_call import BlockedCall
 
 Steps = Generator[Any, Any, Any]
 
@@ -76,5 +78,71 @@ def test_work_waits_until_the_node_is_ready_or_the_delay_has_passed(
         while (yield from phase_after(me, node.records, 0)) != COMPLETED:
             pass
         assert payloads == ["cat"]
+
+    check(main)
+
+
+def start_blocked_work(me: Process, monkeypatch: pytest.MonkeyPatch, call: BlockedCall) -> Steps:
+    """Return the workers, and the list of the work's processes, once the first is in `call`."""
+    started: list[Process] = []
+
+    def resize(process: Process, _payload: str) -> Steps:
+        started.append(process)
+        return call.in_thread(process)
+
+    monkeypatch.setitem(FUNCTIONS, ("resize", 1), (resize, "", ""))
+    node = workers.Workers(runtime.current_driver())
+    node.gate.send(None)
+    yield from node.records.call(me, inf, "submit", "photo", tuple(WORK), False)
+    yield from call.await_start(me)
+    return node, started
+
+
+@pytest.mark.parametrize("is_held", [False, True], ids=["function", "submitter"])
+def test_killed_attempt_is_reported_only_after_its_thread_has_returned(
+    monkeypatch: pytest.MonkeyPatch, is_held: bool
+) -> None:
+    call = BlockedCall()
+
+    def main(me: Process) -> Steps:
+        if is_held:
+            node = workers.Workers(runtime.current_driver())
+            member = runtime.current_driver().host.membership
+            yield from node.records.call(me, inf, "status", "photo")
+            held = WORK._replace(work="", phase=RUNNING, member=member.me.id)
+            yield from node.records.call(me, inf, "submit", "photo", tuple(held), False)
+            process = spawn(call.in_thread)
+            node.hold(process, "photo", held.attempt_id)
+            yield from call.await_start(me)
+        else:
+            node, (process,) = yield from start_blocked_work(me, monkeypatch, call)
+        process.interrupt(KILLED)
+        for _ in range(3):
+            assert (yield from phase_after(me, node.records, 0)) == RUNNING
+        call.released.set()
+        while (yield from phase_after(me, node.records, 0)) != REJECTED:
+            pass
+
+    check(main)
+
+
+def test_evicted_node_does_not_begin_the_next_attempt_while_its_thread_runs(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    call = BlockedCall()
+
+    def main(me: Process) -> Steps:
+        node, started = yield from start_blocked_work(me, monkeypatch, call)
+        driver = runtime.current_driver()
+        yield from me.trio(driver._store.select, "DELETE FROM _mesh_store_members")
+        driver.writer.discard("this node was evicted from the store")
+        yield from me.trio(driver.until, lambda: driver.host.membership.me.id)
+        assert (yield from phase_after(me, node.records, CHECK_INTERVAL)) == LOST
+        assert (yield from phase_after(me, node.records, LEASE)) == WAITING
+        assert (yield from phase_after(me, node.records, CHECK_INTERVAL)) == WAITING
+        assert len(started) == 1
+        call.released.set()
+        while (yield from phase_after(me, node.records, CHECK_INTERVAL)) != COMPLETED:
+            pass
 
     check(main)

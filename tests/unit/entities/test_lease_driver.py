@@ -9,13 +9,15 @@ from typing import Any
 import pytest
 import trio
 
-from meshrt.entities import runtime
+from meshrt.entities import driver as drivers
+from meshrt.entities import lease_driver, runtime
 from meshrt.entities.lease_driver import hold, run_while_member
 from meshrt.entities.store.opening import configured_store
 from meshrt.entities.store.sqlite import SqliteStore
 from meshrt.process import Process, Suspending, run, spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.values import Err, Ok
+from tests.support.blocked_call import BlockedCall
 
 Steps = Generator[Any, Any, Any]
 
@@ -119,6 +121,84 @@ def test_fenced_member_kills_its_bodies() -> None:
         return before, during, after, (yield from me.receive())
 
     assert result_of(main) == (Ok(7), None, None, Err("lost"))
+
+
+def views(me: Process, count: int = 3) -> Steps:
+    """Wait for enough views of the store that a free lease would be released and granted."""
+    driver, seen = runtime.current_driver(), []
+    driver.host.on_view.append(lambda: seen.append(None))
+    for done in range(count):
+        driver.host.wants_view = True
+        yield from me.trio(driver.until, lambda done=done: len(seen) > done)
+
+
+def start_blocked_holder(me: Process, call: BlockedCall) -> Steps:
+    """Return a process that holds a lease, and whose body is in `call`."""
+    holder = spawn(hold, "export", Suspending(call.in_thread))
+    yield from call.await_start(me)
+    return holder
+
+
+def overlaps(me: Process, call: BlockedCall) -> Steps:
+    """Contend for the lease, release `call` later, and return whether the two overlapped."""
+    spawn(hold, "export", lambda _token: me.send(not call.has_returned))
+    yield from views(me)
+    call.released.set()
+    return (yield from me.receive())
+
+
+def test_lease_is_kept_until_the_thread_of_a_killed_body_returns(
+    monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr(lease_driver, "_LOG_DELAY", 0)
+    call = BlockedCall()
+
+    def main(me: Process) -> Steps:
+        (yield from start_blocked_holder(me, call)).interrupt(KILLED)
+        return (yield from overlaps(me, call))
+
+    assert result_of(main) is False
+    assert capfd.readouterr().err.count("the release of the lease `export` is delayed") == 1
+
+
+def test_drain_waits_for_the_thread_and_then_releases_the_lease(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(drivers, "_HOOKS_TIMEOUT", 30)
+    call = BlockedCall()
+
+    def main(me: Process) -> Steps:
+        yield from start_blocked_holder(me, call)
+        driver = runtime.current_driver()
+        spawn(lambda process: process.trio(driver.leave)).at_exit(me.send)
+        yield from views(me)
+        is_leaving = driver.host.membership.me.leaving
+        call.released.set()
+        yield from me.receive()
+        return is_leaving, (yield from hold(me, "export", token))
+
+    assert result_of(main) == (False, Ok(2))
+
+
+def test_thread_that_outlives_the_drain_keeps_the_lease_from_the_next_runtime(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(drivers, "_HOOKS_TIMEOUT", 0)
+    call = BlockedCall()
+
+    def main(me: Process) -> Steps:
+        yield from start_blocked_holder(me, call)
+        yield from me.trio(runtime.current_driver().leave)
+        yield from views(me, 1)
+        driver = runtime.current_driver()
+        claim = driver.host.membership.claims["lease:export"]
+        # Remove the wait of the successor, so that only the thread can delay it.
+        yield from me.trio(driver._store.select, "DELETE FROM _mesh_store_claims")
+        driver.host.membership.version = -1
+        yield from views(me, 1)
+        return claim.owner, claim.released, (yield from overlaps(me, call))
+
+    assert result_of(main) == (None, False, False)
 
 
 def test_body_is_killed_while_the_store_hangs(monkeypatch: pytest.MonkeyPatch) -> None:

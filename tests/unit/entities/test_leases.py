@@ -29,6 +29,7 @@ class Node:
         self.leases = Leases[str](host)
         self.holder: str | None = None
         self.reaches_store = True
+        self.is_in_thread = False
         host.on_view.append(self._grant)
 
     def _may_run(self) -> bool:
@@ -41,7 +42,7 @@ class Node:
             self.cluster.grants.append((holder, token))
 
     def finish(self) -> None:
-        if self.holder is not None:
+        if self.holder is not None and not self.is_in_thread:
             self.leases.withdraw("export", self.holder)
             self.holder = None
 
@@ -110,6 +111,41 @@ def test_holder_stops_before_the_successor_of_its_evicted_node_starts() -> None:
     assert cluster.run(0.6) == [] and not a.holder
     assert cluster.run(1.5) == []
     assert cluster.run(1.4) == [("b", 2)]
+
+
+def rejoined_with_a_thread() -> Cluster:
+    """Return a cluster whose first node was evicted, and whose holder cannot stop."""
+    cluster = Cluster()
+    a = cluster.nodes[0]
+    a.leases.request("export", "a")
+    assert cluster.run(0.1) == [("a", 1)]
+    member = a.host.membership.me.id
+    a.is_in_thread, a.reaches_store = True, False
+    cluster.run(2)
+    a.reaches_store = True
+    cluster.run(1)
+    assert a.host.membership.me.id not in (0, member)
+    return cluster
+
+
+def test_evicted_node_claims_the_lease_again_while_its_holder_cannot_stop() -> None:
+    cluster = rejoined_with_a_thread()
+    a, b, _ = cluster.nodes
+    b.leases.request("export", "b")
+    assert cluster.run(6) == []
+    a.is_in_thread = False
+    a.finish()
+    assert cluster.run(1) == [("b", 3)]
+
+
+def test_holder_from_before_an_eviction_does_not_release_the_new_claim_early() -> None:
+    cluster = rejoined_with_a_thread()
+    a, b, _ = cluster.nodes
+    b.leases.request("export", "b")
+    a.is_in_thread = False
+    a.finish()
+    assert cluster.run(3) == []
+    assert cluster.run(3) == [("b", 3)]
 
 
 def test_contender_that_gives_up_does_not_shorten_the_wait_after_an_eviction() -> None:
