@@ -40,7 +40,7 @@ from meshrt.node.wire.messages import (
     TooLarge,
     WireReason,
 )
-from meshrt.node.wire.terms import TermCodec, triple_of
+from meshrt.node.wire.terms import TermCodec, array_of, triple_of
 
 Check = Callable[[Any], Any]
 
@@ -72,12 +72,12 @@ class MessageCodec:
         elif message.__class__ is Request:
             fields = [
                 _REQUEST_TAG, message.request, message.requester, message.number, message.creation,
-                message.service, message.handler, message.types, [*message.args],
+                message.service, message.handler, message.types, array_of(message.args),
             ]  # fmt: skip
         elif message.__class__ is Call:
             fields = [
                 _CALL_TAG, message.request, message.requester, message.name, message.arity,
-                message.signature, message.result, [*message.args],
+                message.signature, message.result, array_of(message.args),
             ]  # fmt: skip
         else:
             fields = _GETTERS[message.__class__](message)

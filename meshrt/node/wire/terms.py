@@ -44,10 +44,12 @@ frames are decoded with hooks that check every item.
 
 from __future__ import annotations
 
+import ast
 import itertools
 import re
+import sys
 from collections.abc import Callable
-from operator import attrgetter
+from types import CodeType, FunctionType
 from typing import Any, Final
 
 import msgpack
@@ -94,8 +96,8 @@ _EXACT: Final[dict[type, Callable[[Any], Any]]] = {
     float: float,
     str: str.__str__,
     bytes: bytes,
-    tuple: list,
 }
+_LONG_TUPLE: Final = f"a tuple of more than {MAX_ARRAY} items"
 _LONG_ARRAY = re.compile(rb"\xdc(?!\x08\x00)[\x08-\xff]|\xdd")
 _LARGE_INT = re.compile(rb"\xcf[\x80-\xff]")
 
@@ -145,7 +147,6 @@ class TermCodec:
         # The number of atoms that peers have created.
         self._new_atoms = 0
         self._encoders: dict[type, Callable[[Any], Any]] = {
-            tuple: list,
             List: lambda value: _pieces(LIST, value.to_python()),
             Map: _encode_map,
             Set: lambda value: _pieces(SET, value.to_python()),
@@ -174,29 +175,40 @@ class TermCodec:
         self.pack_raw: Callable[[Any], bytes] = packer.pack
         """An unchecked `pack`, which may raise any exception.
 
-        It does not check the length of tuples, which matters only for results over 2048 bytes.
+        It does not check the length of lists, which matters only for results over 2048 bytes.
         """
 
     # ------------------------------------------------------------------- encoding
 
     def know(self, cls: type, encoder: Callable[[Any], Any]) -> None:
-        """Encode instances of `cls` as the list or dict that `encoder` returns."""
+        """Encode instances of `cls` as the list or dict that `encoder` returns.
+
+        A list must not have more than `MAX_ARRAY` items.
+        """
         self._encoders[cls] = encoder
 
     def pack(self, value: object) -> bytes:
-        """Serialize a value. Raises `Unsendable`."""
+        """Serialize a value. Raises `Unsendable`.
+
+        The runtime may pass a list instead of a tuple, if it has at most `MAX_ARRAY` items.
+        """
         try:
             data = self.pack_raw(value)
         except ValueError as error:
             raise Unsendable(_refused_kind(error)) from None
-        if len(data) > MAX_ARRAY and (b"\xdc" in data or b"\xdd" in data):
+        # msgpack packs a list without calling the hook. Only Python code can put one into a value.
+        if len(data) > MAX_ARRAY and "meshrt.python" in sys.modules:
             _check_arrays(data)
         return data
 
     def _encode_other(self, value: Any) -> Any:
-        encoder = self._encoders.get(type(value))
+        cls = type(value)
+        # Most messages are tuples, so avoid the call of `array_of`.
+        if cls is tuple and len(value) <= MAX_ARRAY:
+            return [*value]
+        encoder = self._encoders.get(cls)
         if encoder is None:
-            encoder = self._encoders[type(value)] = self._find_encoder(value)
+            encoder = self._encoders[cls] = self._find_encoder(value)
         return encoder(value)
 
     def _find_encoder(self, value: Any) -> Callable[[Any], Any]:
@@ -206,6 +218,8 @@ class TermCodec:
             return _variant_encoder(value.__class__)
         if isinstance(value, SqlString):
             return _encode_sql_string
+        if isinstance(value, tuple):
+            return array_of
         for base, exact in _EXACT.items():
             if isinstance(value, base) and type(value) is not base:
                 return exact
@@ -446,14 +460,21 @@ def triple_of(fields: Any) -> PidTriple:
     return PidTriple(node, creation, number)
 
 
+def array_of(items: tuple[Any, ...]) -> list[Any]:
+    """Return a tuple as the list that the packer needs. Raises `Unsendable` if it is too long."""
+    if len(items) > MAX_ARRAY:
+        raise Unsendable(_LONG_TUPLE)
+    return [*items]
+
+
 def _check_arrays(data: bytes) -> None:
-    """Raise `Unsendable` if `data` contains an oversized tuple. Other collections are chunked."""
-    if _LONG_ARRAY.search(data) is None:
+    """Raise `Unsendable` if `data` contains an oversized array."""
+    if not ((b"\xdc" in data or b"\xdd" in data) and _LONG_ARRAY.search(data)):
         return
     try:
         _unpack(data, strict_map_key=False, object_pairs_hook=len, max_array_len=MAX_ARRAY)
     except ValueError:
-        raise Unsendable(f"a tuple of more than {MAX_ARRAY} items") from None
+        raise Unsendable(_LONG_TUPLE) from None
 
 
 def kind_of(value: object) -> str:
@@ -481,23 +502,35 @@ def _encode_atom(value: Atom) -> dict[int, str]:
 
 
 def _struct_encoder(cls: type[Struct]) -> Callable[[Any], dict[Any, Any]]:
-    keys = (STRUCT, *cls.mesh_keys)
-    name, parts_of = wire_name(cls.mesh_type, cls.mesh_shape), cls.mesh_parts
-    return lambda value: dict(zip(keys, (name, *parts_of(value))))  # noqa: B905 - as in `_struct`
+    head = {STRUCT: wire_name(cls.mesh_type, cls.mesh_shape)}
+    return _fields_encoder(head, dict(zip(cls.mesh_keys, cls.__match_args__, strict=True)))
 
 
 def _variant_encoder(cls: type[Variant]) -> Callable[[Any], dict[Any, Any]]:
-    keys = (VARIANT, *range(cls.mesh_arity + 1))
-    head = (cls.mesh_type, wire_name(cls.mesh_name, cls.mesh_shape))
+    head = {VARIANT: cls.mesh_type, 0: wire_name(cls.mesh_name, cls.mesh_shape)}
     if cls.mesh_arity == 0:
-        whole = dict(zip(keys, head, strict=True))
-        return lambda value: whole
-    if cls.mesh_arity == 1:
-        payload = attrgetter(*cls.__match_args__)
-        type_name, variant_name = head
-        return lambda value: {VARIANT: type_name, 0: variant_name, 1: payload(value)}
-    parts_of = cls.mesh_parts
-    return lambda value: dict(zip(keys, (*head, *parts_of(value))))  # noqa: B905 - as in `_struct`
+        return lambda value: head
+    return _fields_encoder(head, dict(enumerate(cls.__match_args__, 1)))
+
+
+def _fields_encoder(head: dict[int, str], slots: dict[Any, str]) -> Callable[[Any], dict[Any, Any]]:
+    """Return the function `lambda value: {**head, key: value.slot, …}` for the items of `slots`.
+
+    A dict display is three times as fast as `dict(zip(…))`. The function is compiled from an AST,
+    once for each class, so no name is ever parsed as source code.
+    """
+    value = ast.Name("value", ast.Load())
+    display = ast.Dict(
+        [ast.Constant(key) for key in (*head, *slots)],
+        [
+            *(ast.Constant(name) for name in head.values()),
+            *(ast.Attribute(value, slot, ast.Load()) for slot in slots.values()),
+        ],
+    )
+    parameters = ast.arguments([], [ast.arg("value")], None, [], [], None, [])
+    tree = ast.fix_missing_locations(ast.Expression(ast.Lambda(parameters, display)))
+    constants = compile(tree, __file__, "eval").co_consts
+    return FunctionType(next(each for each in constants if isinstance(each, CodeType)), globals())
 
 
 def _encode_map(value: Map) -> dict[int, Any]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import struct
+import sys
 from typing import Any
 
 import msgpack
@@ -39,7 +40,7 @@ from meshrt.node.wire.messages import (
     Unregister,
     WireReason,
 )
-from meshrt.node.wire.terms import Unsendable
+from meshrt.node.wire.terms import MAX_ARRAY, Unsendable
 from meshrt.values import Some
 from tests.support.tiers import examples
 from tests.unit.node_wire.frames import drain, each, make_codec, never
@@ -488,3 +489,14 @@ def test_fast_paths_agree_with_the_annotations(message: Message) -> None:
             changed.append((*fields[:at], value, *fields[at + 1 :]))
     for case in changed:
         assert outcome(message_of, case) == outcome(codec_module._checked, case), case
+
+
+def test_call_with_too_many_arguments_is_rejected(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delitem(sys.modules, "meshrt.python", raising=False)
+    arguments = (0,) * (MAX_ARRAY + 1)
+    for message in (
+        Call(1, 2, "f", 3, "", "", arguments),
+        Request(1, 2, 3, 4, "S", "f", "", arguments),
+    ):
+        with pytest.raises(Unsendable, match="a tuple of more than"):
+            make_codec().encode(message)

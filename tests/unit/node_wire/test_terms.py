@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import struct
+import sys
+from importlib import import_module
 from typing import Any
 
 import msgpack
@@ -232,6 +234,28 @@ def test_unsendable_values_are_rejected(value: Any, kind: str) -> None:
     assert caught.value.kind == kind
     assert str(caught.value) == f"cannot send {kind} to another node"
     assert CODEC.decode(CODEC.pack((1, "after"))) == (1, "after")
+
+
+class _Row(tuple[int, ...]):
+    pass
+
+
+@pytest.mark.parametrize("kind", [tuple, _Row])
+def test_long_tuple_is_rejected_without_a_scan_of_the_output(
+    kind: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.delitem(sys.modules, "meshrt.python", raising=False)
+    monkeypatch.setattr(terms, "_check_arrays", None)
+    longest = tuple(range(MAX_ARRAY))
+    assert CODEC.decode(CODEC.pack(Some(kind(longest)))) == Some(longest)
+    with pytest.raises(Unsendable, match="a tuple of more than"):
+        CODEC.pack(Some(kind((*longest, 0))))
+
+
+def test_long_list_from_python_code_is_rejected() -> None:
+    import_module("meshrt.python")
+    with pytest.raises(Unsendable, match="a tuple of more than"):
+        CODEC.pack(Some([0] * (MAX_ARRAY + 1)))
 
 
 def test_decoder_accepts_the_deepest_nesting_that_the_encoder_allows() -> None:
