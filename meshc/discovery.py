@@ -51,9 +51,11 @@ class Inputs:
         manifest: The contents of `mesh.toml`, or None.
         files: The source files.
         entry: The relative path of the entry file, if it overrides the manifest.
+        enclosing_manifest: If `root` is a file, the contents of its project's `mesh.toml`, or None.
+            It provides only the package name.
     """
 
-    __slots__ = ("entry", "files", "manifest", "root", "single")
+    __slots__ = ("enclosing_manifest", "entry", "files", "manifest", "root", "single")
 
     def __init__(
         self,
@@ -62,7 +64,9 @@ class Inputs:
         manifest: bytes | None,
         files: list[InputFile],
         entry: str | None = None,
+        enclosing_manifest: bytes | None = None,
     ) -> None:
+        self.enclosing_manifest = enclosing_manifest
         self.entry = entry
         self.root = root
         self.single = single
@@ -92,12 +96,17 @@ def discover(path: str, *, packages: bool = True) -> Inputs:
         raise ProjectError(f"'{path}' is not a directory or a .mpl file")
     file = InputFile(os.path.basename(path), path, _read(path, path))
     root = project_root(os.path.dirname(os.path.abspath(path)))
+    try:
+        manifest = None if root is None else _manifest(root)
+    except ProjectError:
+        # A file that imports nothing does not depend on its project.
+        manifest = None
     if root is not None and imported_by(file.data):
         relative = os.path.relpath(path, root).replace(os.sep, "/")
         files = _with_imports(root, InputFile(relative, path, file.data))
         if len(files) > 1:
-            return Inputs(path, False, None, files, relative)
-    return Inputs(path, True, None, [file])
+            return Inputs(path, False, None, files, relative, manifest)
+    return Inputs(path, True, None, [file], None, manifest)
 
 
 def project_root(directory: str) -> str | None:

@@ -30,6 +30,9 @@ if TYPE_CHECKING:
 
 PACKAGE = "mesh"
 
+NAME_ATTRIBUTE = "__mesh_package__"
+"""The attribute of the Python package `mesh` that holds the name from the program's manifest."""
+
 EVALUATING_LETS: list[None] = []
 """A mutable flag that is non-empty while entities must wait for the top-level `let`s."""
 
@@ -122,6 +125,15 @@ def install_built(main: str, paths: Mapping[str, str]) -> None:
     # The header of a `.pyc` file has 16 bytes (PEP 552).
     codes = {name: marshal.loads(read(f"{root}/{path}")[16:]) for name, path in paths.items()}
     install(codes).has_sources = False
+
+
+def package_name() -> str:
+    """Return `[package].name` from the `mesh.toml` of the running application.
+
+    The result is "" for a program without a manifest, in the REPL, and before the first module of
+    the program is imported. It is never the name of a dependency.
+    """
+    return getattr(sys.modules.get(PACKAGE), NAME_ATTRIBUTE, "")
 
 
 def start_logging() -> bool:

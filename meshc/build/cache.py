@@ -61,7 +61,8 @@ def key_of(inputs: Inputs, package: str = "", disabled: frozenset[str] = frozens
     add(package.encode())
     add(" ".join(sorted(disabled)).encode())
     add(b"file" if inputs.single else b"directory")
-    add(b"" if inputs.manifest is None else b"+" + inputs.manifest)
+    for manifest in (inputs.manifest, inputs.enclosing_manifest):
+        add(b"" if manifest is None else b"+" + manifest)
     for file in inputs.files:
         add(os.fsencode(file.relative))
         # A package may have moved since the last run.

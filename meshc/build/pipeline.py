@@ -29,6 +29,7 @@ from meshc.effects import Effects, analyse
 from meshc.lower.pyast.qualnames import with_qualnames
 from meshc.modules import Project, load, resolve
 from meshc.modules.naming import python_name
+from meshc.modules.project import package_name
 from meshc.modules.scope import ModuleScope
 from meshc.optimize.pipeline import ALL_PASSES, generate
 from meshc.source import Span
@@ -36,6 +37,7 @@ from meshc.syntax.nesting_limit import ORIGINAL_LIMIT, TREE_LIMIT, deepest, recu
 from meshc.types import infer
 from meshc.types.main_check import missing_main
 from meshc.types.typed import TypedModule
+from meshrt.loader import NAME_ATTRIBUTE, PACKAGE
 
 
 class CompilationFailed(Exception):
@@ -48,11 +50,15 @@ class CompilationFailed(Exception):
 
 @dataclass(slots=True)
 class Analysis:
-    """A program that passed all checks: its typed modules in dependency order, and its warnings."""
+    """A program that passed all checks: its typed modules in dependency order, and its warnings.
+
+    `package_name` is the name in its manifest, or "".
+    """
 
     modules: list[TypedModule]
     effects: Effects
     warnings: list[Diagnostic]
+    package_name: str
 
 
 def compile_program(
@@ -112,6 +118,10 @@ def _compile_all(
     entry = analysis.modules[-1]
     needed = whole_program_key(analysis.effects, entry) if shared is not None else None
     codes: dict[str, CodeType] = {}
+    if analysis.package_name:
+        # Python runs the code of `mesh` before any of its modules, however they are imported.
+        text = f"{NAME_ATTRIBUTE} = {analysis.package_name!r}"
+        codes[PACKAGE] = compile(text, "<package>", "exec", dont_inherit=True)
     for module in analysis.modules:
         code = compiled.get((module, needed, disabled))
         if code is None:
@@ -139,7 +149,7 @@ def analyse_program(
         _stop_on_errors(diagnostics)
         if needs_main:
             _require_main(project, modules)
-        return Analysis(modules, analyse(modules), diagnostics)
+        return Analysis(modules, analyse(modules), diagnostics, package_name(inputs))
 
 
 def lower_program(

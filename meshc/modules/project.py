@@ -150,6 +150,20 @@ def written_entry(inputs: Inputs) -> str:
     return read(inputs.manifest, shown).entrypoint or MAIN[0]
 
 
+def package_name(inputs: Inputs) -> str:
+    """Return the name in the manifest of the program's project, or "" without a valid manifest."""
+    manifest = inputs.manifest or inputs.enclosing_manifest
+    if not manifest:
+        return ""
+    from meshc.manifest.schema import read
+
+    try:
+        return read(manifest, f"{inputs.root.rstrip('/')}/{MANIFEST}").name
+    except ProjectError:
+        # `written_entry` reports the error for a project. A single file runs despite it.
+        return ""
+
+
 def index_modules(modules: list[ProjectModule]) -> dict[str, ProjectModule]:
     """Return the modules, keyed by the names that imports use.
 
