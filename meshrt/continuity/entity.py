@@ -81,6 +81,7 @@ class Records:
             for name in (_RECORDS, *map(_runner, DECLARED.works))
         ]
         records, *runners = self.types
+        records.is_idempotent = True
         self.keys = records.keys
         self._clients = {
             name: records.call(name, handler, brief=True) for name, handler in _HANDLERS.items()

@@ -8,17 +8,19 @@ rolls back to the turn that caused it, and the later turns run again.
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Container
+from collections.abc import Callable, Container
 from operator import attrgetter
 from typing import Any, Final
 
 from meshrt.entities.checksums import MISMATCH, is_intact, with_checksum
 from meshrt.entities.placement import shard_of
 from meshrt.entities.protocol import OVERLOADED, REDIRECTED, REFUSED
+from meshrt.entities.quarantine import MAX_CRASHES, SET_ASIDE
 from meshrt.entities.replies import MAX_KEPT, Replies
 from meshrt.entities.request_digest import mismatch, request_digest
-from meshrt.entities.serialization import UnreadableState, decode_state, decode_term
+from meshrt.entities.serialization import UnreadableState, decode_term
 from meshrt.entities.store.interface import (
+    DELETE,
     REWRITE,
     Address,
     Message,
@@ -26,16 +28,14 @@ from meshrt.entities.store.interface import (
     StateRow,
     decode_key,
 )
-from meshrt.entities.turn import ABSENT, Behaviour, Handler, State, Turn
+from meshrt.entities.turn import ABSENT, Behaviour, Handler, State, Turn, unreadable
 from meshrt.values.panic import Panic
-
-ID_LIFETIME: Final = 24 * 3600 * 1000
-"""The milliseconds for which the reply to a request with an `id:` is kept."""
 
 _KEY_CLASSES: Final = {"String": str, "Int": int, None: type(None)}
 
 # The handler of the requests that the runtime serves itself.
 _IDENTITY: Final = Handler(lambda _me, state: state, "", False, True, False)
+_DELETION: Final = _IDENTITY._replace(brief=False)
 
 _changes_row: Final = attrgetter("changes_row")
 
@@ -62,20 +62,22 @@ class Activation:
 
     Attributes:
         state: The state after the last finished turn, or None until it is loaded.
-        problem: The reason why every request is refused, or "".
+        has_valid_key: Whether the key has the type that this build expects.
         queue: The turns that have not started, or None if there are none.
         running: The turn that has started and not finished, or None.
         finished: The turns that the next commit covers.
         unanswered: The number of turns in any stage.
         ids: The `id:` values of those turns, or None.
-        size: The size of the state when it was last loaded or stored, in bytes.
+        size: The size of its row when it was last loaded or stored, in bytes.
+        is_bisected: Whether it waits for a commit of its own. See `bisection`.
         checks_each_state: Whether every turn serializes its state, because a recent one could not
             be stored. This prevents repeated rollbacks.
     """
 
     __slots__ = (
-        *("address", "behaviour", "checks_each_state", "finished", "ids", "problem", "queue"),
-        *("replies", "running", "shard", "size", "state", "unanswered", "used_at"),
+        *("address", "behaviour", "checks_each_state", "finished", "has_valid_key", "ids"),
+        *("is_bisected", "queue", "replies", "running", "shard", "size", "state", "unanswered"),
+        "used_at",
     )
 
     def __init__(self, behaviour: Behaviour, key: bytes) -> None:
@@ -83,7 +85,7 @@ class Activation:
         self.address: Address = (behaviour.name, key)
         self.shard = shard_of(behaviour.name, key)
         self.state: State | None = None
-        self.problem = ""
+        self.has_valid_key = _is_key(key, behaviour.key_type)
         self.replies = Replies()
         self.queue: deque[Turn] | None = None
         self.running: Turn | None = None
@@ -91,49 +93,48 @@ class Activation:
         self.ids: dict[bytes, IdRecord] | None = None
         self.unanswered = self.size = 0
         self.used_at = 0.0
-        self.checks_each_state = False
+        self.checks_each_state = self.is_bisected = False
 
     def load(self, row: StateRow | None) -> None:
         """Take over the stored row. An unreadable row is left alone, and never replaced."""
-        self.state, behaviour = ABSENT, self.behaviour
-        if not _is_key(self.address[1], behaviour.key_type):
-            self.problem = "the key does not have the type that the owner's build expects"
+        self.state = ABSENT
         if row is None:
             return
-        if not is_intact(row):
-            self.problem = f"the stored state cannot be read: {MISMATCH}"
-            return
+        behaviour, state = self.behaviour, State(None, True)
         try:
-            self.replies = Replies(row.replies)
-            if row.state is None:
-                return
-            is_current = row.state_type == behaviour.state_type
-            upgrade = None if is_current else behaviour.upgrades.get(row.state_type)
-            if not is_current and upgrade is None:
-                raise UnreadableState(
-                    f"it has the type {row.state_type}, but this build expects "
-                    f"{behaviour.state_type} and has no `upgrade` for it"
-                )
-            value, unknown_fields = decode_state(row.state)
-            if upgrade is not None and unknown_fields is not None:
-                raise UnreadableState("`upgrade` would lose fields that this build does not know")
+            if not is_intact(row):
+                state.problem = f"the stored state cannot be read: {MISMATCH}"
+            else:
+                self.replies = Replies(row.replies)
+                if row.state is None:
+                    return
+                if row.state_type != behaviour.state_type:
+                    state.upgrade = _upgrade(behaviour, row.state_type)
+                state.stored = row.state
         except UnreadableState as error:
-            self.problem = (
-                f"the stored state cannot be read: {error}. If its type has changed, give the new "
-                "fields default values, or keep the old type and add an `upgrade` function"
-            )
-        else:
-            self.state, self.size = State(value, True, unknown_fields, upgrade), len(row.state)
+            state.problem = unreadable(error)
+        self.state = state
 
     def prepare(self, turn: Turn) -> bool:
         """Return True if `turn` must run. Otherwise set its outcome."""
         assert self.state is not None
-        request = turn.request
+        request, message = turn.request, turn.message
         turn.before = turn.after = self.state
-        if turn.message is None and self._is_repetition(turn):
+        if message is None:
+            if self._is_repetition(turn):
+                return False
+        elif message.crashes >= MAX_CRASHES:
+            turn.fail(SET_ASIDE, REFUSED)
+            turn.crashes = message.crashes
             return False
-        if self.problem:
-            turn.fail(self.problem, REFUSED)
+        elif request.handler == DELETE:
+            turn.handler, turn.deletes = _DELETION, True
+            return True
+        if not self.has_valid_key:
+            turn.fail("the key does not have the type that the owner's build expects", REFUSED)
+            return False
+        if self.state.problem:
+            turn.fail(self.state.problem, REFUSED)
             return False
         if turn.origin is not None and self.replies.is_full(request):
             turn.fail(f"{MAX_KEPT >> 20} MiB of its replies to this node are in flight", OVERLOADED)
@@ -204,7 +205,8 @@ class Activation:
         )
         if is_remote_write and request.id is None:
             turn.changes_row = True
-        if self.checks_each_state and turn.changes_row and not _can_store(turn):
+        if self.checks_each_state and turn.changes_row and (reason := _why_unstorable(turn)):
+            turn.fail(reason)
             return
         if request.id is not None:
             assert self.ids is not None
@@ -217,47 +219,59 @@ class Activation:
 
     def row(self, members: Container[int]) -> StateRow | None:
         """Return the row that the finished turns need, or None. Raises as `State.encode` does."""
-        assert self.state is not None
         if not any(map(_changes_row, self.finished)):
             return None
+        assert self.state is not None
         data = self.state.encode()
-        self.size = len(data or b"")
         self.checks_each_state &= self.queue is not None
         replies = self.replies.encode(members)
         row = StateRow(*self.address, self.shard, self.behaviour.state_type, data, replies)
         return with_checksum(row)
 
-    def roll_back(self) -> list[Turn]:
-        """Fail the first turn whose state cannot be stored. Remove and return the later turns."""
-        turns = self.finished
-        kept = [turn.keeps_reply for turn in turns]
-        first = next(n for n, turn in enumerate(turns) if turn.changes_row and not _can_store(turn))
-        for turn, keeps_reply in zip(turns[first:], kept[first:], strict=True):
-            if keeps_reply and turn.request.id is None:
+    def first_unstorable(self) -> tuple[int, str]:
+        """Return the index of the first finished turn whose state cannot be stored, and why."""
+        reasons = (turn.changes_row and _why_unstorable(turn) for turn in self.finished)
+        return next((index, reason) for index, reason in enumerate(reasons) if reason)
+
+    def roll_back(self, index: int) -> list[Turn]:
+        """Undo the finished turns from `index` on. Remove and return them."""
+        turns, self.finished = self.finished[index:], self.finished[:index]
+        for turn in turns:
+            if turn.keeps_reply and turn.request.id is None:
                 self.replies.remove(turn.request)
-            elif keeps_reply:
+            elif turn.keeps_reply:
                 assert self.ids is not None and turn.request.id is not None
                 self.ids[turn.request.id].outcome = None
-        self.state, self.checks_each_state = turns[first].before, True
-        self.finished = turns[: first + 1]
-        return turns[first + 1 :]
+        # A turn that was refused because a row could not be loaded has not seen the state.
+        if ran := [turn for turn in turns if turn.after is not turn.before]:
+            self.state = ran[0].before
+        return turns
 
-    def request_row(self, id_: bytes, wall: int) -> RequestRow:
-        """Return the row for the `id:` of a finished turn, at the wall-clock time `wall`."""
+    def request_row(self, id_: bytes) -> RequestRow:
+        """Return the row for the `id:` of a finished turn."""
         assert self.ids is not None
         outcome = self.ids[id_].outcome
         assert outcome is not None
-        return with_checksum(RequestRow(*self.address, id_, *outcome, wall + ID_LIFETIME))
+        return with_checksum(RequestRow(*self.address, id_, *outcome))
 
 
-def _can_store(turn: Turn) -> bool:
-    """Return whether the turn's state can be stored, and fail the turn if not."""
+def _upgrade(behaviour: Behaviour, state_type: str) -> Callable[..., Any]:
+    """Return the function that converts a former state type. Raises `UnreadableState`."""
+    if state_type not in behaviour.upgrades:
+        raise UnreadableState(
+            f"it has the type {state_type}, but this build expects {behaviour.state_type} and has "
+            "no `upgrade` for it"
+        )
+    return behaviour.upgrades[state_type]
+
+
+def _why_unstorable(turn: Turn) -> str:
+    """Return the reason why the turn's state cannot be stored, or ""."""
     try:
         turn.after.encode()
     except Panic as failure:
-        turn.fail(failure.message)
-        return False
-    return True
+        return failure.message
+    return ""
 
 
 def _is_key(key: bytes, key_type: str | None) -> bool:

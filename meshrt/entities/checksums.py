@@ -25,27 +25,27 @@ _pack: Final = msgpack.Packer().pack
 
 def with_checksum(row: Row) -> Row:
     """Return `row` with the checksum of its contents."""
-    if isinstance(row, Message):
-        return row._replace(checksum=_checksum(row))
-    # `_replace` would take longer than the checksum.
-    return tuple.__new__(type(row), (*row[:-1], _checksum(row)))
+    if isinstance(row, StateRow):
+        # `_replace` would take longer than the checksum.
+        return tuple.__new__(StateRow, (*row[:-1], _checksum(row)))
+    return row._replace(checksum=_checksum(row))
 
 
 def is_intact(row: StateRow | RequestRow | Message) -> bool:
     """Return whether a row from the store matches its checksum."""
-    return row.checksum == _checksum(row)
+    if row.checksum == _checksum(row):
+        return True
+    # In schema 1, the node chose the expiry and the checksum covered it.
+    return isinstance(row, RequestRow) and row.checksum == crc32(_pack((*row[:-2], row.expiry)))
 
 
 def _checksum(row: StateRow | RequestRow | Message) -> int:
-    if isinstance(row, Message):
-        # The store assigns the id, and a retry changes the due time and the attempts.
-        fields: tuple[object, ...] = (
-            *row[:3],
-            row.timer,
-            row.handler,
-            row.signature,
-            row.arguments,
-        )
-    else:
+    # A checksum leaves out the fields that the store assigns, and those that a retry changes.
+    fields: tuple[object, ...]
+    if isinstance(row, StateRow):
         fields = row[:-1]
+    elif isinstance(row, RequestRow):
+        fields = row[:-2]
+    else:
+        fields = (*row[:3], row.timer, row.handler, row.signature, row.arguments)
     return crc32(_pack(fields))

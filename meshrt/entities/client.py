@@ -1,12 +1,16 @@
 """The calling side: routing, retries and timeouts.
 
-A call is sent again when its shard changes owner or epoch, when the connection is lost, and when
-the receiver redirects it. Only the reply to the latest attempt counts. The owner's kept replies
-make a repetition harmless.
+A call is sent again when its receiver redirects it, is no longer a member, or loses its connection.
+Only the reply to the latest attempt counts. The owner's kept replies make a repetition harmless.
+
+A call may itself be the reason why its receiver crashed. The calls that a failed member has left
+unanswered are therefore sent again one at a time at first, and a call that a second member has left
+unanswered fails. So one call cannot crash a whole cluster, and seldom makes another call fail.
 """
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Callable
 from typing import Any, Final
 
@@ -30,8 +34,14 @@ RETRY_WINDOW: Final = 300.0
 The kept replies of a deleted entity last at least twice as long.
 """
 
+MAX_LOST_OWNERS: Final = 2
+"""The number of members that may fail while they have a call, before the call fails."""
+
+# The seconds after which twice as many calls are sent again at once, because they may be slow.
+_DOUBLING_TIME: Final = 0.2
+
 Route = tuple[str | None, int, float]
-"""The owner's node or None for this member, the shard's epoch, and the connection's start time."""
+"""The owner's node or None for this member, the owner's id, and the connection's start time."""
 
 
 class Call:
@@ -39,8 +49,12 @@ class Call:
 
     Attributes:
         fields: The fields of its `Request` up to `delay`.
+        is_repeatable: Whether making the call again is harmless, as it is with an `id:`.
+        is_read_only: As in `Request`.
         route: The route of the attempt in flight, or None.
         doubt_since: The time of the first attempt that will never be answered, or None.
+        silent_owners: The ids of the members that have received such attempts.
+        has_crashed_owners: Whether the call has failed because of `MAX_LOST_OWNERS`.
         status: The outcome as a `protocol` status, or None while the call is open.
         data: The serialized reply, or None if `value` is the reply or the text of the failure.
         waiter: The driver's record of the caller.
@@ -48,7 +62,8 @@ class Call:
 
     __slots__ = (
         *("address", "arguments", "attempt", "data", "deadline", "doubt_since", "fields", "number"),
-        *("route", "sent_at", "status", "value", "waiter"),
+        *("has_crashed_owners", "is_read_only", "route", "sent_at", "silent_owners", "status"),
+        *("is_repeatable", "value", "waiter"),
     )
 
     def __init__(
@@ -63,6 +78,8 @@ class Call:
         self.route: Route | None = None
         self.sent_at = 0.0
         self.doubt_since: float | None = None
+        self.silent_owners: tuple[int, ...] = ()
+        self.is_repeatable = self.is_read_only = self.has_crashed_owners = False
         self.status: int | None = None
         self.data: bytes | None = None
         self.value: Any = None
@@ -74,6 +91,7 @@ class Client:
     Attributes:
         calls: The open calls by number.
         done: The calls that have an outcome, which the driver must deliver.
+        suspects: The calls that wait to be sent again after their owner has failed.
         is_waiting: Whether a call has no route, so that the claims should be read again soon.
         is_paused: Whether new calls wait for `reroute`, because the store is unusable. If it stays
             so, they fail without any doubt about their effect.
@@ -88,56 +106,89 @@ class Client:
         self._by_address: dict[Address, dict[int, None]] = {}
         self.calls: dict[int, Call] = {}
         self.done: list[Call] = []
+        self.suspects: deque[Call] = deque()
         self.is_waiting = self.is_paused = False
+        # The numbers of the suspects in flight, and the time at which the first was sent.
+        self._resent: set[int] = set()
+        self._resending_since: float | None = None
 
     def start(self, call: Call, now: float) -> None:
         """Open a call, and send it if its owner is known and connected."""
         call.number = self._count = self._count + 1
         self.calls[call.number] = call
         self._by_address.setdefault(call.address, {})[call.number] = None
-        self._attempt(call, None if self.is_paused else self._route(call), now)
+        if self.is_paused:
+            self.is_waiting = True
+        else:
+            self._attempt(call, now)
 
-    def _route(self, call: Call) -> Route | None:
+    def _route(self, member: int | None) -> Route | None:
         membership = self._membership
-        claim = membership.claims.get(shard_of(*call.address))
-        if claim is None or claim.owner is None or not membership.me.id:
+        if member is None or not membership.me.id:
             return None
-        if claim.owner == membership.me.id:
-            return None, claim.epoch, 0.0
-        owner = membership.members.get(claim.owner)
+        if member == membership.me.id:
+            return None, member, 0.0
+        owner = membership.members.get(member)
         if owner is None or owner.node not in membership.connections:
             return None
-        return owner.node, claim.epoch, membership.connections[owner.node]
+        return owner.node, member, membership.connections[owner.node]
 
-    def _attempt(self, call: Call, route: Route | None, now: float) -> None:
-        call.route = route
-        if route is None:
+    def _attempt(self, call: Call, now: float) -> None:
+        claim = self._membership.claims.get(shard_of(*call.address))
+        route = call.route = claim and self._route(claim.owner)
+        if claim is None or route is None:
             self.is_waiting = True
             return
         call.attempt += 1
         call.sent_at = now
         floor = next(iter(self._by_address[call.address]))
-        rest = (call.number, call.attempt, floor, route[1], call.deadline - now)
+        rest = call.number, call.attempt, floor, claim.epoch, call.deadline - now, call.is_read_only
         request = tuple.__new__(Request, (*call.fields, self._membership.me.id, *rest))
         self._send(route[0], request, call, now)
 
     def reroute(self, now: float) -> None:
-        """Send the calls again that have no route or whose route has changed."""
+        """Send the calls again that have no route or whose route is gone."""
         self.is_waiting = False
+        self.suspects.clear()
+        members = self._membership.members
         for call in list(self.calls.values()):
-            # This member answers each of its own attempts, even after it has released the shard.
-            if call.route is not None and call.route[0] is None:
-                continue
-            route = self._route(call)
             if call.route is not None:
-                if route == call.route:
+                # A member answers each attempt, even after it has released the shard.
+                node, owner, _ = call.route
+                if node is None or call.route == self._route(owner):
                     continue
+                call.route, self._resending_since = None, None
+                self._resent.discard(call.number)
+                if owner not in call.silent_owners:
+                    call.silent_owners += (owner,)
                 if call.doubt_since is None:
                     call.doubt_since = call.sent_at
+            lost_owners = sum(owner not in members for owner in call.silent_owners)
             if call.doubt_since is not None and now - call.doubt_since > RETRY_WINDOW:
                 self.fail(call, UNKNOWN, "the owner did not reply")
+            elif lost_owners >= MAX_LOST_OWNERS:
+                call.has_crashed_owners = True
+                text = f"{lost_owners} nodes failed while they had the call, which may be the cause"
+                self.fail(call, UNKNOWN, text)
+            elif lost_owners:
+                self.suspects.append(call)
             else:
-                self._attempt(call, route, now)
+                self._attempt(call, now)
+        self.resend_suspects(now)
+
+    def resend_suspects(self, now: float) -> None:
+        """Send as many of the `suspects` as may be in flight."""
+        while self.suspects:
+            since = now if self._resending_since is None else self._resending_since
+            if len(self._resent) >= 2 ** min(int((now - since) / _DOUBLING_TIME), 32):
+                self.is_waiting = True
+                return
+            call = self.suspects.popleft()
+            if call.number in self.calls:
+                self._attempt(call, now)
+                if call.route is not None:
+                    self._resent.add(call.number)
+                    self._resending_since = since
 
     def answered(
         self, number: int, attempt: int, status: int, data: bytes | None, value: Any = None
@@ -151,6 +202,7 @@ class Client:
             self._complete(call, OK)
         elif status == REDIRECTED:
             call.route = None
+            self._resent.discard(number)
             self.is_waiting = True
         elif REDIRECTED < status <= OVERLOADED:
             call.route = None
@@ -184,6 +236,7 @@ class Client:
     def close(self, call: Call) -> None:
         """Stop waiting for a call. It may still take effect, at most once."""
         if self.calls.pop(call.number, None) is not None:
+            self._resent.discard(call.number)
             numbers = self._by_address[call.address]
             del numbers[call.number]
             if not numbers:

@@ -162,6 +162,7 @@ class EntityType(Behaviour):
         deadline = time.monotonic() + (CALL_TIMEOUT if timeout is None else timeout) / 1000
         fields = (self.name, encoded, handler, types, data, encoded_id, delay)
         call = Call(fields, arguments, deadline, me)
+        call.is_repeatable = id_ is not None or self.is_idempotent
         yield from driver.call(me, call)
         assert call.status is not None
         if call.status != protocol.OK:
@@ -184,8 +185,9 @@ class EntityType(Behaviour):
         start = encode_key(after._0) if isinstance(after, Some) else bytes([prefix[0] - 1])
         pages = []
 
-        async def query(store: Store) -> None:
-            pages.append(await store.keys(self.name, start, limit))
+        async def query(store: Store) -> bool:
+            pages.append(await store.keys(self.name, start, limit, driver.host.membership.me.id))
+            return True
 
         driver = current_driver()
         driver.writer.queries.append(query)

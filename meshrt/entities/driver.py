@@ -6,6 +6,7 @@ timers. Each is handled synchronously and ends with `_drive`, so the state needs
 
 from __future__ import annotations
 
+import os
 import secrets
 import time
 from collections.abc import Awaitable, Callable, Generator, Mapping
@@ -18,7 +19,8 @@ import trio
 from meshrt import log
 from meshrt.crash_report import report
 from meshrt.entities import protocol
-from meshrt.entities.client import Call
+from meshrt.entities.backlog import Census
+from meshrt.entities.client import MAX_LOST_OWNERS, Call
 from meshrt.entities.host import Host
 from meshrt.entities.placement import shards_to_release
 from meshrt.entities.settings import Settings
@@ -26,15 +28,20 @@ from meshrt.entities.store.interface import Store
 from meshrt.entities.turn import RUNNING, Behaviour, Turn
 from meshrt.entities.writer import Clock, Writer
 from meshrt.loader import EVALUATING_LETS
+from meshrt.node.bootstrap import is_configured
 from meshrt.node.wire import names
 from meshrt.node.wire.messages import Send
+from meshrt.observe.runtime_metrics import ENTITY_TURN_TIMEOUTS
+from meshrt.process.behaviours import job
 from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
 from meshrt.process.core.entity_hooks import ENTITY_RECEIVER, entity_hooks
 from meshrt.process.core.process import Process
-from meshrt.process.core.reason import KILLED, PROGRAM_END
+from meshrt.process.core.quiescence import is_quiescent, when_quiescent
+from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.timers import Timer
+from meshrt.system.terminal import safe_line
 
 # The number of turns that one event runs before other processes get the CPU.
 _TURNS: Final = 256
@@ -48,6 +55,11 @@ _LOG_INTERVAL: Final = 60.0
 _HOOKS_TIMEOUT: Final = 3.0
 _DRAIN_TIMEOUT: Final = 6.0
 _EXIT_TIMEOUT: Final = 3.0
+
+# The seconds for which a member that leaves waits for its running turns.
+_TURN_GRACE: Final = 5.0
+
+_STILL_RUNNING: Final = "a Python call, file access or SQL statement of its last attempt still runs"
 
 
 class SystemClock:
@@ -66,6 +78,8 @@ class Driver:
     """The running entity runtime of a program. It starts to join the store at once.
 
     Attributes:
+        census: The counts of the stored messages.
+        started_at: The monotonic time at which the driver was created.
         before_drain: Functions that are awaited when a shutdown or `Node.stop` begins, while the
             member still owns its shards. They share a timeout of 3 seconds.
         before_leave: Functions that `leave` awaits without a timeout, after the drain.
@@ -79,6 +93,8 @@ class Driver:
     ) -> None:
         self.host = Host(types, settings, self._log)
         self.writer = Writer(self.host, store, clock, lambda: secrets.randbits(63) or 1)
+        self.census = Census(self.host.membership, self.writer, clock)
+        self.started_at = time.monotonic()
         self.before_drain: list[Callable[[], Awaitable[object]]] = []
         self.before_leave: list[Callable[[], Awaitable[object]]] = []
         self.after_step: list[Callable[[], None]] = []
@@ -87,6 +103,9 @@ class Driver:
         # The store of a test outlives its drivers.
         self._closes_store = not entity_hooks.is_testing
         self._processes: dict[Turn, Process] = {}
+        # The ids of the stored messages whose turns have exited but are not quiescent.
+        self._lingering: set[int] = set()
+        self._is_node = not entity_hooks.is_testing and is_configured(os.environ)
         self._sessions: dict[str, object] = {}
         self._logged: dict[str, float] = {}
         self._expiry: Timer | None = None
@@ -103,7 +122,7 @@ class Driver:
         self._logged = {line: at for line, at in self._logged.items() if now - at < _LOG_INTERVAL}
         if text not in self._logged:
             self._logged[text] = now
-            log.write("warning", f"entities: {text}", logger="mesh.entities")
+            log.write("warning", safe_line(f"entities: {text}"), logger="mesh.entities")
 
     # The writer's task.
 
@@ -171,7 +190,10 @@ class Driver:
         """Make a call, and suspend `me` until it has a status."""
         host = self.host
         turn = RUNNING.get(me)
+        if turn is None and RUNNING:
+            turn = next((RUNNING[owner] for owner in job.owners(me) if owner in RUNNING), None)
         if turn is not None:
+            call.is_read_only = not call.is_repeatable
             entity = host.owner.running.get(turn)
 
             # The callee must not act on a state that may never be committed.
@@ -196,6 +218,9 @@ class Driver:
             yield
         finally:
             host.client.close(call)
+        if call.has_crashed_owners and turn is not None and turn.message is not None:
+            # Each retry of the message would otherwise crash more nodes.
+            turn.crashes = turn.message.crashes + MAX_LOST_OWNERS
 
     def _expire_at(self, due: float) -> None:
         if self._expiry is not None:
@@ -226,6 +251,9 @@ class Driver:
             # A call during `Node.stop` started this driver.
             self.stop()
             return
+        if host.awaits_node != (self._is_node and not name):
+            host.awaits_node = not host.awaits_node
+            self.writer.restart_join()
         if name != membership.me.node or len(host.types) != len(membership.me.types):
             membership.me = membership.me._replace(node=name, types=tuple(sorted(host.types)))
             host.wants_view = True
@@ -273,7 +301,10 @@ class Driver:
             turn = owner.ready.popleft()
             if turn not in owner.running:
                 continue
-            if turn.is_brief:
+            if turn.message is not None and turn.message.id in self._lingering:
+                turn.fail(_STILL_RUNNING, protocol.REFUSED)
+                owner.finish(turn, time.monotonic())
+            elif turn.is_brief:
                 _run_brief(turn)
                 owner.finish(turn, time.monotonic())
             else:
@@ -311,10 +342,26 @@ class Driver:
             # During shutdown a new process exits at once, but a terminate clause may be the caller.
             process.pending = None
         RUNNING[process] = turn
-        process.at_exit(partial(self._exited, turn))
+        deadline = time.monotonic() + self.host.settings.turn_timeout
+        timer = scheduler.timers.start(deadline, partial(self._time_out, turn))
+        process.at_exit(partial(self._exited, turn, timer))
 
-    def _exited(self, turn: Turn, process: Process) -> None:
+    def _time_out(self, turn: Turn, _timer: Timer) -> None:
+        request, limit = turn.request, round(self.host.settings.turn_timeout * 1000)
+        text = f"the turn did not finish within {limit} ms (MESH_TURN_TIMEOUT_MS)"
+        ENTITY_TURN_TIMEOUTS.add((request.type,))
+        if turn.message is None:
+            # The caller may have stopped waiting. A stored message is logged with its retry.
+            address = request.type, request.key
+            self.host.failures.write(address, f"{request.handler}: {text}", time.monotonic())
+        self._processes[turn].interrupt(Reason("killed", text))
+
+    def _exited(self, turn: Turn, timer: Timer, process: Process) -> None:
         del RUNNING[process], self._processes[turn]
+        scheduler.timers.cancel(timer)
+        if (message := turn.message) is not None and not is_quiescent(process):
+            self._lingering.add(message.id)
+            when_quiescent(process, lambda _process: self._lingering.discard(message.id))
         reason = process.exit_reason
         assert reason is not None
         if reason is PROGRAM_END and not turn.has_value:
@@ -346,10 +393,18 @@ class Driver:
         membership.me = membership.me._replace(leaving=True)
         if membership.me.id:
             host.rebalance(time.monotonic())
-        await self.until(
-            lambda: self.writer.error or not shards_to_release(membership, time.monotonic()),
-            _DRAIN_TIMEOUT,
-        )
+        await self._hand_over(lambda: not shards_to_release(membership, time.monotonic()))
+
+    async def _hand_over(self, is_done: Callable[[], bool]) -> None:
+        """Wait until `is_done()`, and for the turns in closed shards. Abandon the slow ones."""
+
+        def has_finished() -> object:
+            return self.writer.error or (is_done() and not self.host.owner.departing)
+
+        if not await self.until(has_finished, _TURN_GRACE):
+            self.host.owner.abandon_departing(time.monotonic())
+            self._drive()
+            await self.until(has_finished, _DRAIN_TIMEOUT - _TURN_GRACE)
 
     async def leave(self) -> None:
         """Drain, let the open calls finish, commit all turns, delete the member's row and stop."""
@@ -361,7 +416,7 @@ class Driver:
             await self.until(lambda: writer.error or not host.client.calls, _EXIT_TIMEOUT)
             host.is_closed = True
             host.rebalance(time.monotonic())
-            await self.until(lambda: writer.error or not host.membership.me.id, _DRAIN_TIMEOUT)
+            await self._hand_over(lambda: not host.membership.me.id)
         self.stop()
 
     def stop(self) -> None:

@@ -6,20 +6,21 @@ owner's turns and delivers the client's results. The `Writer` connects it to the
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping, Sequence
 from math import inf
 from typing import Final
 
 from meshrt.entities import protocol
 from meshrt.entities.batch import Batch
 from meshrt.entities.client import Call, Client
-from meshrt.entities.inbox import Inbox
+from meshrt.entities.failure_log import FailureLog
+from meshrt.entities.inbox import FETCH_LIMIT, Inbox
 from meshrt.entities.membership import Membership
 from meshrt.entities.owner import Owner
 from meshrt.entities.placement import shards_to_claim, shards_to_release
-from meshrt.entities.protocol import Item, Reply, Request
+from meshrt.entities.protocol import Item, Notice, Reply, Request
 from meshrt.entities.settings import Settings
-from meshrt.entities.store.interface import View
+from meshrt.entities.store.interface import NEVER, READ_BYTES, Message, View
 from meshrt.entities.turn import Behaviour, Turn
 from meshrt.observe.runtime_metrics import ENTITY_SHARD_MOVES
 
@@ -38,6 +39,7 @@ class Host:
         held: The shards whose claims this member owns.
         wants_view: Whether the members and claims should be read again soon.
         is_closed: Whether the member is giving up all shards, even if no other can take them.
+        awaits_node: Whether the program is configured as a node, and has not started it yet.
         on_view: Functions that are called after each view.
         on_fenced: Functions that are called when the member has lost its row.
         on_failure: Functions that are called with the reason whenever all open calls fail.
@@ -48,13 +50,13 @@ class Host:
         self, types: Mapping[str, Behaviour], settings: Settings, log: Callable[[str], None]
     ) -> None:
         self.types = types
-        self.settings = settings
         self.log = log
+        self.failures = FailureLog(log)
         self.membership = Membership(settings)
         self.client = Client(self.membership, self._send)
         self.store_id = ""
         self.outbox: dict[str, list[Item]] = {}
-        self.wants_view = self.is_closed = False
+        self.wants_view = self.is_closed = self.awaits_node = False
         self.on_view: list[Callable[[], None]] = []
         self.on_fenced: list[Callable[[], None]] = []
         self.on_failure: list[Callable[[str], None]] = []
@@ -64,7 +66,13 @@ class Host:
         self._handover_at = 0.0
         # The inputs of the last rebalancing that left nothing to do.
         self._balanced: object = None
+        self._isolated_since = inf
         self._reset()
+
+    @property
+    def settings(self) -> Settings:
+        """The settings of this member."""
+        return self.membership.settings
 
     def _reset(self) -> None:
         self.owner = Owner(self.membership, self._answer)
@@ -72,6 +80,11 @@ class Host:
         self.to_claim: dict[str, None] = {}
         self.to_release: dict[str, None] = {}
         self.held: dict[str, None] = {}
+        # After a failed commit with claims, they are committed apart from the turns. These are the
+        # time of the first failure and of the next attempt.
+        self._claims_failed_at = inf
+        self._claims_at = 0.0
+        self._was_separate = False
 
     # Calls.
 
@@ -101,7 +114,7 @@ class Host:
         if turn.crash_site and turn.status == protocol.PANICKED:
             data += protocol.SITE_SEPARATOR + turn.crash_site.encode(errors="replace")
         if turn.message is not None:
-            self.inbox.done(turn.message)
+            self.inbox.done(turn.message, turn.status)
         elif turn.origin is not None:
             self._reply(turn.origin, request, turn.status, data)
         else:
@@ -127,6 +140,7 @@ class Host:
         for node, opened in connections.items():
             if before.get(node) != opened:
                 self.outbox.setdefault(node, [])
+                self.wants_view = True
         self._compare_stores()
         self.client.reroute(now)
 
@@ -161,10 +175,13 @@ class Host:
             elif isinstance(item, Reply):
                 if item.member == self.membership.me.id:
                     self.client.answered(item.number, item.attempt, item.status, item.data)
+            elif isinstance(item, Notice):
+                self.inbox.expect((item.type, item.key), item.is_cast)
             elif item == protocol.CLAIMS_CHANGED:
                 self.wants_view = True
             elif item == protocol.MESSAGES_STORED:
-                self.inbox.fetch_at = 0.0
+                self.inbox.scanner.poll_at = 0.0
+        self.client.resend_suspects(now)
 
     def _compare_stores(self) -> None:
         """Refuse calls unless most connected nodes use this store.
@@ -191,83 +208,176 @@ class Host:
 
     # The store.
 
-    def viewed(self, view: View, now: float) -> None:
+    def viewed(self, view: View, now: float, wall: int) -> None:
         """Take over a view: open the shards that this member has won, and rebalance."""
         membership, owner = self.membership, self.owner
+        claims_before, pins_before = membership.claims, membership.pins
         membership.update(view, now)
         if not membership.me.id:
             return
         for claim in view.claims or ():
             is_new = claim.owner == membership.me.id and claim.name not in self.held
             if is_new and claim.name.startswith("shard:"):
-                owner.epochs[claim.name] = claim.epoch
+                owner.open(claim.name, claim.epoch)
                 self.held[claim.name] = None
                 ENTITY_SHARD_MOVES.add(("acquired",))
-                self.inbox.expect()
+                self.inbox.scanner.restart()
+                released = claim._replace(owner=None, epoch=claim.epoch - 1, released=True)
+                if claim.epoch > 1 and claims_before.get(claim.name) != released:
+                    owner.quarantine.took_over(claim.name, now, wall)
+        if pins_before - membership.pins:
+            owner.cache.unpin()
+            self.inbox.scanner.restart()
+        self._report_isolation(now)
+        self.failures.flush(now)
         self.rebalance(now)
         owner.drop_expired(now)
         self.client.reroute(now)
         for listener in self.on_view:
             listener()
 
+    def _report_isolation(self, now: float) -> None:
+        membership = self.membership
+        self._isolated_since = min(self._isolated_since, now) if membership.is_isolated else inf
+        # A new member is isolated until its first connection is open.
+        if now - self._isolated_since >= self.settings.settling_time:
+            peers = [
+                each.node for each in membership.others() if each.id not in membership.isolated
+            ]
+            self.log(
+                f"this node takes no shards, because it has no connection to {min(peers)}, which "
+                "uses the same store. Check the network, the node names and the cookie"
+            )
+
     def rebalance(self, now: float) -> None:
         """Claim the shards that belong on this member, and close those that belong elsewhere."""
         membership, owner = self.membership, self.owner
         if self.is_closed:
-            owner.close(list(owner.epochs), now)
+            owner.close(list(owner.epochs))
             return
         # An idle member would otherwise go through all shards of all types at each heartbeat.
-        rows = [member._replace(seq=0) for member in (membership.me, *membership.others())]
-        inputs = (membership.version, membership.connections, rows)
+        members = [member[:4] for member in (membership.me, *membership.others())]
+        inputs = (membership.version, membership.connections, membership.isolated, members)
         if inputs == self._balanced:
             return
         claims = shards_to_claim(membership)
         if not (claims or shards_to_release(membership, inf)):
             self._balanced = inputs
+        if membership.is_isolated:
+            self.to_claim = {name: None for name in self.to_claim if not name.startswith("shard:")}
         self.to_claim.update(dict.fromkeys(claims))
         shards = [shard for shard in shards_to_release(membership, now) if shard in owner.epochs]
-        if membership.me.leaving:
-            owner.close(shards, now)
-        elif shards:
+        if membership.me.leaving or membership.is_isolated:
+            owner.close(shards)
+        elif shards and not owner.closing:
             self.wants_view = True
             if now >= self._handover_at:
                 self._handover_at = now + _HANDOVER_INTERVAL
-                owner.close(shards[:_HANDOVER_SHARDS], now)
+                owner.close(shards[:_HANDOVER_SHARDS])
+
+    @property
+    def commit_at(self) -> float:
+        """The monotonic time from which `collect` has turns or claims to commit."""
+        owner = self.owner
+        if owner.changed:
+            return 0.0
+        has_claims = self.to_claim or self.to_release or owner.closing
+        return min(owner.bisection.due_at, self._claims_at if has_claims else inf)
 
     def collect(self, now: float, wall: int) -> Batch:
-        """Return everything that the next commit must contain."""
-        batch = self.owner.collect(now, wall)
-        batch.release += self.to_release
+        """Return the contents of the next commit, and update the pins in this member's row.
+
+        Work from a failed commit gets commits of its own, which alternate with the normal ones.
+        """
+        owner, membership, batch = self.owner, self.membership, Batch(wall)
+        has_claims = bool(self.to_claim or self.to_release or owner.closing)
+        may_separate, self._was_separate = not self._was_separate, True
+        if may_separate and has_claims and self._claims_failed_at < inf and now >= self._claims_at:
+            self._collect_claims(batch)
+        elif may_separate and now >= owner.bisection.due_at:
+            owner.collect(batch, now, owner.bisection.take())
+        else:
+            self._was_separate = False
+            owner.collect(batch, now)
+            if has_claims and self._claims_failed_at == inf:
+                self._collect_claims(batch)
+        if owner.departing or membership.me.pins:
+            membership.me = membership.me._replace(pins=owner.pins())
+        if 0 < len(batch.messages) <= FETCH_LIMIT:
+            local = [each for each in batch.messages if not each.due and each.shard in owner.epochs]
+            batch.wants_ids = 0 < sum([len(each.arguments) for each in local]) <= READ_BYTES
+        return batch
+
+    def _collect_claims(self, batch: Batch) -> None:
+        batch.release += [*self.owner.closing, *self.to_release]
         # A shard can be in `to_claim` because of a view from before this member won it.
         wanted = [name for name in self.to_claim if name not in self.held]
         batch.claim += (name for name in wanted if name not in self.to_release)
         self.to_claim = {name: None for name in self.to_claim if name in self.to_release}
         self.to_release = {}
-        return batch
 
-    def committed(self, batch: Batch, now: float, wall: int) -> None:
-        """Release the replies of a confirmed batch, and notify the receivers of its messages."""
-        membership, inbox = self.membership, self.inbox
-        receivers: dict[str, None] = {}
-        for message in batch.messages:
-            if message.shard not in self.held:
-                claim = membership.claims.get(message.shard)
-                if claim is not None and claim.owner in membership.members and message.due <= wall:
-                    receivers[membership.members[claim.owner].node] = None
-            elif message.due:
-                inbox.fetch_at = min(inbox.fetch_at, now + (message.due - wall + 1) / 1000)
-            else:
-                inbox.expect((message.type, message.key))
-        for node in receivers:
-            self._post(node, protocol.MESSAGES_STORED)
+    def committed(self, batch: Batch, ids: Sequence[int], now: float, wall: int) -> None:
+        """Release the replies of a confirmed batch, and notify the receivers of its messages.
+
+        `ids` is `Receipt.ids`, or empty if the receipt was lost.
+        """
         self.owner.committed(batch, now)
-        self.owner.passivate(now, self.settings.max_entities)
+        if batch.messages:
+            self._notify(batch.messages, ids, now, wall)
+        for message, retry in batch.failed:
+            kind = "cast" if message.timer is None else "timer"
+            delay = "" if retry.due == NEVER else f", next in {(retry.due - wall) / 1000:.0f} s"
+            text = f"the {kind} {message.handler} failed (attempt {retry.attempts}{delay})"
+            self.failures.write((message.type, message.key), f"{text}: {retry.error}", now)
+        self.owner.cache.passivate(now)
+        self.client.resend_suspects(now)
         for name in batch.release:
             if name in self.held:
                 del self.held[name]
                 ENTITY_SHARD_MOVES.add(("released",))
         if batch.claim or batch.release:
-            self.announce_claims()
+            self._claims_failed_at, self._claims_at = inf, 0.0
+
+    def _notify(
+        self, messages: Sequence[Message], ids: Sequence[int], now: float, wall: int
+    ) -> None:
+        membership, inbox = self.membership, self.inbox
+        casts: list[Message] = []
+        timers: list[Message] = []
+        notices: dict[str, dict[Notice, None]] = {}
+        for index, message in enumerate(messages):
+            if message.shard not in self.held:
+                claim = membership.claims.get(message.shard)
+                if claim is not None and claim.owner in membership.members and message.due <= wall:
+                    node = membership.members[claim.owner].node
+                    notices.setdefault(node, {})[Notice(*message[:2], not message.due)] = None
+            elif not message.due:
+                casts.append(message._replace(id=ids[index]) if ids else message)
+            elif message.due <= wall:
+                timers.append(message)
+            else:
+                due = now + (message.due - wall + 1) / 1000
+                inbox.scanner.poll_at = min(inbox.scanner.poll_at, due)
+        inbox.stored(casts, now)
+        for message in timers:
+            inbox.expect((message.type, message.key), False)
+        for node, receivers in notices.items():
+            items = receivers if len(receivers) <= FETCH_LIMIT else [protocol.MESSAGES_STORED]
+            self.outbox.setdefault(node, []).extend(items)
+
+    def aborted(self, batch: Batch, missing: Collection[int], reason: str, now: float) -> None:
+        """Take back a batch that the store has not applied. See `Owner.aborted`."""
+        text = f"the store keeps rejecting its changes ({reason})"
+        if entity := self.owner.aborted(batch, missing, text, now):
+            self.failures.write(entity.address, text, now)
+        if batch.claim or batch.release:
+            self._claims_failed_at = min(self._claims_failed_at, now)
+            self._claims_at = now + min(now - self._claims_failed_at, self.settings.heartbeat)
+            self.to_release.update((name, None) for name in batch.release if name not in self.held)
+            # The next view shows again what must be claimed.
+            self.wants_view = True
+            if now - self._claims_failed_at >= self.settings.lease:
+                self.log(f"cannot claim or release shards and leases: {reason}")
 
     def fenced(self, text: str) -> None:
         """Discard all entities and unsent replies, because the member has lost its row."""

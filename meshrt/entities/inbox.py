@@ -3,115 +3,232 @@
 The sender's commit inserts a message, and the commit of the turn that handles it deletes it. This
 is the transactional outbox pattern. An entity receives no further messages until the previous ones
 are committed, so no message is queued twice and their order is kept.
+
+Scheduling is fair on two levels. Each type has its own room, and the types take turns. Within a
+type, the entities take turns. A fetch names its entities, so it never reads past a backlog.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from itertools import islice
 from math import inf
-from typing import Final
+from typing import Final, NamedTuple
 
-from meshrt.entities.owner import MAX_UNCOMMITTED, Owner
+from meshrt.entities.owner import Owner
 from meshrt.entities.placement import shard_of
-from meshrt.entities.protocol import Request
-from meshrt.entities.store.interface import Address, Message
+from meshrt.entities.protocol import REDIRECTED, Request
+from meshrt.entities.scanner import Scanner
+from meshrt.entities.store.interface import Address, Fetched, Message, Queue
 from meshrt.entities.turn import Behaviour, Turn
 
 FETCH_LIMIT: Final = 256
-"""The number of casts, and of timers, that one fetch returns at most."""
+"""The maximum number of entities in a fetch, and of the casts and the timers of each."""
 
-# The bytes of casts, and of timers, after which the rest of a fetch stays in the store.
-_FETCH_BYTES: Final = 1 << 20
+MAX_BUSY: Final = 2000
+"""The number of entities of one type that can have unfinished messages."""
 
-# The number of entities with unfinished messages at which fetching pauses.
-_MAX_BUSY: Final = 2000
+MAX_BYTES: Final = 32 << 20
+"""The bytes of unfinished messages of one type at which fetching pauses for that type."""
+
+# The number of messages that a fetch divides among the entities of a type that are busy after it.
+_SHARED_MESSAGES: Final = 1024
+
+# The number of entities of one type that can wait for a fetch. Scans may add as many again, so
+# that entities which the member hears of cannot crowd out those that only a scan finds.
+_MAX_WAITING: Final = 1024
+
+
+class Fetch(NamedTuple):
+    """The arguments of `Store.fetch`, except for the time."""
+
+    type: str
+    entities: list[tuple[str, bytes]]
+    limit: int
 
 
 class Inbox:
-    """The stored messages that an owner has fetched and not yet committed.
+    """The entities of `owner` that have stored messages.
 
     Attributes:
-        fetch_at: The monotonic time of the next fetch.
+        scanner: The search for such entities.
         is_paused: Whether the program is not ready for messages yet.
-        busy: The number of such messages for each entity.
-        limit: The limit of the next fetch. It shrinks while the messages are large.
+        busy: The number of fetched and uncommitted messages of each entity that has any.
     """
 
     def __init__(self, owner: Owner, types: Mapping[str, Behaviour]) -> None:
         self._owner = owner
         self._types = types
-        self.fetch_at = 0.0
-        self.limit = FETCH_LIMIT
+        self.scanner = Scanner()
         self.is_paused = False
         self.busy: dict[Address, int] = {}
+        self._busy_entities: Counter[str] = Counter()
+        self._busy_bytes: Counter[str] = Counter()
         self._casts = 0
-        # The entities for which the store may have casts. None represents any entity.
-        self._expected: dict[Address | None, None] = {}
+        self._fetch_limit = FETCH_LIMIT
+        # The entities that may have due messages: the idle ones by type, those in the running
+        # fetch, and the busy ones. Each value tells whether the messages may include a cast.
+        self._waiting: dict[str, dict[bytes, bool]] = {}
+        self._fetching: dict[bytes, bool] = {}
+        self._deferred: dict[Address, bool] = {}
 
     @property
-    def has_room(self) -> bool:
-        """Whether more messages may be fetched.
-
-        One entity's queue cannot take all of this room, and a further fetch leaves room for calls.
-        """
-        return len(self.busy) < _MAX_BUSY and self._owner.uncommitted < MAX_UNCOMMITTED * 5 // 8
+    def is_open(self) -> bool:
+        """Whether the member accepts stored messages."""
+        owner = self._owner
+        return bool(owner.epochs) and not (self.is_paused or owner.membership.me.leaving)
 
     @property
     def has_casts(self) -> bool:
         """Whether any cast without a delay may still have to run."""
-        return bool(self._casts or self._expected)
+        if self._casts or self.scanner.may_find_casts:
+            return True
+        idle = (self._fetching, *self._waiting.values())
+        return any(self._deferred.values()) or any(any(keys.values()) for keys in idle)
 
-    def expect(self, address: Address | None = None) -> None:
-        """Fetch at once, because the store may have casts for this entity or for any."""
-        self._expected[address] = None
-        self.fetch_at = 0.0
+    @property
+    def is_idle(self) -> bool:
+        """Whether every message that is known to be due has been handled."""
+        return self.scanner.is_idle and not (self.busy or self._waiting or self._fetching)
 
-    def deliver(self, messages: Sequence[Message], excluded: Sequence[Address], now: float) -> None:
-        """Queue the result of a fetch that left out the entities `excluded`."""
-        owner = self._owner
-        casts, more_casts = self._first([message for message in messages if not message.due])
-        timers, more_timers = self._first([message for message in messages if message.due])
-        has_more = more_casts or more_timers
-        self.limit = min(2 * len(casts + timers), FETCH_LIMIT) if has_more else FETCH_LIMIT
-        if not more_casts:
-            expected = self._expected
-            self._expected = {
-                each: None for each in excluded if each in expected or None in expected
-            }
+    # Discovery.
+
+    def expect(self, address: Address, is_cast: bool, limit: float = _MAX_WAITING) -> None:
+        """Record that the store may have a due cast or timer for an entity."""
+        name, key = address
+        if name not in self._types or not self._owner.serves(address):
+            return
+        if address in self.busy:
+            self._deferred[address] = is_cast or self._deferred.get(address, False)
+            return
+        waiting = self._waiting.setdefault(name, {})
+        if key in waiting or len(waiting) < limit:
+            waiting[key] = is_cast or waiting.get(key, False)
         else:
-            self._expected = {None: None}
-            # A timer must not overtake the older casts that are still in the store.
-            timers = [timer for timer in timers if timer.id < casts[-1].id]
-        for message in casts + timers:
-            address = (message.type, message.key)
-            behaviour = self._types.get(message.type)
-            if behaviour is None or shard_of(*address) not in owner.epochs:
-                continue
-            entity = owner.entities.get(address)
-            if entity is not None and any(turn.cancels(message.timer) for turn in entity.finished):
-                continue
-            self.busy[address] = self.busy.get(address, 0) + 1
-            self._casts += not message.due
-            request = Request(*address, message.handler, message.signature, message.arguments)
-            owner.enqueue(Turn(behaviour, request, inf, message=message), now)
-            if has_more:
-                self.fetch_at = 0.0
+            self.scanner.rescan(Queue(name, not is_cast))
 
-    def _first(self, fetched: list[Message]) -> tuple[list[Message], bool]:
-        """Return the messages of one kind that fit, and whether the store may have more."""
-        size = 0
-        for count, message in enumerate(fetched):
-            if size >= _FETCH_BYTES:
-                return fetched[:count], True
-            size += len(message.arguments)
-        return fetched, len(fetched) >= self.limit
+    def can_scan(self, name: str) -> bool:
+        """Return whether more entities of a type may wait for a fetch."""
+        return len(self._waiting.get(name, ())) < 2 * _MAX_WAITING
 
-    def done(self, message: Message) -> None:
+    def found(self, queue: Queue, keys: Iterable[bytes]) -> None:
+        """Take the keys that a scan has returned."""
+        for key in keys:
+            self.expect((queue.type, key), not queue.is_timers, inf)
+
+    # Fetches.
+
+    def _has_room(self, name: str) -> bool:
+        return self._busy_entities[name] < MAX_BUSY and self._busy_bytes[name] < MAX_BYTES
+
+    @property
+    def can_fetch(self) -> bool:
+        """Whether an entity waits for a fetch, and its type has room."""
+        return any(map(self._has_room, self._waiting))
+
+    def begin_fetch(self) -> Fetch:
+        """Return the next fetch. `can_fetch` must be true."""
+        name = next(filter(self._has_room, self._waiting))
+        waiting, busy = self._waiting.pop(name), self._busy_entities[name]
+        keys = list(islice(waiting, min(self._fetch_limit, MAX_BUSY - busy)))
+        self._fetching = {key: waiting.pop(key) for key in keys}
+        if waiting:
+            self._waiting[name] = waiting
+        limit = min(max(_SHARED_MESSAGES // (busy + len(keys)), 1), FETCH_LIMIT)
+        return Fetch(name, [(shard_of(name, key), key) for key in keys], limit)
+
+    def fetch_failed(self, fetch: Fetch, is_permanent: bool) -> None:
+        """Try the entities of a fetch again, and isolate one whose messages cannot be read."""
+        fetching, self._fetching = self._fetching, {}
+        if is_permanent:
+            self._fetch_limit = len(fetching) // 2 or FETCH_LIMIT
+            if len(fetching) == 1:
+                # The next scan finds it again.
+                return
+        for key, is_cast in fetching.items():
+            self.expect((fetch.type, key), is_cast, inf)
+
+    def fetched(self, fetch: Fetch, casts: Fetched, timers: Fetched, now: float) -> None:
+        """Queue the result of a fetch."""
+        self._fetching, self._fetch_limit = {}, min(2 * self._fetch_limit, FETCH_LIMIT)
+        casts_by_key, timers_by_key = _by_key(casts.messages), _by_key(timers.messages)
+        skipped_casts, skipped_timers = set(casts.skipped), set(timers.skipped)
+        for _, key in fetch.entities:
+            address = fetch.type, key
+            if not self._owner.serves(address):
+                continue
+            messages, due = casts_by_key.get(key, []), timers_by_key.get(key, [])
+            has_more_casts = len(messages) >= fetch.limit or key in skipped_casts
+            has_more_timers = len(due) >= fetch.limit or key in skipped_timers
+            if has_more_casts:
+                # A timer must not overtake the older casts that are still in the store.
+                due = [timer for timer in due if messages and timer.id < messages[-1].id]
+            if due and (entity := self._owner.entities.get(address)) is not None:
+                uncommitted = entity.finished
+                kept = [each for each in due if not any(t.cancels(each.timer) for t in uncommitted)]
+                # Until the cancellation is committed, each fetch would return the same timers.
+                has_more_timers, due = has_more_timers and bool(kept), kept
+            for message in messages + due:
+                self._owner.quarantine.inspect(message, now)
+                self._deliver(message, now)
+            if has_more_casts or has_more_timers:
+                self.expect(address, has_more_casts)
+
+    def stored(self, casts: Iterable[Message], now: float) -> None:
+        """Take the casts that this member has just committed for its own entities.
+
+        A cast with an id is its entity's oldest, and runs without a fetch if it is that one's turn.
+        """
+        receivers: set[Address] = set()
+        for message in casts:
+            name, _ = address = message.type, message.key
+            if address in receivers or (
+                message.id
+                and self.is_open
+                and self._has_room(name)
+                and name not in self._waiting
+                and address not in self.busy
+                and self._owner.serves(address)
+            ):
+                receivers.add(address)
+                self._deliver(message, now)
+            else:
+                self.expect(address, True)
+
+    def _deliver(self, message: Message, now: float) -> None:
+        name, key = address = message.type, message.key
+        if address not in self.busy:
+            self.busy[address] = 0
+            self._busy_entities[name] += 1
+            if key in (waiting := self._waiting.get(name, {})):
+                # A hint has arrived during the fetch.
+                self._deferred[address] = waiting.pop(key)
+                if not waiting:
+                    del self._waiting[name]
+        self.busy[address] += 1
+        self._busy_bytes[name] += len(message.arguments)
+        self._casts += message.due <= 0
+        request = Request(name, key, message.handler, message.signature, message.arguments)
+        self._owner.enqueue(Turn(self._types[name], request, inf, message=message), now)
+
+    def done(self, message: Message, status: int) -> None:
         """Record that a message has been consumed, postponed or dropped."""
-        address = (message.type, message.key)
-        self._casts -= not message.due
+        name, _ = address = message.type, message.key
+        if status == REDIRECTED:
+            self.expect(address, message.due <= 0)
+        self._casts -= message.due <= 0
+        self._busy_bytes[name] -= len(message.arguments)
         self.busy[address] -= 1
         if not self.busy[address]:
             del self.busy[address]
-            # Earlier fetches have left out this entity.
-            self.fetch_at = 0.0
+            self._busy_entities[name] -= 1
+            if (is_cast := self._deferred.pop(address, None)) is not None:
+                self.expect(address, is_cast)
+
+
+def _by_key(messages: Iterable[Message]) -> dict[bytes, list[Message]]:
+    groups: dict[bytes, list[Message]] = {}
+    for message in messages:
+        groups.setdefault(message.key, []).append(message)
+    return groups

@@ -3,11 +3,17 @@
 A member proves that it is alive by committing. The others evict it when its commit number has
 stood still for too long on their own clocks. A premature eviction costs a reload but is safe,
 because the evicted member's next commit fails.
+
+A member can be alive in the store although its peers cannot reach it. Each row therefore lists the
+members that it has no connection to. The largest connected group hosts the entities, and the other
+members are *isolated*.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from math import inf
 
 from meshrt.entities.settings import Settings
 from meshrt.entities.store.interface import Claim, Member, View
@@ -21,6 +27,8 @@ class Membership:
         members: The rows of the last view, by id.
         claims: The claims of the last view, by name.
         connections: For each connected node, the time at which the connection was opened.
+        isolated: The ids of the members outside of the largest connected group.
+        pins: The pins of the other members.
         has_seen_life: Whether another member has committed since this one began to watch.
         age: The seconds since the cluster's life began. Each member advances it by its monotonic
             clock and adopts any greater value from the others, so it outlives the members and needs
@@ -28,27 +36,31 @@ class Membership:
     """
 
     def __init__(self, settings: Settings) -> None:
-        self._settings = settings
+        self.settings = settings
         self.me = Member(0, "", ())
         self.connections: Mapping[str, float] = {}
         self.reset()
 
     def reset(self) -> None:
         """Forget the member's id and its view."""
-        self.me = self.me._replace(id=0, seq=0, age=0)
+        self.me = self.me._replace(id=0, seq=0, age=0, unreachable=(), pins=())
         self.members: dict[int, Member] = {}
         self.claims: dict[str, Claim] = {}
         self.version: object = None
+        self.isolated: frozenset[int] = frozenset()
+        self.pins: frozenset[int] = frozenset()
         self.has_seen_life = False
         self.age = self._viewed_at = 0.0
         # The seconds for which each other member has not committed.
         self._silence: dict[int, float] = {}
+        # The time of the last view at which each other member was connected.
+        self._connected_at: dict[int, float] = {}
 
     def update(self, view: View, now: float) -> None:
         """Take over a view that the store has just returned."""
         # A long gap means that the store or this member stalled, so others may not have been able
         # to commit either.
-        elapsed = min(now - self._viewed_at, 2 * self._settings.heartbeat)
+        elapsed = min(now - self._viewed_at, 2 * self.settings.heartbeat)
         # Before the join, the rows may belong to an earlier life.
         if self.me.id:
             self.age = max([self.age + elapsed, *(member.age / 1000 for member in view.members)])
@@ -66,6 +78,26 @@ class Membership:
         self.members = {member.id: member for member in view.members}
         if view.claims is not None:
             self.claims = {claim.name: claim for claim in view.claims}
+        others = self.others()
+        self.pins = frozenset(pin for member in others for pin in member.pins)
+        self._update_reachability(others, now)
+
+    def _update_reachability(self, others: Sequence[Member], now: float) -> None:
+        before = self._connected_at
+        self._connected_at = {
+            member.id: now if member.node in self.connections else before.get(member.id, -inf)
+            for member in others
+        }
+        # A connection that was lost may return, so it still counts for the time of a lease.
+        limit = now - self.settings.lease
+        unreachable = tuple(id_ for id_, at in self._connected_at.items() if at <= limit)
+        self.me = self.me._replace(unreachable=unreachable)
+        self.isolated = _isolated([self.me, *others], self.claims) if self.me.id else frozenset()
+
+    @property
+    def is_isolated(self) -> bool:
+        """Whether this member is outside of the largest connected group."""
+        return self.me.id in self.isolated
 
     def restart_timeouts(self) -> None:
         """Start counting again after a store error, so that an outage evicts no member."""
@@ -77,7 +109,7 @@ class Membership:
 
     def expired(self) -> list[Member]:
         """Return the members to evict."""
-        settings = self._settings
+        settings = self.settings
         return [
             member
             for member in self.others()
@@ -88,4 +120,34 @@ class Membership:
     def is_settled(self, node: str, now: float) -> bool:
         """Return whether `node` has been connected for long enough to receive shards."""
         opened = self.connections.get(node)
-        return opened is not None and now - opened >= self._settings.settling_time
+        return opened is not None and now - opened >= self.settings.settling_time
+
+
+def _isolated(members: Sequence[Member], claims: Mapping[str, Claim]) -> frozenset[int]:
+    """Return the members outside of the largest group of connected members.
+
+    Among groups of equal size, the one with the most claims wins, so that the choice is stable.
+    """
+    if not any(member.unreachable for member in members):
+        return frozenset()
+    groups: list[list[Member]] = []
+    for member in members:
+        linked = [
+            group
+            for group in groups
+            if any(
+                member.id not in peer.unreachable and peer.id not in member.unreachable
+                for peer in group
+            )
+        ]
+        groups = [group for group in groups if group not in linked]
+        groups.append([member, *(peer for group in linked for peer in group)])
+    if len(groups) == 1:
+        return frozenset()
+    owned = Counter(claim.owner for claim in claims.values())
+
+    def rank(group: list[Member]) -> tuple[int, int, str]:
+        claim_count = sum(owned[member.id] for member in group)
+        return -len(group), -claim_count, min(member.node for member in group)
+
+    return frozenset(member.id for group in sorted(groups, key=rank)[1:] for member in group)

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Final
 from trio.lowlevel import checkpoint
 
 from meshrt.entities.activation import Activation
-from meshrt.entities.store.interface import decode_key
+from meshrt.entities.failure_log import key_text
 from meshrt.observe.runtime_metrics import batches
 
 if TYPE_CHECKING:
@@ -61,7 +61,7 @@ async def _measure_type(entities: list[Activation], meter: Meter) -> dict[str, A
     listed: list[dict[str, Any]] = []
     for entity in largest:
         size = await meter.size(_states([entity]), {})
-        listed.append({"key": _key_text(entity), "state": size})
+        listed.append({"key": key_text(entity.address[1]), "state": size})
         total += size
     listed.sort(key=itemgetter("state"), reverse=True)
     return {"active": len(entities), "state": total, "largest": listed}
@@ -73,12 +73,3 @@ def _weight(entities: list[Activation]) -> int:
 
 def _states(entities: Iterable[Activation]) -> list[object]:
     return [entity.state.value for entity in entities if entity.state is not None]
-
-
-def _key_text(entity: Activation) -> str:
-    try:
-        key = decode_key(entity.address[1])
-    except ValueError:
-        # Another node or the store has supplied it.
-        return "(invalid)"
-    return "" if key is None else f'"{key}"' if isinstance(key, str) else str(key)

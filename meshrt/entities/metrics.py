@@ -4,22 +4,32 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
+from typing import Final
 
 from meshrt.entities.batch import Batch
 from meshrt.entities.host import Host
 from meshrt.entities.placement import shards_of
-from meshrt.entities.protocol import OK
 from meshrt.observe import runtime_metrics as metrics
+
+_OPERATIONS: Final = (
+    "open",
+    "join",
+    "view",
+    "evict",
+    "commit",
+    "resolve",
+    "load",
+    "fetch",
+    "query",
+)
 
 
 def record_commit(batch: Batch, seconds: float) -> None:
     """Record a batch of turns that the store has confirmed after `seconds`."""
     metrics.ENTITY_COMMIT.observe((), seconds)
     metrics.ENTITY_BATCH.observe((), sum([len(turns) for _, turns in batch.turns]))
-    if batch.retries:
-        for entity, turns in batch.turns:
-            failed = sum(turn.message is not None and turn.status != OK for turn in turns)
-            metrics.ENTITY_FAILED.add(entity.address[:1], failed)
+    for message, _ in batch.failed:
+        metrics.ENTITY_FAILED.add((message.type,))
 
 
 def host_samples(host: Host) -> Iterator[metrics.Sample | None]:
@@ -36,4 +46,15 @@ def host_samples(host: Host) -> Iterator[metrics.Sample | None]:
         yield metrics.ENTITIES_ACTIVE, (name,), active[name]
         yield metrics.ENTITY_QUEUED, (name,), queued[name]
         yield metrics.ENTITY_SHARDS, (name,), len(host.held.keys() & shards_of(name))
+        yield metrics.ENTITY_CACHE, (name,), host.owner.cache.sizes[name]
         yield metrics.ENTITY_FAILED, (name,), 0
+        yield metrics.ENTITY_TURN_TIMEOUTS, (name,), 0
+    yield metrics.ENTITY_UNREACHABLE, (), int(host.membership.is_isolated)
+
+
+def store_samples(commit_age: float, clock_offset: float) -> Iterator[metrics.Sample]:
+    """Yield the figures of the connection to the store. Both arguments are in seconds."""
+    yield metrics.STORE_COMMIT_AGE, (), commit_age
+    yield metrics.STORE_CLOCK_OFFSET, (), clock_offset
+    for operation in _OPERATIONS:
+        yield metrics.STORE_ERRORS, (operation,), 0

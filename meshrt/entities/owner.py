@@ -1,4 +1,4 @@
-"""Ownership: the shards of a member, their active entities, and the order of turns.
+"""Ownership: the shards of a member, and the order of the turns of their entities.
 
 The owner runs no handler. It puts turns into `ready`, and the driver runs each of them and then
 calls `finish`. A turn is answered only after `collect` has put it into a batch and the store has
@@ -7,18 +7,19 @@ confirmed that the member is not fenced.
 
 from __future__ import annotations
 
-from collections import OrderedDict, deque
-from collections.abc import Callable, Iterable, Sequence
-from itertools import islice
+from collections import deque
+from collections.abc import Callable, Collection, Iterable, Sequence
 from typing import Final
 
 from meshrt.entities.activation import Activation, IdRecord
 from meshrt.entities.batch import Batch
-from meshrt.entities.checksums import is_intact
+from meshrt.entities.bisection import Bisection
+from meshrt.entities.cache import Cache, Load
 from meshrt.entities.membership import Membership
-from meshrt.entities.placement import shard_of
-from meshrt.entities.protocol import OK, OVERLOADED, REDIRECTED
-from meshrt.entities.store.interface import Address, RequestRow, StateRow
+from meshrt.entities.placement import is_pinned, pin_of, shard_of
+from meshrt.entities.protocol import OK, OVERLOADED, REDIRECTED, REFUSED
+from meshrt.entities.quarantine import Quarantine
+from meshrt.entities.store.interface import Address, Loaded, Message
 from meshrt.entities.turn import Turn
 from meshrt.values.panic import Panic
 
@@ -31,15 +32,13 @@ MAX_UNCOMMITTED: Final = 16 << 20
 One entity's waiting requests may take half of them, so that it cannot overload the other entities.
 """
 
-HANDOVER_TIMEOUT: Final = 5.0
-"""The seconds after which a running turn in a closed shard is abandoned."""
+BATCH_BYTES: Final = 2 << 20
+"""The bytes after which further entities wait for the next commit.
 
-_IDLE_TIME: Final = 120.0
+No process runs while the states of a batch are serialized, and a database limits a statement.
+"""
+
 _EXPIRY_INTERVAL: Final = 0.25
-_LOADS: Final = 512
-
-Load = tuple[Activation, bytes | None]
-"""An entity and the `id:` to look up, or None to load its state."""
 
 
 class Owner:
@@ -47,31 +46,42 @@ class Owner:
 
     Attributes:
         epochs: The epoch of each shard that accepts requests.
-        closing: The shards to release, each with the time at which its turns are abandoned.
-        entities: The active entities, least recently used first.
+        closing: The shards to release.
+        entities: The active entities, as in `Cache`.
         ready: The turns that the driver must run.
         abandoned: The turns that the driver must stop. Their results are ignored.
         running: The entity of each turn that is ready or running.
-        uncommitted: The bytes that the unanswered turns take.
-        loads: The rows that turns are waiting for.
-        changed: The entities with finished turns that are not in a batch yet.
+        uncommitted: The bytes that the unanswered turns take, without their stored messages.
+        changed: The entities that have something for the next commit, except in `bisection`.
+        departing: The entities that still have turns although their shards are closed.
     """
 
     def __init__(self, membership: Membership, answer: Callable[[Turn], None]) -> None:
-        self._membership = membership
+        self.membership = membership
         self._answer = answer
+        self.cache = Cache(membership)
+        self.quarantine = Quarantine()
+        self.bisection = Bisection()
         self.epochs: dict[str, int] = {}
-        self.closing: dict[str, float] = {}
-        self.entities: OrderedDict[Address, Activation] = OrderedDict()
+        self.closing: dict[str, None] = {}
+        self.entities = self.cache.entities
         self.ready: deque[Turn] = deque()
         self.abandoned: list[Turn] = []
         self.running: dict[Turn, Activation] = {}
         self.uncommitted = 0
-        self.loads: dict[Load, None] = {}
         self.changed: dict[Activation, None] = {}
+        self.departing: dict[Activation, None] = {}
+        # The entities whose next message is a suspect: those that wait for the quarantine, and
+        # those that wait for the commit which records the attempt.
+        self._quarantined: dict[Activation, None] = {}
+        self._attempts: dict[Activation, Message] = {}
         self._expire_at = 0.0
 
     # Requests.
+
+    def serves(self, address: Address) -> bool:
+        """Return whether the entity's shard is open, and no other member pins the entity."""
+        return shard_of(*address) in self.epochs and not is_pinned(self.membership, address)
 
     def admit(self, turn: Turn, now: float) -> None:
         """Queue a call, or reject it at once."""
@@ -97,12 +107,11 @@ class Owner:
         entity = self.entities.get((request.type, request.key))
         if entity is not None and entity.behaviour is not turn.behaviour and not entity.unanswered:
             # The code has been reloaded, and the new version must decode the stored state itself.
-            self._deactivate(entity)
+            self.cache.remove(entity)
             entity = None
         if entity is None:
             entity = Activation(turn.behaviour, request.key)
-            self.entities[entity.address] = entity
-            self.loads[entity, None] = None
+            self.cache.add(entity)
         else:
             self.entities.move_to_end(entity.address)
         entity.used_at = now
@@ -112,8 +121,8 @@ class Owner:
             if entity.ids is None:
                 entity.ids = {}
             if request.id not in entity.ids:
-                entity.ids[request.id] = IdRecord()
-                self.loads[entity, request.id] = None
+                record = entity.ids[request.id] = IdRecord()
+                self.cache.request((entity, request.id, record))
             entity.ids[request.id].users += 1
         if entity.queue is None:
             entity.queue = deque()
@@ -127,16 +136,22 @@ class Owner:
             turn = queue[0]
             request = turn.request
             # The replies of a former member are forgotten, so its retries must not run.
-            is_unknown = turn.origin is not None and request.member not in self._membership.members
+            is_unknown = turn.origin is not None and request.member not in self.membership.members
             if is_unknown or now >= turn.deadline or entity.shard not in self.epochs:
                 self._redirect(entity, queue.popleft())
             elif entity.state is None or (
                 request.id is not None and entity.ids and not entity.ids[request.id].is_loaded
             ):
                 break
-            elif entity.finished and self.uncommitted >= 2 * MAX_UNCOMMITTED:
-                # Small requests can produce large replies and casts. `committed` continues.
+            elif entity.finished and (
+                entity.is_bisected or self.uncommitted >= 2 * MAX_UNCOMMITTED
+            ):
+                # The turn might be rolled back, or produce large replies and casts. The end of the
+                # entity's next commit continues.
                 break
+            elif turn.message is not None and turn.message.id in self.quarantine.suspects:
+                if not self._hold_suspect(entity, queue, turn.message):
+                    break
             elif entity.prepare(queue.popleft()):
                 entity.running = turn
                 self.running[turn] = entity
@@ -145,6 +160,20 @@ class Owner:
                 self.defer_reply(entity, turn)
         if not queue:
             entity.queue = None
+
+    def _hold_suspect(self, entity: Activation, queue: deque[Turn], message: Message) -> bool:
+        """Keep a suspect from running for now. Return whether a call has taken its place."""
+        if self.quarantine.admit(message):
+            if entity not in self._attempts:
+                self._attempts[entity] = message
+                self._mark_changed(entity)
+            return False
+        self._quarantined[entity] = None
+        call = next((turn for turn in queue if turn.message is None), None)
+        if call is not None:
+            queue.remove(call)
+            queue.appendleft(call)
+        return call is not None
 
     def finish(self, turn: Turn, now: float) -> None:
         """Take the result of a turn from `ready` that has run or failed."""
@@ -158,19 +187,15 @@ class Owner:
         size += turn.cast_bytes
         turn.size += size
         self.uncommitted += size
-        is_interrupted = turn.status == REDIRECTED
-        if entity.queue and (turn.timers or turn.deletes or is_interrupted):
+        if turn.status == REDIRECTED:
             # No stored message may overtake one that must run again.
-            self._drop(
-                entity,
-                lambda later: (
-                    later.message is not None
-                    and (is_interrupted or turn.cancels(later.message.timer))
-                ),
-            )
-        if is_interrupted:
+            self._drop(entity, _is_stored)
             self._redirect(entity, turn)
         else:
+            if entity.queue and (turn.timers or turn.deletes):
+                self._drop(
+                    entity, lambda later: turn.cancels(later.message and later.message.timer)
+                )
             self.defer_reply(entity, turn)
         if entity.queue is not None:
             self._advance(entity, now)
@@ -182,7 +207,11 @@ class Owner:
         that another member has changed since this one was evicted.
         """
         entity.finished.append(turn)
-        self.changed[entity] = None
+        self._mark_changed(entity)
+
+    def _mark_changed(self, entity: Activation) -> None:
+        if not entity.is_bisected:
+            self.changed[entity] = None
 
     def reply(self, entity: Activation, turn: Turn) -> None:
         """Deliver the outcome of a turn, and release its resources."""
@@ -206,22 +235,29 @@ class Owner:
                 entity.queue.append(turn)
 
     def drop_expired(self, now: float) -> None:
-        """If room is short, drop the expired requests behind running turns, which may never end."""
+        """If room is short, drop the expired requests, which may wait behind a slow turn."""
         if self.uncommitted >= MAX_UNCOMMITTED // 2 and now >= self._expire_at:
             self._expire_at = now + _EXPIRY_INTERVAL
-            for entity in self.running.values():
+            for entity in [each for each in self.entities.values() if each.queue]:
                 self._drop(entity, lambda turn: now >= turn.deadline)
 
     def _forget(self, entity: Activation, turn: Turn) -> None:
         entity.unanswered -= 1
         self.uncommitted -= turn.size
+        if turn.message is not None:
+            self.quarantine.release(turn.message, turn.status != REDIRECTED)
+            if self._attempts.get(entity) is turn.message:
+                del self._attempts[entity]
         if (id_ := turn.request.id) is not None:
             assert entity.ids is not None
             record = entity.ids[id_]
             record.users -= 1
             if not record.users:
                 del entity.ids[id_]
-                self.loads.pop((entity, id_), None)
+                self.cache.cancel((entity, id_, record))
+        if entity in self.departing and not entity.unanswered:
+            del self.departing[entity]
+            self.cache.remove(entity)
 
     def _abandon(self, entity: Activation) -> list[Turn]:
         """Stop the entity's running turn, and return it if there is one."""
@@ -232,117 +268,183 @@ class Owner:
         self.abandoned.append(turn)
         return [turn]
 
-    def _requeue(self, entity: Activation, turns: list[Turn], now: float) -> None:
+    def _requeue(self, entity: Activation, turns: list[Turn]) -> None:
         again = [turn.restarted() for turn in turns]
         self.uncommitted += sum(t.size for t in again) - sum(t.size for t in turns)
         entity.queue = deque([*again, *(entity.queue or ())])
-        self._advance(entity, now)
 
-    # The store.
+    # Loads.
 
-    def next_loads(self) -> list[tuple[Load, IdRecord | None]]:
-        """Return the rows to read next, each with the record that waits for it."""
-        return [
-            ((entity, id_), None if id_ is None or entity.ids is None else entity.ids[id_])
-            for entity, id_ in islice(self.loads, _LOADS)
-        ]
-
-    def loaded(
-        self,
-        loads: Sequence[tuple[Load, IdRecord | None]],
-        states: Iterable[StateRow],
-        requests: Iterable[RequestRow],
-        now: float,
-        wall: int,
-    ) -> None:
-        """Take the rows that the store has returned for the result of `next_loads`."""
-        by_address = {(row.type, row.key): row for row in states}
-        by_id = {(row.type, row.key, row.id): row for row in requests if row.expiry >= wall}
-        for (entity, id_), record in loads:
-            if id_ is None:
-                entity.load(by_address.get(entity.address))
-            elif record is not None and record.users:
-                row = by_id.get((*entity.address, id_))
-                record.is_loaded, record.outcome = True, row and (row.digest, row.reply)
-                record.is_corrupt = row is not None and not is_intact(row)
-            else:
-                continue
-            self.loads.pop((entity, id_), None)
-        for (entity, _), _ in loads:
+    def loaded(self, loads: Sequence[Load], rows: Loaded, now: float) -> None:
+        """Take the rows that the store has returned for the result of `Cache.next_loads`."""
+        self.cache.loaded(loads, rows)
+        for entity, _, _ in loads:
             self._advance(entity, now)
 
-    def collect(self, now: float, wall: int) -> Batch:
-        """Return a batch of finished turns, with the shards that can be released after them."""
-        if self.closing:
-            for entity in list(self.running.values()):
-                if now >= self.closing.get(entity.shard, now + 1):
-                    self._requeue(entity, self._abandon(entity), now)
-        batch = Batch(wall)
-        members = self._membership.members
+    def load_failed(self, loads: Sequence[Load], reason: str, now: float) -> None:
+        """Handle a load that the store cannot perform. Refuse the turns that need its only row."""
+        if self.cache.load_failed(loads):
+            ((entity, id_, _),) = loads
+            queued, entity.queue = entity.queue, deque()
+            for turn in queued or ():
+                if id_ in (None, turn.request.id):
+                    turn.fail(reason, REFUSED)
+                    self.defer_reply(entity, turn)
+                else:
+                    entity.queue.append(turn)
+            self._advance(entity, now)
+
+    # Commits.
+
+    def collect(
+        self, batch: Batch, now: float, entities: Iterable[Activation] | None = None
+    ) -> None:
+        """Add the finished turns of a group from `bisection`, or else those of `changed`."""
+        if entities is None:
+            entities = list(self.changed)
+        else:
+            self.changed.update(dict.fromkeys(entities))
         size = 0
-        for entity in list(self.changed):
-            # Small requests can produce large states, and a database limits a statement's size.
-            if size >= MAX_UNCOMMITTED:
+        for entity in entities:
+            if size >= BATCH_BYTES:
                 break
             try:
-                row = entity.row(members)
+                row = entity.row(self.membership.members)
             except Panic:
-                later = entity.roll_back() + self._abandon(entity)
-                row = entity.row(members)
-                entity.checks_each_state = True
-                self._requeue(entity, later, now)
-            is_full = self.uncommitted >= MAX_UNCOMMITTED
-            turns = sum(turn.size for turn in entity.finished) if is_full else 0
-            size += max(turns, 0 if row is None else entity.size)
-            batch.add(entity, row)
+                self._fail_unstorable(entity, now)
+                row = entity.row(self.membership.members)
+            if row is not None:
+                self.cache.resize(entity, row.size)
+                size += entity.size
+            if self.uncommitted >= BATCH_BYTES:
+                size += sum([turn.size for turn in entity.finished])
+            batch.add(entity, row, self._attempts.get(entity))
             del self.changed[entity]
-        batch.release += self.releasable()
-        return batch
+        if self.quarantine.interrupted:
+            batch.restore_crashes(self.quarantine.interrupted)
+
+    def _fail_unstorable(self, entity: Activation, now: float) -> None:
+        """Fail the first turn whose state cannot be stored, and run the later turns again."""
+        index, reason = entity.first_unstorable()
+        first, *later = entity.roll_back(index)
+        first.fail(reason)
+        entity.finished.append(first)
+        entity.checks_each_state = True
+        self._requeue(entity, later + self._abandon(entity))
+        self._advance(entity, now)
 
     def committed(self, batch: Batch, now: float) -> None:
         """Answer the turns of a batch that the store has confirmed."""
+        for entity, message in batch.attempts:
+            self.quarantine.recorded(message)
+            if self._attempts.get(entity) is message:
+                del self._attempts[entity]
         for entity, turns in batch.turns:
+            self.bisection.committed(entity)
             for turn in turns:
                 self.reply(entity, turn)
         for entity, _ in batch.turns:
             if entity.queue:
                 self._advance(entity, now)
-        released = {shard for shard in batch.release if self.closing.pop(shard, None) is not None}
-        if released:
-            for entity in [each for each in self.entities.values() if each.shard in released]:
-                self._advance(entity, now)
-                self._deactivate(entity)
-
-    def passivate(self, now: float, limit: int) -> None:
-        """Remove the idle entities that are unused for too long, or are in excess of `limit`."""
-        excess = len(self.entities) - limit
-        idle: list[Activation] = []
-        for entity in self.entities.values():
-            if len(idle) >= excess and now - entity.used_at < _IDLE_TIME:
+            if entity.state is None and not entity.unanswered and self._is_active(entity):
+                # Its load has failed, and the next request tries again.
+                self.cache.remove(entity)
+        for entity in list(self._quarantined):
+            if self.quarantine.is_full:
                 break
-            if not entity.unanswered:
-                idle.append(entity)
-        for entity in idle:
-            self._deactivate(entity)
+            del self._quarantined[entity]
+            self._advance(entity, now)
+        for shard in batch.release:
+            self.closing.pop(shard, None)
 
-    def _deactivate(self, entity: Activation) -> None:
-        del self.entities[entity.address]
-        self.loads.pop((entity, None), None)
+    def _is_active(self, entity: Activation) -> bool:
+        return self.entities.get(entity.address) is entity
+
+    def aborted(
+        self, batch: Batch, missing: Collection[int], reason: str, now: float
+    ) -> Activation | None:
+        """Take back a batch that the store has not applied, and schedule its turns again.
+
+        `missing` has the ids of its consumed messages that no longer exist, and `reason` is the
+        store's error. Returns the entity whose turns have now failed for good, if there is one.
+        """
+        entities = [entity for entity, _ in batch.turns]
+        for entity, turns in batch.turns:
+            entity.finished = turns + entity.finished
+            self.changed[entity] = None
+        if missing:
+            for entity in entities:
+                self._undo_missing(entity, missing, now)
+        elif entities and self.bisection.retry(entities, now, self.membership.settings.lease):
+            for entity in entities:
+                del self.changed[entity]
+        elif entities:
+            self._refuse(entities[0], reason, now)
+            return entities[0]
+        return None
+
+    def _undo_missing(self, entity: Activation, missing: Collection[int], now: float) -> None:
+        """Roll back to before the first message that no longer exists, and fetch again."""
+        for index, turn in enumerate(entity.finished):
+            if turn.message is not None and turn.message.id in missing:
+                self._requeue(entity, entity.roll_back(index) + self._abandon(entity))
+                self._drop(entity, _is_stored)
+                self._advance(entity, now)
+                return
+
+    def _refuse(self, entity: Activation, reason: str, now: float) -> None:
+        """Fail the uncommitted turns of an entity whose writes the store keeps rejecting."""
+        turns = entity.roll_back(0) if entity.finished else []
+        self._requeue(entity, self._abandon(entity))
+        if entity in self._attempts:
+            self._drop(entity, _is_stored)
+        for turn in turns:
+            if turn.message is not None and turn.status != OK:
+                # The store does not even accept the record of the failure.
+                self._redirect(entity, turn)
+            else:
+                turn.fail(reason, REFUSED)
+                entity.finished.append(turn)
+        self._advance(entity, now)
 
     # Shards.
 
-    def close(self, shards: Iterable[str], now: float) -> None:
-        """Stop accepting requests for `shards`, and release them when their turns have finished."""
-        for shard in shards:
-            if self.epochs.pop(shard, None) is not None:
-                self.closing[shard] = now + HANDOVER_TIMEOUT
+    def open(self, shard: str, epoch: int) -> None:
+        """Start to accept requests for a shard."""
+        self.epochs[shard] = epoch
+        for entity in [each for each in self.departing if each.shard == shard]:
+            del self.departing[entity]
 
-    def releasable(self) -> list[str]:
-        """Return the closed shards in which no turn is running or waiting for a batch."""
-        if not self.closing:
-            return []
-        busy = {entity.shard for entity in (*self.running.values(), *self.changed)}
-        return [shard for shard in self.closing if shard not in busy]
+    def close(self, shards: Iterable[str]) -> None:
+        """Stop accepting requests for `shards`, and release them with the next commit.
+
+        The turns that have started continue. `pins` keeps the next owner away from their entities.
+        """
+        closed = {shard: None for shard in shards if self.epochs.pop(shard, None) is not None}
+        if not closed:
+            return
+        self.closing |= closed
+        for entity in [each for each in self.entities.values() if each.shard in closed]:
+            if entity.unanswered:
+                self.departing[entity] = None
+                self._drop(entity, lambda _turn: True)
+            else:
+                self.cache.remove(entity)
+
+    def pins(self) -> tuple[int, ...]:
+        """Return the pins of the departing entities that have turns outside of a batch."""
+        busy = (entity for entity in self.departing if entity.running or entity.finished)
+        return tuple(pin_of(entity.address) for entity in busy)
+
+    def abandon_departing(self, now: float) -> None:
+        """Stop the running turns in closed shards. They run again on the next owner."""
+        for entity in list(self.departing):
+            self._requeue(entity, self._abandon(entity))
+            self._advance(entity, now)
+
+
+def _is_stored(turn: Turn) -> bool:
+    return turn.message is not None
 
 
 def _queued_bytes(entity: Activation | None) -> int:

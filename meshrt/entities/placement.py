@@ -12,6 +12,7 @@ from typing import Final
 from zlib import crc32
 
 from meshrt.entities.membership import Membership
+from meshrt.entities.store.interface import Address
 from meshrt.node.placement import ranked
 
 SHARDS: Final = 256
@@ -29,6 +30,16 @@ def shard_of(type_name: str, key: bytes) -> str:
     return shards_of(type_name)[crc32(key) % SHARDS]
 
 
+def pin_of(address: Address) -> int:
+    """Return the number that stands for an entity in `Member.pins`. A collision only delays."""
+    return crc32(address[1], crc32(address[0].encode(errors="replace")))
+
+
+def is_pinned(membership: Membership, address: Address) -> bool:
+    """Return whether a previous owner of the entity's shard may still commit a turn of it."""
+    return bool(membership.pins) and pin_of(address) in membership.pins
+
+
 @lru_cache(maxsize=1024)
 def _homes(type_name: str, nodes: tuple[str, ...]) -> tuple[str, ...]:
     if len(nodes) == 1:
@@ -40,13 +51,14 @@ def _placement(membership: Membership, leaving: bool) -> Iterator[tuple[str, str
     """Yield each shard of this member's types with its node.
 
     A type whose hosts are all leaving is placed among those if `leaving` is set, and is otherwise
-    skipped.
+    skipped. Isolated members host nothing.
     """
     members = [membership.me, *membership.others()]
+    members = [member for member in members if member.id not in membership.isolated]
     for name in membership.me.types:
         hosts = [member for member in members if name in member.types]
         staying = [member for member in hosts if not member.leaving]
-        if staying or leaving:
+        if staying or (leaving and hosts):
             nodes = tuple(sorted(member.node for member in staying or hosts))
             yield from zip(shards_of(name), _homes(name, nodes), strict=True)
 
@@ -73,5 +85,5 @@ def shards_to_release(membership: Membership, now: float) -> list[str]:
         if node != me.node
         and shard in claims
         and claims[shard].owner == me.id
-        and (me.leaving or membership.is_settled(node, now))
+        and (me.leaving or membership.is_isolated or membership.is_settled(node, now))
     ]

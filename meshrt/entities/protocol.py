@@ -1,8 +1,8 @@
 """The messages between members, and the limits on their contents.
 
 A member sends a *batch* to a node: its store's identifier, its node name and a tuple of items. An
-item is a `Request`, a `Reply` or a hint. Arguments and replies are serialized separately, so a
-value that the receiver cannot decode fails only its own call.
+item is a `Request`, a `Reply`, a `Notice` or a hint. Arguments and replies are serialized
+separately, so a value that the receiver cannot decode fails only its own call.
 """
 
 from __future__ import annotations
@@ -44,6 +44,8 @@ class Request(NamedTuple):
         floor: The lowest number for which the member still awaits a reply from this entity.
         epoch: The epoch in which the caller believes that the receiver owns the shard.
         timeout: The remaining time, in seconds.
+        is_read_only: Whether the turn fails if it changes anything. The caller is a handler, which
+            may run again, and has given no `id:`.
     """
 
     type: str
@@ -59,6 +61,7 @@ class Request(NamedTuple):
     floor: int = 0
     epoch: int = 0
     timeout: float = float("inf")
+    is_read_only: bool = False
 
 
 SITE_SEPARATOR: Final = b"\xff"
@@ -75,12 +78,21 @@ class Reply(NamedTuple):
     data: bytes
 
 
-Item = Request | Reply | str
+class Notice(NamedTuple):
+    """The hint that the store has a new cast, or a new timer that is due, for an entity."""
+
+    type: str
+    key: bytes
+    is_cast: bool
+
+
+Item = Request | Reply | Notice | str
 
 _SHAPES: Final[dict[tuple[object, ...], Any]] = {
     (int, int, int, int, bytes): Reply,
+    (str, bytes, bool): Notice,
     **{
-        (str, bytes, str, str, bytes, id_, delay, int, int, int, int, int, float): Request
+        (str, bytes, str, str, bytes, id_, delay, int, int, int, int, int, float, bool): Request
         for id_, delay in product((bytes, NoneType), (int, NoneType))
     },
 }
@@ -105,7 +117,7 @@ def batches(store: str, node: str, items: Sequence[Item]) -> Iterator[tuple[Any,
             batch.append(item)
         else:
             batch.append(tuple(item))
-            size += len(item.data)
+            size += len(item.key if isinstance(item, Notice) else item.data)
     yield store, node, tuple(batch)
 
 

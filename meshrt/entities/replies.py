@@ -61,7 +61,9 @@ class Replies:
 
     def remove(self, request: Request) -> None:
         """Undo `add` for a turn that is rolled back."""
-        self._callers[request.member][1].pop(request.number, None)
+        # A commit that failed has dropped the replies of former members.
+        if request.member in self._callers:
+            self._callers[request.member][1].pop(request.number, None)
 
     def encode(self, members: Container[int]) -> bytes:
         """Drop the replies below the floors and those of former members, and serialize the rest."""

@@ -18,13 +18,13 @@ import trio
 from meshrt import log
 from meshrt.entities.driver import Driver, SystemClock
 from meshrt.entities.memory import measure_entities
-from meshrt.entities.metrics import host_samples
+from meshrt.entities.metrics import host_samples, store_samples
 from meshrt.entities.settings import Settings
 from meshrt.entities.store.opening import configured_store, memory_store
 from meshrt.entities.turn import Behaviour, defer_effect
 from meshrt.loader import EVALUATING_LETS
 from meshrt.observe import health
-from meshrt.observe.runtime_metrics import Sample, collector
+from meshrt.observe.runtime_metrics import REFRESHERS, Sample, collector
 from meshrt.process.core.commit_hook import defer_until_commit
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.run_state import RunLocal
@@ -37,13 +37,16 @@ TYPES: Final[dict[str, Behaviour]] = {}
 # The seconds for which a program may take to start its node before it counts as not being one.
 _START_DELAY: Final = 1.0
 
+# The seconds for which a reader of the metrics waits for a new count of the stored messages.
+_CENSUS_TIMEOUT: Final = 2.0
+
 
 class Sandbox(SystemClock):
     """The in-memory store of a test, and a wall clock that only `Entity.advance` moves."""
 
     def __init__(self) -> None:
-        self.store = memory_store()
         self.time = super().wall()
+        self.store = memory_store(self.wall)
 
     def wall(self) -> int:
         return self.time
@@ -147,7 +150,18 @@ def _reset_test() -> None:
 @collector
 def _samples() -> Iterator[Sample | None]:
     if driver := running_driver():
+        writer = driver.writer
+        silence = time.monotonic() - max(writer.confirmed_at, driver.started_at)
+        yield from store_samples(silence, writer.clock_offset)
+        yield from driver.census.samples()
         yield from host_samples(driver.host)
+
+
+async def _count_messages() -> None:
+    if driver := running_driver():
+        census, writer = driver.census, driver.writer
+        census.refresh()
+        await driver.until(lambda: not census.is_running or writer.error, _CENSUS_TIMEOUT)
 
 
 async def _measure_memory(meter: Any) -> list[dict[str, Any]]:
@@ -173,7 +187,14 @@ def _reaches_store() -> bool:
     return driver.is_stopped or silence < driver.host.settings.lease
 
 
+def _reaches_peers() -> bool:
+    driver = running_driver()
+    return driver is None or not driver.host.membership.is_isolated
+
+
+REFRESHERS.append(_count_messages)
 health.BUILT_IN["entity_store"] = _reaches_store
+health.BUILT_IN["entity_peers"] = _reaches_peers
 entity_hooks.program_started = _start_later
 entity_hooks.node_started = _start
 entity_hooks.node_stopping = _leave

@@ -15,6 +15,7 @@ import msgpack
 from meshrt.node.wire.messages import PidTriple, ProtocolError
 from meshrt.node.wire.terms import STRUCT, TermCodec, UnknownType, is_unknown_field
 from meshrt.values import TYPES, Struct
+from meshrt.values.preemption_marks import preemptible_passthrough
 
 _MAX_REASON_LENGTH = 400
 
@@ -91,6 +92,7 @@ def encode_state(state: object, unknown_fields: UnknownFields | None) -> bytes:
     )
 
 
+@preemptible_passthrough
 def decode_state(data: bytes) -> tuple[Any, UnknownFields | None]:
     """Return a stored state, and its unknown fields or None. Raises `UnreadableState`."""
     try:
@@ -121,6 +123,7 @@ def encode_term(value: object) -> bytes:
     return _TERMS.pack(value)
 
 
+@preemptible_passthrough
 def decode_term(data: bytes, codec: TermCodec = _TERMS) -> Any:
     """Deserialize the result of `encode_term`. Raises `UnreadableState`."""
     try:

@@ -12,10 +12,14 @@ class Settings(NamedTuple):
     Attributes:
         lease: The time without a commit after which a connected member is evicted.
         max_entities: The number of active entities above which idle ones are passivated.
+        max_bytes: The same limit for the stored size of the active entities.
+        turn_timeout: The time after which a running turn fails.
     """
 
     lease: float = 5.0
     max_entities: int = 100_000
+    max_bytes: int = 128 << 20
+    turn_timeout: float = 60.0
 
     @property
     def heartbeat(self) -> float:
@@ -34,11 +38,14 @@ class Settings(NamedTuple):
 
     @staticmethod
     def from_environment(environment: Mapping[str, str]) -> Settings:
-        """Read `MESH_LEASE_MS` and `MESH_ENTITIES_MAX`. Raises ValueError if one is invalid."""
+        """Read the settings from environment variables. Raises ValueError if one is invalid."""
         default = Settings()
+        turn_timeout = int(default.turn_timeout * 1000)
         return Settings(
             integer_setting(environment, "MESH_LEASE_MS", int(default.lease * 1000), 100) / 1000,
             integer_setting(environment, "MESH_ENTITIES_MAX", default.max_entities, 1),
+            integer_setting(environment, "MESH_ENTITIES_MAX_MB", default.max_bytes >> 20, 1) << 20,
+            integer_setting(environment, "MESH_TURN_TIMEOUT_MS", turn_timeout, 1) / 1000,
         )
 
 

@@ -27,9 +27,8 @@ def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
     sandbox.time += ms
     if runtime.TYPES:
         driver = runtime.current_driver()
-        fetches = driver.writer.idle_fetches
-        driver.host.inbox.fetch_at = 0.0
-        yield from me.trio(driver.until, lambda: driver.writer.idle_fetches > fetches)
+        driver.host.inbox.scanner.restart()
+        yield from me.trio(driver.until, lambda: driver.host.inbox.is_idle)
     errors, sandbox.store.errors = sandbox.store.errors, []
     if errors:
         raise Panic(f"a stored cast or timer failed: {'; '.join(dict.fromkeys(errors))}")

@@ -9,21 +9,35 @@ from collections.abc import Callable, Generator, Mapping
 from typing import Any, Final, NamedTuple
 
 from meshrt.crash_report import crash_site
-from meshrt.entities.protocol import MAX_NAME, MAX_REPLY, MAX_STATE, OK, PANICKED, Request
-from meshrt.entities.serialization import UnknownFields, UnreadableState, encode_state, encode_term
+from meshrt.entities.protocol import MAX_NAME, MAX_REPLY, MAX_STATE, OK, PANICKED, REFUSED, Request
+from meshrt.entities.serialization import (
+    UnknownFields,
+    UnreadableState,
+    decode_state,
+    encode_state,
+    encode_term,
+)
 from meshrt.entities.store.interface import Key, Message, decode_key
 from meshrt.node.wire.terms import Unsendable
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values.panic import Panic
-from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
 
 _MAX_TEXT: Final = 4096
 
 # The memory that a request is assumed to take besides its arguments, in bytes.
 _OVERHEAD: Final = 64
 
-# A turn is committed in one statement, and one that the database rejects would block the member.
+# The size of a stored state, in bytes, above which only a process may decode it.
+_BRIEF_STATE: Final = 1024
+
+_NEEDS_ID: Final = (
+    "it changes the entity, and was called from a handler without an `id:`. A handler can run more "
+    "than once, so use a cast, or pass an `id:` if the handler needs the reply"
+)
+
+# A turn is committed in one statement, whose size a database limits.
 _MAX_CAST_BYTES: Final = 64 << 20
 
 
@@ -38,7 +52,11 @@ class Handler(NamedTuple):
 
 
 class Behaviour:
-    """The code of an entity type. `definition.EntityType` describes the arguments."""
+    """The code of an entity type. `definition.EntityType` describes the arguments.
+
+    Attributes:
+        is_idempotent: Whether a repeated call is harmless, so that a handler needs no `id:` for it.
+    """
 
     def __init__(
         self,
@@ -54,6 +72,7 @@ class Behaviour:
         self.state_type = state_type
         self.upgrades = upgrades
         self.handlers: dict[str, Handler] = {}
+        self.is_idempotent = False
 
 
 class State:
@@ -63,9 +82,11 @@ class State:
         exists: Whether the state belongs in the store. The result of `init` does not.
         unknown_fields: The fields that a newer build stored, which are written back.
         upgrade: The function that must first convert `value`, or None.
+        stored: The serialized state until `decode` has set `value`, and None afterwards.
+        problem: The reason why the stored state cannot be read, or "".
     """
 
-    __slots__ = ("exists", "unknown_fields", "upgrade", "value")
+    __slots__ = ("exists", "problem", "stored", "unknown_fields", "upgrade", "value")
 
     def __init__(
         self,
@@ -78,6 +99,20 @@ class State:
         self.exists = exists
         self.unknown_fields = unknown_fields
         self.upgrade = upgrade
+        self.stored: bytes | None = None
+        self.problem = ""
+
+    @preemptible_passthrough
+    def decode(self) -> None:
+        """Deserialize `stored`, or set `problem`. A process can be preempted meanwhile."""
+        assert self.stored is not None
+        try:
+            self.value, self.unknown_fields = decode_state(self.stored)
+            if self.upgrade is not None and self.unknown_fields is not None:
+                raise UnreadableState("`upgrade` would lose fields that this build does not know")
+        except UnreadableState as error:
+            self.problem = unreadable(error)
+        self.stored = None
 
     def encode(self) -> bytes | None:
         """Serialize the state, or return None if it does not exist. Raises `Panic`."""
@@ -92,6 +127,14 @@ class State:
         if len(data) > MAX_STATE:
             raise Panic(f"the state has {len(data)} bytes, but the limit is {MAX_STATE}")
         return data
+
+
+def unreadable(error: UnreadableState) -> str:
+    """Return the message for a stored state that this build cannot use."""
+    return (
+        f"the stored state cannot be read: {error}. If its type has changed, give the new fields "
+        "default values, or keep the old type and add an `upgrade` function"
+    )
 
 
 ABSENT: Final = State(None, False)
@@ -124,12 +167,13 @@ class Turn:
         effects: The functions to call after the commit.
         changes_row: Whether the entity's row must be written.
         keeps_reply: Whether the reply is stored for deduplication.
+        crashes: The new value of `Message.crashes` if the turn fails.
     """
 
     __slots__ = (
         *("after", "arguments", "before", "behaviour", "casts", "changes_row", "data", "deadline"),
         *("deletes", "effects", "handler", "has_value", "keeps_reply", "message", "origin"),
-        *("cast_bytes", "crash_site", "request", "size", "status", "timers", "value"),
+        *("cast_bytes", "crash_site", "crashes", "request", "size", "status", "timers", "value"),
     )
 
     handler: Handler
@@ -149,9 +193,10 @@ class Turn:
         self.origin = origin
         self.arguments = arguments
         self.message = message
-        self.size = len(request.data) + _OVERHEAD
+        # The inbox limits the stored messages.
+        self.size = len(request.data) + _OVERHEAD if message is None else 0
         self.before = self.after = ABSENT
-        self.status, self.cast_bytes = OK, 0
+        self.status, self.cast_bytes, self.crashes = OK, 0, 0
         self.data, self.crash_site = b"", ""
         self.value: Any = None
         self.casts: tuple[Cast, ...] | list[Cast] = ()
@@ -167,22 +212,41 @@ class Turn:
 
     @property
     def is_brief(self) -> bool:
-        """Whether `run_brief` can run the turn. `init` and `upgrade` may loop, so they cannot."""
-        return self.handler.brief and self.before is not ABSENT and self.before.upgrade is None
+        """Whether `run_brief` can run the turn. `init`, `upgrade` and decoding may take long."""
+        state = self.before
+        if state.stored is not None and len(state.stored) > _BRIEF_STATE:
+            return False
+        return self.handler.brief and state is not ABSENT and state.upgrade is None
 
     def run_brief(self) -> None:
         """Run a brief turn without a process. Raises the handler's exception."""
         state = self.before
+        if state.stored is not None and not self._decode(state):
+            return
         try:
             self._complete(state, self.handler.function(None, state.value, *self.arguments or ()))
         except Exception as failure:
             self._note_crash(failure, state)
             raise
 
+    @preemptible_passthrough
+    def _decode(self, state: State) -> bool:
+        """Decode the stored state, and return whether the turn can run."""
+        state.decode()
+        if state.problem:
+            self.fail(state.problem, REFUSED)
+        return not state.problem
+
     @preemptible_in_callback
     def run(self, me: Any) -> Generator[Any, Any, None]:
         """Run the turn in the process `me`. Raises the handler's exception."""
         state, behaviour = self.before, self.behaviour
+        if self.deletes:
+            # An operator's request needs neither the state nor any code of the program.
+            self._complete(state, None)
+            return
+        if state.stored is not None and not self._decode(state):
+            return
         try:
             if state is ABSENT:
                 key = () if behaviour.key_type is None else (self.key,)
@@ -212,11 +276,24 @@ class Turn:
             self.fail(failure.message)
             return
         self.has_value = True
-        if self.deletes:
+        if self.request.is_read_only:
+            if self._changes(state, result):
+                self.fail(_NEEDS_ID, REFUSED)
+                return
+        elif self.deletes:
             state, self.timers, self.changes_row = ABSENT, None, True
         elif result is not state.value or (not state.exists and self._sends()):
             state, self.changes_row = State(result, True, state.unknown_fields), True
         self.after = state
+
+    def _changes(self, state: State, result: Any) -> bool:
+        if self.deletes or self.casts or self.timers or self.effects:
+            return True
+        try:
+            # A handler that only reads may still take its state apart and build it again.
+            return result is not state.value and encode_term(result) != encode_term(state.value)
+        except Unsendable:
+            return True
 
     def _sends(self) -> bool:
         return bool(self.casts) or (self.timers is not None and any(self.timers.values()))

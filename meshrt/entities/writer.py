@@ -1,7 +1,8 @@
 """The writer: the sequence of a member's store operations.
 
-Only one operation is in flight at a time, so each result reflects all of the member's commits. A
-commit whose outcome is unknown is repeated until the store answers, before anything else happens.
+Only one operation is in flight at a time, so each result reflects all of the member's commits.
+After a commit has failed, nothing else happens until the store has decided its outcome. Any other
+kind of operation that fails delays only its own kind.
 
 The writer awaits nothing but the store, and its clock and its source of ids are arguments. A
 simulation can therefore step it.
@@ -10,7 +11,8 @@ simulation can therefore step it.
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
+from contextlib import suppress
 from math import inf
 from typing import Final, Protocol
 
@@ -19,9 +21,9 @@ from meshrt.entities.client import RETRY_WINDOW
 from meshrt.entities.host import Host
 from meshrt.entities.metrics import record_commit
 from meshrt.entities.protocol import REFUSED
-from meshrt.entities.store.interface import Commit, Purge, Store, StoreError, StoreFailure
+from meshrt.entities.store.interface import Commit, Member, Receipt, Store, StoreError, StoreFailure
 from meshrt.entities.store.tables import PURGE_LIMIT
-from meshrt.observe.runtime_metrics import ENTITY_FENCED
+from meshrt.observe.runtime_metrics import ENTITY_FENCED, STORE_ERRORS
 
 # The shortest interval between two views, in seconds.
 _VIEW_INTERVAL: Final = 0.02
@@ -29,6 +31,13 @@ _VIEW_INTERVAL: Final = 0.02
 _PURGE_INTERVAL: Final = 15.0
 _TOMBSTONE_LIFETIME: Final = 2 * RETRY_WINDOW
 
+# The difference between this node's clock and the store's that is logged, in seconds.
+_MAX_CLOCK_OFFSET: Final = 5
+
+_NO_NODE: Final = (
+    "this program is configured as a node, but has not started it. Call `Node.start_from_env()` "
+    "before it uses an entity or a lease"
+)
 _SHARED_STORE: Final = (
     "another running program uses the store, and only nodes can share one. Start both programs as "
     "nodes before they use an entity, or give each its own MESH_STORE"
@@ -45,16 +54,57 @@ class Clock(Protocol):
         """Return the milliseconds since the Unix epoch, rounded down."""
 
 
+Query = Callable[[Store], Awaitable[bool]]
+"""A read-only operation. It is called until it returns true."""
+
+
+class _Operation:
+    """A kind of operation. `due()` returns the monotonic time at which `run` has work.
+
+    `run` may return a reason why the member cannot use the store.
+
+    Attributes:
+        is_essential: Whether its failure means that the store is unusable.
+        retry_at: The time before which it does not run again after a failure.
+        failing_since: The time at which the first of the last failed runs began, or `inf`.
+    """
+
+    def __init__(
+        self,
+        name: str,
+        due: Callable[[], float],
+        run: Callable[[], Awaitable[str | None]],
+        *,
+        is_essential: bool = False,
+    ) -> None:
+        self.name = name
+        self.due = due
+        self.run = run
+        self.is_essential = is_essential
+        self.retry_at = -inf
+        self.failing_since = inf
+
+
+class _Pending:
+    """A commit that began at the monotonic time `started_at`, and its error if it has failed."""
+
+    def __init__(self, batch: Batch, commit: Commit, started_at: float) -> None:
+        self.batch = batch
+        self.commit = commit
+        self.started_at = started_at
+        self.error = "the commit was not applied"
+
+
 class Writer:
     """The connection between `host` and `store`. `new_id()` returns a random member id.
 
     Attributes:
         life: The identifier of the cluster's life, or 0 until the member has joined.
         confirmed_at: The time at which the last successful commit began.
-        error: The text of the store's error if the last operation failed, or "".
+        error: The reason why the store is unusable since the last operation, or "".
         has_left: Whether the member has deleted its row after the host was closed.
-        idle_fetches: The number of fetches that found no message while none was being handled.
-        queries: Read-only operations to run. Each is removed once it has succeeded.
+        clock_offset: The seconds by which the wall clock was ahead of the store's at the last view.
+        queries: The queries to run.
     """
 
     def __init__(self, host: Host, store: Store, clock: Clock, new_id: Callable[[], int]) -> None:
@@ -62,102 +112,139 @@ class Writer:
         self._store = store
         self._clock = clock
         self._new_id = new_id
-        self.life = self.idle_fetches = 0
+        self.life = 0
         self.confirmed_at = -inf
         self.error = ""
         self.has_left = False
-        self.queries: deque[Callable[[Store], Awaitable[None]]] = deque()
+        self.clock_offset = 0.0
+        self.queries: deque[Query] = deque()
         self._id = new_id()
         self._row = host.membership.me
-        self._pending: tuple[Batch, Commit, float] | None = None
-        self._viewed_at = self._retry_at = self._purged_at = -inf
-        self._failing_since = self._refused_since = inf
+        self._pending: _Pending | None = None
+        self._expired: list[Member] = []
+        self._viewed_at = self._purged_at = -inf
+        self._refused_since = inf
+        # Polls and pages alternate, so that neither can starve the other.
+        self._has_polled = False
         # The number of requests and tombstones that were written since the last purge.
         self._unpurged = 0
-        self._operations = deque[tuple[Callable[[], float], Callable[[], Awaitable[None]]]](
-            [
-                (self._view_due, self._view),
-                (lambda: 0.0 if host.owner.loads else inf, self._load),
-                (self._commit_due, self._commit),
-                (self._fetch_due, self._fetch),
-                (lambda: 0.0 if self.queries else inf, self._query),
-            ]
-        )
+        self._opening = [_Operation("open", lambda: 0.0, self._open, is_essential=True)]
+        self._joining = [_Operation("join", self._join_due, self._join, is_essential=True)]
+        self._resolving = [_Operation("resolve", lambda: 0.0, self._resolve, is_essential=True)]
+        self._working = [
+            _Operation("view", self._view_due, self._view, is_essential=True),
+            _Operation("evict", lambda: 0.0 if self._expired else inf, self._evict),
+            _Operation("load", lambda: 0.0 if host.owner.cache.can_load else inf, self._load),
+            _Operation("commit", self._commit_due, self._commit),
+            _Operation("fetch", self._fetch_due, self._fetch),
+            _Operation("fetch", self._scan_due, self._scan),
+            _Operation("query", lambda: 0.0 if self.queries else inf, self._query),
+        ]
+
+    def _operations(self) -> list[_Operation]:
+        if not self._host.store_id:
+            return self._opening
+        if not self._host.membership.me.id:
+            return self._joining
+        return self._working if self._pending is None else self._resolving
 
     def next_due(self) -> float:
         """Return the monotonic time at which `step` has something to do."""
-        if self._pending is not None or not self._host.store_id:
-            due = 0.0
-        elif not self._host.membership.me.id:
-            due = self._viewed_at + self._host.settings.heartbeat / 2
-        else:
-            due = min(when() for when, _ in self._operations)
-        return max(due, self._retry_at)
+        earliest = inf
+        for operation in self._operations():
+            if (due := operation.due()) < earliest:
+                earliest = min(max(due, operation.retry_at), earliest)
+        return earliest
 
     async def step(self) -> None:
         """Perform the next operation that is due. The kinds of operation take turns."""
-        host = self._host
-        try:
-            if not host.store_id:
-                host.opened(await self._store.open())
-            elif not host.membership.me.id:
-                await self._join()
-            elif self._pending is not None:
-                await self._commit()
-            else:
-                now = self._clock.now()
-                for _ in range(len(self._operations)):
-                    when, operation = self._operations[0]
-                    self._operations.rotate(-1)
-                    if when() <= now:
-                        await operation()
-                        break
-        except StoreError as error:
-            self._failed(error)
+        operations, now = self._operations(), self._clock.now()
+        for index, operation in enumerate(operations):
+            if operation.retry_at <= now and operation.due() <= now:
+                operations.append(operations.pop(index))
+                break
         else:
-            self.error, self._failing_since = "", inf
-            host.client.is_paused = False
+            return
+        try:
+            self.error = await operation.run() or ""
+        except StoreError as error:
+            self._failed(operation, error, now)
+        else:
+            operation.failing_since = inf
+            self._host.client.is_paused = False
 
-    def _failed(self, error: StoreError) -> None:
+    def _failed(self, operation: _Operation, error: StoreError, started_at: float) -> None:
         host, now = self._host, self._clock.now()
-        self.error = str(error)
-        self._failing_since = min(self._failing_since, now)
-        self._retry_at = now + min(now - self._failing_since + 0.01, host.settings.heartbeat)
-        host.membership.restart_timeouts()
-        if isinstance(error, StoreFailure):
-            host.client.is_paused = True
-            host.log(self.error)
-            host.fail_calls(REFUSED, self.error)
-        elif now - self._failing_since >= host.settings.disconnected_lease:
-            host.log(self.error)
+        STORE_ERRORS.add((operation.name,))
+        operation.failing_since = min(operation.failing_since, started_at)
+        duration = now - operation.failing_since
+        # The bisection has its own delays, and its failures must not delay the other entities.
+        if operation.name != "commit" or not (self._pending and self._pending.batch.turns):
+            operation.retry_at = now + min(duration + 0.01, host.settings.heartbeat)
+        is_lasting = duration >= host.settings.disconnected_lease
+        if is_lasting or isinstance(error, StoreFailure):
+            host.log(str(error))
+        if is_lasting or operation.is_essential:
+            self.error = str(error)
+        if operation.is_essential:
+            host.membership.restart_timeouts()
+            if isinstance(error, StoreFailure):
+                host.client.is_paused = True
+                host.fail_calls(REFUSED, self.error)
 
     # Membership.
 
-    async def _join(self) -> None:
+    async def _open(self) -> None:
+        self._host.opened(await self._store.open())
+
+    def _join_due(self) -> float:
+        return self._viewed_at + self._host.settings.heartbeat / 2
+
+    async def _join(self) -> str | None:
         """Join once the existing members have proved to be alive or have been evicted.
 
         The rows of a crashed cluster thus neither prolong its life nor count as another program.
         """
         host, membership = self._host, self._host.membership
+        if host.awaits_node:
+            self._viewed_at = self._clock.now()
+            if self._is_refused_for_long():
+                host.log(_NO_NODE)
+            return _NO_NODE
         await self._view()
+        while self._expired:
+            # A member whose row is locked must not keep this one from joining.
+            with suppress(StoreError):
+                await self._evict()
         if not (membership.has_seen_life or membership.members.keys() <= {self._id}):
-            return
+            return None
         row = membership.me._replace(id=self._id)
-        began = self._clock.now()
+        started_at = self._clock.now()
         life = await self._store.join(row)
-        now = self._clock.now()
         if life is None:
-            # The other program may be about to start its node.
-            self._refused_since = min(self._refused_since, now)
-            is_final = now - self._refused_since >= host.settings.settling_time
-            if is_final and (membership.me.node or host.client.calls or host.on_failure):
-                host.log(_SHARED_STORE)
-                host.fail_calls(REFUSED, _SHARED_STORE)
-            return
+            # The other program may be about to start its node, or may be dead.
+            if self._is_refused_for_long():
+                is_duplicate = any(row.node == each.node != "" for each in membership.others())
+                text = _duplicate_name(row.node) if is_duplicate else _SHARED_STORE
+                host.log(text)
+                host.fail_calls(REFUSED, text)
+            return None
         self.life, self._row, self._refused_since = life, row, inf
         membership.me = membership.me._replace(id=row.id)
-        self.confirmed_at, self._viewed_at = began, -inf
+        self.confirmed_at, self._viewed_at = started_at, -inf
         host.announce_claims()
+        return None
+
+    def _is_refused_for_long(self) -> bool:
+        """Record that the member cannot join, and return whether that should be reported."""
+        host, now = self._host, self._clock.now()
+        self._refused_since = min(self._refused_since, now)
+        is_needed = host.membership.me.node or host.client.calls or host.on_failure
+        return bool(is_needed) and now - self._refused_since >= host.settings.settling_time
+
+    def restart_join(self) -> None:
+        """Try to join at once, because the member's name has changed."""
+        self._viewed_at, self._refused_since = -inf, inf
 
     def _view_due(self) -> float:
         host = self._host
@@ -165,15 +252,22 @@ class Writer:
         return self._viewed_at + (_VIEW_INTERVAL if is_urgent else host.settings.heartbeat)
 
     async def _view(self) -> None:
-        host, membership = self._host, self._host.membership
-        host.wants_view = False
-        view = await self._store.view(membership.version)
-        self._viewed_at = self._clock.now()
-        host.viewed(view, self._viewed_at)
-        for member in membership.expired():
-            await self._store.evict(member.id, member.seq)
-            self._viewed_at = -inf
-            host.announce_claims()
+        host, membership, clock = self._host, self._host.membership, self._clock
+        host.wants_view, wall_before = False, clock.wall()
+        # The end of a pin lets this member load an entity, so a failover must not undo it.
+        view = await self._store.view(membership.version, membership.me.id, bool(membership.pins))
+        self._viewed_at, wall = clock.now(), clock.wall()
+        self.clock_offset = (min(max(view.time, wall_before), wall) - view.time) / 1000
+        if abs(self.clock_offset) >= _MAX_CLOCK_OFFSET:
+            host.log(_clock_warning(self.clock_offset))
+        host.viewed(view, self._viewed_at, wall)
+        self._expired = membership.expired()
+
+    async def _evict(self) -> None:
+        member = self._expired.pop()
+        await self._store.evict(member.id, member.seq)
+        self._viewed_at = -inf
+        self._host.announce_claims()
 
     def discard(self, text: str) -> None:
         """Give up the member's id and everything that depends on it. The next step joins again."""
@@ -185,86 +279,156 @@ class Writer:
 
     def _commit_due(self) -> float:
         host = self._host
-        if host.owner.changed or host.to_claim or host.to_release or host.owner.releasable():
+        if host.membership.me != self._row or self._can_leave():
             return 0.0
-        if host.membership.me != self._row or (host.is_closed and not host.owner.closing):
-            return 0.0
-        return self.confirmed_at + host.settings.heartbeat
+        return min(host.commit_at, self.confirmed_at + host.settings.heartbeat)
+
+    def _can_leave(self) -> bool:
+        host = self._host
+        return host.is_closed and not (host.held or host.to_release or host.owner.departing)
 
     async def _commit(self) -> None:
         host, membership, clock = self._host, self._host.membership, self._clock
-        if self._pending is None:
-            now, wall, me = clock.now(), clock.wall(), membership.me
-            batch = host.collect(now, wall)
-            self._unpurged += len(batch.requests) + sum(row.state is None for row in batch.states)
-            batch.purge = self._purge(now, wall)
-            commit = batch.commit(me._replace(seq=me.seq + 1, age=int(membership.age * 1000)))
-            is_renewal_due = now >= self.confirmed_at + host.settings.heartbeat
-            if not (is_renewal_due or me != self._row or any(commit[1:])):
-                commit = Commit(me)
-            self._pending = batch, commit, now
-        batch, commit, began = self._pending
-        row = commit.member
-        if row.seq == self._row.seq:
-            is_member = await self._store.is_current(row.id, row.seq)
+        now = clock.now()
+        batch, me = host.collect(now, clock.wall()), membership.me
+        self._unpurged += len(batch.requests) + sum(row.state is None for row in batch.states)
+        batch.purge = self._purge(now)
+        commit = batch.commit(me._replace(seq=me.seq + 1, age=int(membership.age * 1000)))
+        pending = self._pending = _Pending(batch, commit, now)
+        is_renewal_due = now >= self.confirmed_at + host.settings.heartbeat
+        try:
+            if is_renewal_due or me != self._row or batch.purge is not None or any(commit[1:]):
+                receipt, row = await self._store.commit(commit), commit.member
+            else:
+                is_member = await self._store.is_current(me.id, me.seq)
+                receipt, row = Receipt() if is_member else None, me
+        except StoreError as error:
+            pending.error = str(error)
+            raise
+        if receipt is not None:
+            await self._committed(pending, row, receipt.ids)
+
+    async def _resolve(self) -> None:
+        host, pending = self._host, self._pending
+        assert pending is not None
+        row = pending.commit.member
+        seq = await self._store.resolve(row.id, row.seq)
+        if seq == row.seq + 2:
+            await self._committed(pending, row._replace(seq=seq), ())
+        elif seq == row.seq + 1:
+            missing: Sequence[int] = ()
+            if pending.batch.consumed:
+                # Without an answer, the commit counts as rejected for an unknown reason.
+                with suppress(StoreError):
+                    missing = await self._store.missing_messages(pending.batch.consumed)
+            self._pending, self._row = None, self._row._replace(seq=seq)
+            host.membership.me = host.membership.me._replace(seq=seq)
+            host.aborted(pending.batch, set(missing), pending.error, self._clock.now())
         else:
-            is_member = await self._store.commit(commit)
-        if not is_member:
             ENTITY_FENCED.add()
             host.log("this node was evicted from the store, and joins again")
             self.discard("this node was evicted from the store")
-            return
-        if row.seq != self._row.seq:
-            self.confirmed_at = began
+
+    async def _committed(self, pending: _Pending, row: Member, ids: Sequence[int]) -> None:
+        host, membership, batch = self._host, self._host.membership, pending.batch
+        before, self._row, self._pending = self._row, row, None
+        membership.me = membership.me._replace(seq=row.seq, age=row.age)
+        if row.seq != before.seq:
+            self.confirmed_at = pending.started_at
+        now = self._clock.now()
+        if batch.turns:
+            record_commit(batch, now - pending.started_at)
+        host.committed(batch, ids, now, self._clock.wall())
         if batch.claim or batch.release:
             self._viewed_at = -inf
-        self._pending, self._row = None, row
-        membership.me = membership.me._replace(seq=row.seq, age=row.age)
-        now = clock.now()
-        if batch.turns:
-            record_commit(batch, now - began)
-        host.committed(batch, now, clock.wall())
-        if host.is_closed and not (host.held or host.to_release):
+        is_news = row.pins != before.pins or row.unreachable != before.unreachable
+        if batch.claim or batch.release or is_news:
+            host.announce_claims()
+        if self._can_leave():
             await self._store.evict(row.id, row.seq)
             host.announce_claims()
             self.has_left = True
 
-    def _purge(self, now: float, wall: int) -> Purge | None:
+    def _purge(self, now: float) -> int | None:
         host = self._host
         # A purge deletes a limited number of rows, so a busy member must purge more often.
         if now - self._purged_at < _PURGE_INTERVAL and self._unpurged < PURGE_LIMIT // 2:
             return None
         self._purged_at, self._unpurged = now, 0
         # A member that stalls before a commit records an age that is up to one lease too low.
-        cutoff = host.membership.age - _TOMBSTONE_LIFETIME - host.settings.lease
-        return Purge(wall, [*host.held], int(cutoff * 1000))
+        return int((host.membership.age - _TOMBSTONE_LIFETIME - host.settings.lease) * 1000)
 
     # Reads.
 
     async def _load(self) -> None:
         owner = self._host.owner
-        loads = owner.next_loads()
-        states, requests = await self._store.load(
-            [entity.address for (entity, id_), _ in loads if id_ is None],
-            [(*entity.address, id_) for (entity, id_), _ in loads if id_ is not None],
-        )
-        owner.loaded(loads, states, requests, self._clock.now(), self._clock.wall())
+        loads = owner.cache.next_loads()
+        try:
+            rows = await self._store.load(
+                [entity.address for entity, id_, _ in loads if id_ is None],
+                [(*entity.address, id_) for entity, id_, _ in loads if id_ is not None],
+            )
+        except StoreFailure as error:
+            owner.load_failed(loads, str(error), self._clock.now())
+            raise
+        owner.loaded(loads, rows, self._clock.now())
 
     def _fetch_due(self) -> float:
-        host = self._host
-        can_fetch = host.owner.epochs and host.inbox.has_room and not host.membership.me.leaving
-        return host.inbox.fetch_at if can_fetch and not host.inbox.is_paused else inf
+        inbox = self._host.inbox
+        return 0.0 if inbox.can_fetch and inbox.is_open else inf
 
     async def _fetch(self) -> None:
         inbox, clock = self._host.inbox, self._clock
-        inbox.fetch_at = clock.now() + self._host.settings.heartbeat
-        excluded, wall = list(inbox.busy), clock.wall()
-        messages = await self._store.due_messages(self._row.id, wall, inbox.limit, excluded)
-        inbox.deliver(messages, excluded, clock.now())
-        self.idle_fetches += not (messages or excluded)
+        fetch = inbox.begin_fetch()
+        try:
+            messages = await self._store.fetch(
+                fetch.type, fetch.entities, clock.wall(), fetch.limit
+            )
+        except StoreError as error:
+            inbox.fetch_failed(fetch, isinstance(error, StoreFailure))
+            raise
+        inbox.fetched(fetch, *messages, clock.now())
+
+    def _scan_due(self) -> float:
+        inbox = self._host.inbox
+        if not inbox.is_open:
+            return inf
+        return 0.0 if inbox.scanner.next_page(inbox.can_scan) else inbox.scanner.poll_at
+
+    async def _scan(self) -> None:
+        host, clock = self._host, self._clock
+        inbox, now, wall = host.inbox, clock.now(), clock.wall()
+        scanner = inbox.scanner
+        page = scanner.next_page(inbox.can_scan)
+        if page is None or (now >= scanner.poll_at and not self._has_polled):
+            scanner.poll_at, self._has_polled = now + host.settings.heartbeat, True
+            queues = await self._store.due_queues(wall)
+            scanner.polled([queue for queue in queues if queue.type in host.types], clock.now())
+            return
+        queue, cursor = page
+        scanner.postpone(queue)
+        self._has_polled = False
+        scan = await self._store.scan(self._row.id, queue, cursor, wall)
+        inbox.found(queue, scan.keys)
+        scanner.scanned(queue, scan, clock.now(), wall)
 
     async def _query(self) -> None:
         query = self.queries[0]
-        await query(self._store)
-        if query in self.queries:
+        self.queries.rotate(-1)
+        if await query(self._store) and query in self.queries:
             self.queries.remove(query)
+
+
+def _duplicate_name(node: str) -> str:
+    return (
+        f"another running node with the name {node} uses the store. Give each node its own name, "
+        "or each cluster its own MESH_STORE"
+    )
+
+
+def _clock_warning(offset: float) -> str:
+    direction, effect = ("ahead of", "early") if offset > 0 else ("behind", "late")
+    return (
+        f"the clock of this node is {abs(offset):.0f} s {direction} the store's, so timers can "
+        f"fire {effect}. Synchronize the clocks"
+    )

@@ -82,6 +82,13 @@ def plan(environment: Mapping[str, str], host_name: str) -> Plan:
     return Plan(text, cookie, seed, port, environment.get(COOKIE_FILE, ""))
 
 
+def is_configured(environment: Mapping[str, str]) -> bool:
+    """Return whether the launcher or `environment` makes this OS process a node."""
+    has_cookie = any(environment.get(variable) for variable in (COOKIE, COOKIE_FILE))
+    has_identity = any(environment.get(variable, "").strip() for variable in (SEED, NAME))
+    return bool(LAUNCHED) or (has_cookie and has_identity)
+
+
 def cluster_port(environment: Mapping[str, str]) -> int:
     """Return the port that all nodes of the cluster listen on. Raises `BadEnvironment`."""
     text = environment.get(PORT, "").strip()

@@ -219,6 +219,13 @@ def _patch_store_database(module: Any) -> None:
     patches.replace(module, "sqlite3", _SQLITE3)
     module.Database.lock_timeout = patches.replace(module, "_LOCK_TIMEOUT", 0)
 
+    def store_time() -> int:
+        # The store stands for a database server, whose clock `Sim.skew` does not move.
+        machine = sim.running.machine
+        return int((sim.wall_time(machine) - (machine.skew if machine else 0)) * 1000)
+
+    patches.replace(module, "_system_time", store_time)
+
 
 @patches.each_copy("meshrt.entities.store.sqlite")
 def _patch_store(module: Any) -> None:
@@ -228,7 +235,7 @@ def _patch_store(module: Any) -> None:
         is_locked = isinstance(reply, tuple) and reply[0] == sqlite3.SQLITE_BUSY
         return float(module.Database.lock_timeout) if is_locked else 0
 
-    async def exchange(store: Any, writes: bool, steps: object) -> Any:
+    async def exchange(store: Any, request: tuple[Any, ...]) -> Any:
         database = store._database
         if database not in queues:
             queues[database] = _Queue(lock_timeout, lambda: database._connection)
@@ -239,7 +246,7 @@ def _patch_store(module: Any) -> None:
             answered.set()
 
         # Like the child process, the queue runs the request even if the caller is cancelled.
-        queues[database].submit(partial(database.run, writes, steps), answer)
+        queues[database].submit(partial(database.run, *request), answer)
         await answered.wait()
         return results[0].unwrap()
 

@@ -143,6 +143,10 @@ class Node:
         if is_open:
             self.links[peer], self._opened[peer] = deque(), self.cluster.unique_time()
 
+    def configure(self, **settings: Any) -> None:
+        """Change some of the `Settings`."""
+        self.host.membership.settings = self.host.settings._replace(**settings)
+
     def begin_leaving(self) -> None:
         """Start to hand over the shards."""
         self.host.membership.me = self.host.membership.me._replace(leaving=True)
@@ -200,13 +204,14 @@ class Node:
 
 
 class Cluster:
-    """The store, the network and the clock."""
+    """The store, the network and the clock. `skew` moves the store's clock, in milliseconds."""
 
     def __init__(self, *types: Behaviour, seed: int = 0, max_entities: int = 1000) -> None:
         self.types = {each.name: each for each in types}
         self.random = Random(seed)
         self.settings = Settings(1.0, max_entities)
-        self.store = memory_store()
+        self.store = memory_store(lambda: EPOCH + int(self.now * 1000) + self.skew)
+        self.skew = 0
         self.nodes: dict[str, Node] = {}
         self.now = 1.0
 
@@ -259,7 +264,7 @@ class Cluster:
 
     def stored(self, target: tuple[str, str]) -> Any:
         """Return the committed state of an entity, or None."""
-        rows, _ = complete(self.store.load([(target[0], encode_key(target[1]))], []))
+        rows = complete(self.store.load([(target[0], encode_key(target[1]))], [])).states
         return decode_state(rows[0].state)[0] if rows and rows[0].state is not None else None
 
     def owner_of(self, target: tuple[str, str]) -> Node:

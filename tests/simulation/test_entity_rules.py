@@ -134,7 +134,11 @@ def test_id_returns_the_first_reply_and_rejects_other_arguments(pair: tuple[Node
     assert [pair[0].cluster.outcome(call) for call in calls] == [(OK, 1), (OK, 1)]
     assert ask(pair[1], "add", 7, id=b"x") == (OK, 1)
     assert ask(pair[1], "add", 8, id=b"x")[0] == REFUSED
-    pair[0].skew = 24 * 3600 * 1000 + 1
+    pair[0].skew = 25 * 3600 * 1000
+    pair[0].cluster.run(16)
+    assert ask(pair[1], "add", 7, id=b"x") == (OK, 1)
+    assert "is 90000 s ahead of the store's" in pair[0].log[0] and not pair[1].log
+    pair[0].cluster.skew = 24 * 3600 * 1000
     assert ask(pair[1], "add", 8, id=b"x") == (OK, 2)
 
 
@@ -179,7 +183,7 @@ def test_large_states_are_spread_over_several_commits(
     node.holds = lambda _turn: True
     calls = [node.call(("Box", key), "add", bytes(100)) for key in "abcde"]
     cluster.until(lambda: len(node.host.owner.running) == 5)
-    monkeypatch.setattr(owner, "MAX_UNCOMMITTED", 200)
+    monkeypatch.setattr(owner, "BATCH_BYTES", 400)
     sizes, commit = [], cluster.store.commit
     monkeypatch.setattr(cluster.store, "commit", lambda c: sizes.append(len(c.states)) or commit(c))
     node.holds = lambda _turn: False
@@ -225,6 +229,7 @@ def test_large_casts_are_spread_over_several_commits(
     calls = [node.call(("Box", key), "post", "z", 10, bytes(100)) for key in keys]
     cluster.until(lambda: len(node.host.owner.running) == len(set(keys)))
     monkeypatch.setattr(owner, "MAX_UNCOMMITTED", 2000)
+    monkeypatch.setattr(owner, "BATCH_BYTES", 2000)
     sizes, commit = [], cluster.store.commit
     monkeypatch.setattr(
         cluster.store, "commit", lambda c: sizes.append(len(c.messages)) or commit(c)
@@ -240,15 +245,6 @@ def test_turn_that_casts_too_much_panics(cluster: Cluster, node: Node) -> None:
     assert not node.host.inbox.has_casts
 
 
-def test_steady_stream_of_casts_leaves_no_record_of_its_receivers(node: Node) -> None:
-    inbox = node.host.inbox
-    message = Message("Other", b"", "", 0, None, "", "", b"")
-    for number in range(10):
-        inbox.expect(("Box", encode_key(str(number))))
-        inbox.deliver([message] * FETCH_LIMIT, [], 0.0)
-    assert inbox.has_casts and len(inbox._expected) == 1
-
-
 @pytest.mark.parametrize("table", ["requests", "states"])
 def test_purges_keep_up_with_the_new_rows(
     cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch, table: str
@@ -257,7 +253,7 @@ def test_purges_keep_up_with_the_new_rows(
     monkeypatch.setattr(writer, "PURGE_LIMIT", 8)
     monkeypatch.setattr(writer, "_TOMBSTONE_LIFETIME", 0.01 - cluster.settings.lease)
     for number in range(30):
-        node.skew += 25 * 3600 * 1000
+        cluster.skew += 25 * 3600 * 1000
         id_ = b"x" if table == "requests" else None
         cluster.outcome(node.call(("Box", str(number)), "delete", id=id_))
     assert len(complete(cluster.store.select(f"SELECT 1 FROM _mesh_store_{table}"))) <= 12
@@ -273,7 +269,7 @@ def test_request_whose_time_has_passed_does_not_run(cluster: Cluster, node: Node
 
 
 def test_idle_and_surplus_entities_are_passivated(cluster: Cluster, node: Node) -> None:
-    node.host.settings = Settings(1.0, 3)
+    node.configure(max_entities=3)
     for key in "abcde":
         cluster.outcome(node.call(("Box", key), "add", key))
     assert [key for _, key in node.host.owner.entities] == [b"sc", b"sd", b"se"]
@@ -371,7 +367,7 @@ def test_value_of_the_wrong_type_affects_only_its_key(
     cluster: Cluster, node: Node, change: str
 ) -> None:
     ask(node, "add", 1, id=b"x")
-    node.host.owner.passivate(cluster.now, 0)
+    node.host.owner.cache.passivate(cluster.now + 1000)
     complete(cluster.store.select(f"UPDATE _mesh_store_{change}"))
     id_ = b"x" if change.startswith("requests") else None
     calls = [node.call(target, "add", 1, id=id_) for target in (BOX, OTHER)]
@@ -478,9 +474,9 @@ def test_failing_message_backs_off_and_blocks_nothing(cluster: Cluster, node: No
     ask(node, "send", "crash", ())
     ask(node, "send", "add", (1,))
     cluster.run(3.5)
-    me = node.host.membership.me.id
-    (message,) = complete(cluster.store.due_messages(me, 2**62, 10, []))
-    assert (message.attempts, cluster.stored(BOX)) == (3, (1,))
+    attempts = complete(cluster.store.select("SELECT attempts FROM _mesh_store_messages"))
+    assert (attempts, cluster.stored(BOX)) == ([(3,)], (1,))
+    assert node.log[-1] == 'Box("a"): the cast crash failed (attempt 3, next in 4 s): crash'
     assert not node.host.inbox.has_casts
 
 
@@ -542,17 +538,6 @@ def test_paused_owner_is_fenced_and_joins_again(cluster: Cluster, pair: tuple[No
     assert ask(host, "get") == (UNKNOWN, "this node was evicted from the store")
     assert ask(host, "get") == (OK, (1, 2))
     assert len(host.log) == 1
-
-
-def test_handover_abandons_a_slow_turn(cluster: Cluster, pair: tuple[Node, Node]) -> None:
-    host, other = pair
-    host.holds = lambda _turn: True
-    call = other.call(BOX, "add", 1)
-    cluster.until(lambda: host.host.owner.running)
-    began = cluster.now
-    host.begin_leaving()
-    assert cluster.outcome(call) == (OK, 1)
-    assert 5 <= cluster.now - began < 5.5
 
 
 def test_last_host_serves_while_it_leaves(cluster: Cluster, node: Node) -> None:
@@ -647,7 +632,7 @@ def test_retry_of_a_turn_that_only_casts_does_not_cast_again(
 
 
 def test_entity_with_unanswered_turns_is_not_passivated(cluster: Cluster, node: Node) -> None:
-    node.host.settings = Settings(1.0, 1)
+    node.configure(max_entities=1)
     calls = []
     for number in range(60):
         calls.append(node.call(("Box", "abc"[number % 3]), "add", number))

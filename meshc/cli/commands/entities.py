@@ -71,7 +71,7 @@ async def _list(store: SqlStore, options: argparse.Namespace) -> Report:
 
 async def _show(store: SqlStore, options: argparse.Namespace) -> Report:
     for key in _keys(options.key):
-        rows, _ = await store.load([(options.type, key)], [])
+        rows = (await store.load([(options.type, key)], [])).states
         if rows and not is_intact(rows[0]):
             raise _Rejected(f"the stored state cannot be read: {MISMATCH}")
         row = rows[0] if rows and rows[0].state is not None else None

@@ -1,7 +1,8 @@
 """The store of entities and leases. docs/internals/entity-store.md describes the design.
 
 interface            the operations, records and errors
-tables               the schema, and the operations that are the same in both databases
+schema               the tables and indexes, and their migrations
+tables               the operations that are the same in both databases
 sqlite_database      transactions on an SQLite file, and the program of the child process
 sqlite               the SQLite store, in this OS process or in a child process
 postgres_connection  statements with binary parameters on a PostgreSQL connection

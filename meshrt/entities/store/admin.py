@@ -115,10 +115,11 @@ async def _rewrite(
     ours = "WHERE type = $1 AND handler = $2 AND key BETWEEN $3 AND $4"
     parameters = type, REWRITE, keys[0], keys[-1]
     try:
-        await store.select(
+        await store.write(
             f"""INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS})
-            SELECT type, key, shard, 0, NULL, $2, '', $6, 0, 0 FROM _mesh_store_states
-            WHERE type = $1 AND key BETWEEN $3 AND $4 AND state_type = $5 AND state IS NOT NULL""",
+            SELECT type, key, shard, 0, NULL, $2, '', $6, 0, 0, {store.NOW}, 0
+            FROM _mesh_store_states WHERE type = $1 AND key BETWEEN $3 AND $4 AND state_type = $5
+            AND state IS NOT NULL AND {{guard}}""",
             *parameters,
             state_type,
             b"\x90",  # The empty tuple of arguments.
@@ -140,4 +141,4 @@ async def _rewrite(
     finally:
         with trio.move_on_after(timeout) as scope:
             scope.shield = True
-            await store.select(f"DELETE FROM _mesh_store_messages {ours}", *parameters)
+            await store.write(f"DELETE FROM _mesh_store_messages {ours} AND {{guard}}", *parameters)

@@ -1,18 +1,21 @@
 """The store interface: operations, records and errors.
 
 Every decision that safety depends on is a compare-and-swap in the store. The store interprets no
-`bytes` value and reads no clock. Times are milliseconds since the Unix epoch, and all integers fit
-in 64 bits with a sign.
+`bytes` value. Times are milliseconds since the Unix epoch, and all integers fit in 64 bits with a
+sign. The store's own clock decides only when requests expire.
 
-A member runs one operation at a time. Each operation is atomic, is durable when it returns, and
-sees every operation of any member that returned before it began. No operation holds a lock while it
-waits for its caller, because the caller may be paused.
+A member runs one operation at a time. Each operation is atomic, and sees every operation of any
+member that returned before it began. No operation holds a lock while it waits for its caller,
+because the caller may be paused.
+
+A write that returns is *durable*, and so is everything that it has seen: it survives a crash, and
+a failover to a synchronous replica. A plain read can show a write that is not durable yet.
 """
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import NamedTuple, Protocol
+from typing import Final, NamedTuple, Protocol
 
 Key = str | int | None
 """The key of an entity, or None if its type has a single instance."""
@@ -20,8 +23,20 @@ Key = str | int | None
 Address = tuple[str, bytes]
 """The stored name of an entity type, and a key as `encode_key` returns it."""
 
-REWRITE = "(upgrade)"
+REWRITE: Final = "(upgrade)"
 """The handler name of a message that makes the owner store an upgraded state."""
+
+DELETE: Final = "(delete)"
+"""The handler name of a message that makes the owner delete an entity, even an unreadable one."""
+
+NEVER: Final = 2**63 - 1
+"""The due time of a message that is set aside."""
+
+ID_LIFETIME: Final = 24 * 3600 * 1000
+"""The milliseconds for which the reply to a request with an `id:` is kept."""
+
+READ_BYTES: Final = 2 << 20
+"""The bytes of states, replies, casts or timers after which a read leaves out further rows."""
 
 
 class StoreError(Exception):
@@ -29,7 +44,7 @@ class StoreError(Exception):
 
 
 class StoreUnavailable(StoreError):
-    """A failure that usually passes: a lost connection, a busy lock or a killed child process."""
+    """A failure that usually passes: a lost connection, a busy lock or a missed deadline."""
 
 
 class StoreFailure(StoreError):
@@ -49,6 +64,8 @@ class Member(NamedTuple):
         leaving: Whether the member is giving up its claims.
         seq: The number of its last commit, or 0.
         age: The age of the cluster's life at that commit, in milliseconds. See `Membership.age`.
+        unreachable: The ids of the members to which it has no connection.
+        pins: The `placement.pin_of` each entity whose turns it finishes in a released shard.
     """
 
     id: int
@@ -57,6 +74,8 @@ class Member(NamedTuple):
     leaving: bool = False
     seq: int = 0
     age: int = 0
+    unreachable: tuple[int, ...] = ()
+    pins: tuple[int, ...] = ()
 
 
 class Claim(NamedTuple):
@@ -81,11 +100,13 @@ class View(NamedTuple):
         members: All members, in the order of their ids.
         version: An opaque value that changes whenever a claim does. It is never None.
         claims: All claims, or None if `version` is the one that the caller already has.
+        time: The time on the store's clock.
     """
 
     members: Sequence[Member]
     version: object
     claims: Sequence[Claim] | None
+    time: int = 0
 
 
 class StateRow(NamedTuple):
@@ -108,6 +129,11 @@ class StateRow(NamedTuple):
     replies: bytes
     checksum: int = 0
 
+    @property
+    def size(self) -> int:
+        """The bytes of the state and the replies."""
+        return len(self.state or b"") + len(self.replies)
+
 
 class Message(NamedTuple):
     """A stored cast or timer for the entity that `type` and `key` identify.
@@ -121,6 +147,8 @@ class Message(NamedTuple):
         arguments: The result of `serialization.encode_term` for the tuple of arguments.
         attempts: The number of failed deliveries.
         checksum: As in `StateRow`.
+        sent: The time at which the message was committed.
+        crashes: The number of recorded attempts in a row that had no outcome. See `quarantine`.
         id: The store assigns it on insertion and never reuses it. It is greater than the ids of
             earlier messages in the same commit, and in commits that returned before.
     """
@@ -135,6 +163,8 @@ class Message(NamedTuple):
     arguments: bytes
     attempts: int = 0
     checksum: int = 0
+    sent: int = 0
+    crashes: int = 0
     id: int = 0
 
 
@@ -145,6 +175,7 @@ class Retry(NamedTuple):
     due: int
     attempts: int
     error: str
+    crashes: int = 0
 
 
 class RequestRow(NamedTuple):
@@ -152,8 +183,8 @@ class RequestRow(NamedTuple):
 
     Attributes:
         digest: A hash of the handler and the arguments.
-        expiry: The time after which the row may be deleted.
         checksum: As in `StateRow`.
+        expiry: The store sets it to `ID_LIFETIME` after the commit, by its own clock.
     """
 
     type: str
@@ -161,67 +192,139 @@ class RequestRow(NamedTuple):
     id: bytes
     digest: bytes
     reply: bytes
-    expiry: int
     checksum: int = 0
-
-
-class Purge(NamedTuple):
-    """The removal of rows that are no longer needed. The store may leave some for the next purge.
-
-    Attributes:
-        now: Requests with an earlier expiry are deleted.
-        shards: Tombstones in these shards are deleted if they were written in an earlier life of
-            the cluster, or in a commit whose `Member.age` was less than `age`.
-    """
-
-    now: int
-    shards: Sequence[str]
-    age: int
+    expiry: int = 0
 
 
 class Commit(NamedTuple):
     """One transaction of a member.
 
-    `consumed`, `retries`, `cancelled`, `cleared` and `purge` apply only to rows from earlier
-    commits. They never affect a row that this commit writes. No row occurs twice in one field, no
-    message is both in `retries` and deleted, and no name is both claimed and released.
+    `consumed`, `retries`, `crashes`, `cancelled`, `cleared` and `purge` apply only to rows from
+    earlier commits. They never affect a row that this commit writes. No row occurs twice in one
+    field, no message is updated twice or both updated and deleted, and no name is both claimed and
+    released.
 
     Attributes:
         member: The new contents of the member's row. `member.seq` is the number of this commit.
         states: Rows to insert or replace.
         requests: Rows to insert or replace.
         messages: Messages to insert, in order.
-        consumed: The ids of messages to delete.
-        retries: Messages to update.
+        consumed: The messages to delete, each as id and checksum. All of them must exist, because
+            an operator may have discarded one, and a failover may have lost one that was read.
+        retries: Messages to postpone.
+        crashes: Message ids, each with a new value for `Message.crashes`.
         cancelled: The timers to delete, each as type, key and timer name.
         cleared: The entities whose named timers are all deleted.
         claim: Names to claim. A name without an owner gets this member as its owner and the next
             epoch, which is 1 for a new name. A name with an owner is left alone.
         release: Names to release. A name that this member does not own is left alone.
+        purge: A `Member.age`, or None for no purge. A purge deletes the expired requests, and the
+            tombstones in this member's shards that were written at a lower age or in an earlier
+            life of the cluster. The store may leave some for the next purge.
+        wants_ids: Whether the receipt has the ids of `messages`.
     """
 
     member: Member
     states: Sequence[StateRow] = ()
     requests: Sequence[RequestRow] = ()
     messages: Sequence[Message] = ()
-    consumed: Sequence[int] = ()
+    consumed: Sequence[tuple[int, int]] = ()
     retries: Sequence[Retry] = ()
+    crashes: Sequence[tuple[int, int]] = ()
     cancelled: Sequence[tuple[str, bytes, bytes]] = ()
     cleared: Sequence[Address] = ()
     claim: Sequence[str] = ()
     release: Sequence[str] = ()
-    purge: Purge | None = None
+    purge: int | None = None
+    wants_ids: bool = False
+
+
+class Receipt(NamedTuple):
+    """The result of a commit that was applied.
+
+    Attributes:
+        ids: If the commit wants them, the id of each new message. It is 0 if the message's entity
+            still has a cast from an earlier commit, which must be delivered first.
+    """
+
+    ids: Sequence[int] = ()
+
+
+class Loaded(NamedTuple):
+    """The rows that a load has found, and the keys that it has left for the next load."""
+
+    states: Sequence[StateRow]
+    requests: Sequence[RequestRow]
+    skipped: Sequence[Address | tuple[str, bytes, bytes]] = ()
+
+
+class Fetched(NamedTuple):
+    """The casts or the timers of a fetch.
+
+    Attributes:
+        messages: The first messages of each entity, ordered by `due` and `id`.
+        skipped: The keys of the entities for which `READ_BYTES` may have cut off messages.
+    """
+
+    messages: Sequence[Message]
+    skipped: Sequence[bytes] = ()
+
+
+class Queue(NamedTuple):
+    """All stored casts, or all stored timers, of one entity type. A retry counts as a timer."""
+
+    type: str
+    is_timers: bool
+
+
+Cursor = tuple[str, bytes] | tuple[int, int]
+"""A position in a `Queue`: a shard and a key for casts, and a due time and an id for timers."""
+
+
+class Scan(NamedTuple):
+    """A page of the entities that have due messages in a `Queue`.
+
+    Attributes:
+        keys: Their keys. Some may be in the shards of other members.
+        rows: The number of messages that the store has read, which measures the cost.
+        cursor: The position at which the scan continues, or None at the end.
+    """
+
+    keys: Sequence[bytes]
+    rows: int
+    cursor: Cursor | None
+
+
+class MessageCount(NamedTuple):
+    """The numbers of the messages of one shard within a range of ids.
+
+    Attributes:
+        waiting: The number of casts and due timers.
+        oldest: The earliest time since which one of those has been waiting, or None.
+        failing: The number of messages that have failed and will be retried.
+        set_aside: The number of messages that wait for an operator.
+        last_id: The greatest id.
+    """
+
+    type: str
+    shard: str
+    waiting: int
+    oldest: int | None
+    failing: int
+    set_aside: int
+    last_id: int
 
 
 class Store(Protocol):
     """A connection to the store.
 
-    Every operation except `aclose` raises `StoreError`, and no other exception, if it fails. The
-    caller may then repeat it, and the store reconnects if necessary. An operation can be cancelled.
+    Every operation except `aclose` raises `StoreError`, and no other exception, if it fails or
+    misses its deadline. The caller may then repeat it, except for `commit`, and the store
+    reconnects if necessary. An operation can be cancelled.
     """
 
     async def open(self) -> str:
-        """Create the tables if necessary, and return the random identifier created with them.
+        """Create or migrate the tables if necessary, and return the store's random identifier.
 
         If a later reconnection finds another identifier, operations raise `StoreFailure`.
         """
@@ -231,43 +334,73 @@ class Store(Protocol):
 
         If there is no other member, a new life begins, and its identifier is `member.id`. If the
         member already exists, nothing changes. A program that is not a node must be the only
-        member: if the insertion would violate that, nothing changes and the result is None.
-        Concurrent joins are serialized.
+        member, and node names must be unique: if the insertion would violate that, nothing changes
+        and the result is None. Concurrent joins are serialized.
         """
 
-    async def view(self, version: object) -> View:
-        """Return the members, and the claims unless `version` is current. None is never current."""
+    async def view(self, version: object, member: int = 0, is_durable: bool = False) -> View:
+        """Return the members, and the claims unless `version` is current. None is never current.
+
+        If `member` is the id of a member, a view with claims shows only durable writes. With
+        `is_durable`, so does a view without claims.
+        """
 
     async def evict(self, member: int, seq: int) -> None:
         """Delete the member if its last commit is number `seq`. A member also leaves this way."""
 
-    async def commit(self, commit: Commit) -> bool:
-        """Apply `commit` if the member exists and its last commit is the preceding one.
+    async def commit(self, commit: Commit) -> Receipt | None:
+        """Apply `commit` if the member's last commit is the preceding one, and `consumed` exists.
 
-        Returns whether the member's last commit now has the number of this one. A repetition thus
-        writes nothing and returns True. False means that the member is fenced.
+        Returns None otherwise. After None or an error, the caller must call `resolve`.
+        """
+
+    async def resolve(self, member: int, seq: int) -> int | None:
+        """Decide the outcome of the member's commit number `seq`, durably.
+
+        Returns the member's new commit number. It is `seq + 2` if the commit was applied, and
+        `seq + 1` if it was not and now never will be. Any other result means that the member is
+        fenced.
         """
 
     async def is_current(self, member: int, seq: int) -> bool:
         """Return whether the member exists and its last commit is number `seq`."""
 
+    async def missing_messages(self, messages: Sequence[tuple[int, int]]) -> Sequence[int]:
+        """Return the ids of the messages that do not exist. Each is given as id and checksum."""
+
     async def load(
         self, entities: Sequence[Address], requests: Sequence[tuple[str, bytes, bytes]]
-    ) -> tuple[Sequence[StateRow], Sequence[RequestRow]]:
-        """Return the rows that exist, in any order. A request is given as type, key and id."""
+    ) -> Loaded:
+        """Return the rows that exist and have not expired. A request is a type, a key and an id."""
 
-    async def due_messages(
-        self, member: int, now: int, limit: int, excluded: Sequence[Address]
-    ) -> Sequence[Message]:
-        """Return messages in the shards that `member` owns, except those for `excluded` entities.
+    async def due_queues(self, now: int) -> Sequence[Queue]:
+        """Return the queues that have a due message. The cost is independent of their lengths."""
 
-        The result has the first `limit` messages with `0 < due <= now`, ordered by `due` and `id`,
-        and then the first `limit` messages with `due = 0`, ordered by `id`. Neither kind can
-        therefore starve the other.
+    async def scan(self, member: int, queue: Queue, after: Cursor | None, now: int) -> Scan:
+        """Return the next page of a queue, which includes every entity in the member's shards.
+
+        A scan of casts reads one message of each entity, and one of each shard of another member.
+        A scan of timers reads all due timers, the oldest first.
         """
 
-    async def keys(self, type: str, after: bytes | None, limit: int) -> Sequence[bytes]:
-        """Return the first `limit` keys greater than `after`, in byte order, without tombstones."""
+    async def fetch(
+        self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int
+    ) -> tuple[Fetched, Fetched]:
+        """Return the first `limit` casts, and the first `limit` due timers, of each entity.
+
+        An entity is given as shard and key.
+        """
+
+    async def count_messages(self, after: int, now: int) -> Sequence[MessageCount]:
+        """Count the next few thousand messages with an id above `after`, if there are any."""
+
+    async def keys(
+        self, type: str, after: bytes | None, limit: int, member: int = 0
+    ) -> Sequence[bytes]:
+        """Return the first `limit` keys greater than `after`, in byte order, without tombstones.
+
+        If `member` is the id of a member, the result shows only durable writes.
+        """
 
     async def aclose(self) -> None:
         """Close the connection."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import socket
+from collections.abc import Callable
 from contextlib import suppress
 from ipaddress import ip_address
 from stat import S_ISLNK
@@ -11,11 +12,14 @@ from typing import Final
 
 import trio
 
-from meshrt.entities.store.interface import Commit, StoreError, StoreFailure
+from meshrt import log
+from meshrt.entities.store.interface import Commit, Receipt, StoreError, StoreFailure
 from meshrt.entities.store.postgres import PostgresStore
+from meshrt.entities.store.schema import SCHEMA_VERSION
 from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
 from meshrt.entities.store.sqlite_database import MEMORY
 from meshrt.entities.store.tables import SqlStore
+from meshrt.loader import package_name
 from meshrt.node.bootstrap import SEED
 from meshrt.system.ownership import is_planted
 
@@ -24,44 +28,61 @@ DEFAULT_PATH: Final = os.path.join(".mesh", "store.db")
 
 _POSTGRES: Final = ("postgres://", "postgresql://")
 
+# A command's deadline for a statement, in seconds, and for a lock, in milliseconds.
+_COMMAND_TIMEOUT: Final = 60.0
+_COMMAND_LOCK_TIMEOUT: Final = 5000
+
 
 def configured_store() -> SqlStore:
     """Return the store that the environment selects. Its `open` reports an invalid setting."""
     setting = os.environ.get(STORE)
     if setting is not None and setting.startswith(_POSTGRES):
-        return PostgresStore(setting)
-    return _LocalStore(setting, os.environ.get(SEED, "").strip())
+        store: SqlStore = PostgresStore(setting)
+    else:
+        store = _LocalStore(setting, os.environ.get(SEED, "").strip())
+
+    def note(text: str) -> Callable[[], None]:
+        return lambda: log.write("warning", f"entities: {text}", logger="mesh.entities")
+
+    store.package = package_name()
+    store.on_migration = note(f"migrating {store.name} to schema {SCHEMA_VERSION}")
+    if setting is not None:
+        store.on_created = note(f"created {store.name}. If it should have data, check {STORE}")
+    return store
 
 
 class MemoryStore(SqliteStore):
     """The store of a test. `errors` collects the errors of the stored messages that have failed."""
 
-    def __init__(self) -> None:
-        super().__init__(MEMORY)
+    def __init__(self, clock: Callable[[], int] | None) -> None:
+        super().__init__(MEMORY, clock=clock)
         self.errors: list[str] = []
 
-    async def commit(self, commit: Commit) -> bool:
-        is_committed = await super().commit(commit)
-        if is_committed:
+    async def commit(self, commit: Commit) -> Receipt | None:
+        receipt = await super().commit(commit)
+        if receipt is not None:
             self.errors += [retry.error for retry in commit.retries]
-        return is_committed
+        return receipt
 
 
-def memory_store() -> MemoryStore:
-    """Return an empty store in memory. Its operations never suspend."""
-    return MemoryStore()
+def memory_store(clock: Callable[[], int] | None = None) -> MemoryStore:
+    """Return an empty store in memory, whose time is `clock()`. Its operations never suspend."""
+    return MemoryStore(clock)
 
 
 async def existing_store(setting: str | None, *, read_only: bool) -> SqlStore:
     """Open a store in this OS process, without creating it. Raises `StoreError`.
 
-    `setting` has the format of `MESH_STORE`, or is None for the default.
+    `setting` has the format of `MESH_STORE`, or is None for the default. A store with an old schema
+    is not migrated, and can only be read.
     """
     if not read_only:
         # Opening another database for writing would change its journal mode.
         await (await existing_store(setting, read_only=True)).aclose()
+    store: PostgresStore | SqliteStore
     if setting is not None and setting.startswith(_POSTGRES):
-        store: SqlStore = PostgresStore(setting, read_only=read_only)
+        store = PostgresStore(setting, read_only=read_only)
+        store.lock_timeout = _COMMAND_LOCK_TIMEOUT
     else:
         path = os.path.abspath(_sqlite_path(setting))
         store = SqliteStore(path, read_only=read_only)
@@ -70,9 +91,15 @@ async def existing_store(setting: str | None, *, read_only: bool) -> SqlStore:
                 f"there is no store at {path}. Run the command in the program's working "
                 f"directory, or set {STORE}"
             )
-    store.may_create = False
+    store.may_create = store.may_migrate = False
+    store.timeout = _COMMAND_TIMEOUT
     try:
         await store.open()
+        if store.version < SCHEMA_VERSION and not read_only:
+            raise StoreFailure(
+                f"{store.name} was written by an older version of Mesh. Run the program with "
+                "this version first, which migrates it"
+            )
     except StoreError:
         await store.aclose()
         raise

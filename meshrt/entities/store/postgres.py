@@ -4,31 +4,35 @@ Each write is a single statement, so the server never holds a lock while it wait
 statements run at READ COMMITTED (PostgreSQL manual, "Transaction Isolation"). An update that waits
 for a row checks its condition again on the row's new version, which decides these races:
 
-* Commit against eviction, or against its own repetition. Both start with the member's row, and the
+* Commit against eviction, or against its resolution. Both start with the member's row, and the
   second finds another `seq` or no row. A member is thus never evicted while it claims a name.
 * Claim against claim or eviction. Each updates the row of `_mesh_store` before it touches a claim,
   so they run one at a time and cannot deadlock.
 * Join against join or eviction. A join reads other rows, which are not checked again. It therefore
   starts again if `claims_version` has changed since its snapshot.
+
+A replica receives the log in order. A write that the synchronous replica has confirmed therefore
+proves that the replica has everything that the write has seen.
 """
 
 from __future__ import annotations
 
 import sys
+import time
 from collections.abc import Sequence
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
-from meshrt.entities.store import tables
+from meshrt.entities.store import schema, tables
 from meshrt.entities.store.interface import (
+    READ_BYTES,
     Address,
     Commit,
     Member,
-    Message,
-    RequestRow,
-    StateRow,
+    Receipt,
+    Retry,
     StoreFailure,
     StoreUnavailable,
 )
@@ -40,22 +44,93 @@ if TYPE_CHECKING:
 
 _DRIVER: Final = "meshrt.entities.store.postgres_connection"
 
-# With `synchronous_commit = off`, a crash of the server would lose acknowledged commits. This
-# expression overrides that for the current transaction, and keeps every other level.
-_DURABLE: Final = """
-CASE current_setting('synchronous_commit') WHEN 'off'
-THEN set_config('synchronous_commit', 'on', true) END"""
+# The time for which a statement waits for a lock, in milliseconds. The first applies while other
+# work of the node waits for the connection.
+SHORT_LOCK_TIMEOUT: Final = 100
+_LONG_LOCK_TIMEOUT: Final = 2000
+
+# The settings of a writing transaction. Below `on`, `synchronous_commit` would acknowledge a commit
+# that a crash or a failover loses. A warning is the only sign of a cancelled wait for the replica.
+_SETTINGS: Final = """
+SELECT set_config('lock_timeout', '{lock_timeout}', true),
+    set_config('client_min_messages', 'warning', true),
+    CASE WHEN current_setting('synchronous_commit') <> 'remote_apply'
+    THEN set_config('synchronous_commit', 'on', true) END"""
+
+# This condition makes the settings take effect before the statement touches a row.
+_CONFIGURED: Final = "EXISTS (SELECT FROM settings)"
 
 _JOIN: Final = f"""
-WITH turn AS (
-    {tables.CHANGE_CLAIMS} WHERE claims_version = (SELECT claims_version FROM _mesh_store)
-    RETURNING 1
+turn AS (
+    {tables.CHANGE_CLAIMS}
+    WHERE claims_version = (SELECT claims_version FROM _mesh_store) AND {_CONFIGURED} RETURNING 1
 ), joined AS ({tables.JOIN.format(guard="EXISTS (SELECT FROM turn)")})
-SELECT (SELECT life FROM joined), {_DURABLE} FROM turn"""
+SELECT (SELECT life FROM joined) FROM turn"""
+
+# The number of times that a join starts again before it reports the contention.
+_JOIN_ATTEMPTS: Final = 20
 
 _EVICT: Final = f"""
-WITH evicted AS ({tables.EVICT})
-{tables.CHANGE_CLAIMS} WHERE EXISTS (SELECT FROM evicted) RETURNING {_DURABLE}"""
+evicted AS ({tables.EVICT.format(guard=_CONFIGURED)})
+{tables.CHANGE_CLAIMS} WHERE EXISTS (SELECT FROM evicted)"""
+
+# Free space in its page lets an update be heap-only. LZ4 is several times as fast as the default
+# compression, but not every server has it.
+_STORAGE: Final = """
+ALTER TABLE _mesh_store_states SET (fillfactor = 70);
+DO $$BEGIN
+    EXECUTE 'ALTER TABLE _mesh_store_states ALTER state SET COMPRESSION lz4';
+EXCEPTION WHEN feature_not_supported OR syntax_error THEN NULL;
+END$$"""
+
+_NOW: Final = "(extract(epoch FROM statement_timestamp()) * 1000)::bigint"
+
+# The queries below number the keys that they are given as `n`. `LIMIT` forces one index lookup for
+# each key. With outdated statistics, the planner would scan the table.
+_LIMITED: Final = f"""
+SELECT {{columns}}, size FROM (
+    SELECT *, sum(size) OVER ({{window}}) - size AS preceding_size FROM ({{rows}}) AS sized
+) AS summed WHERE preceding_size < {READ_BYTES} ORDER BY {{order}}"""
+
+_FIND_STATES: Final = _LIMITED.format(
+    columns=tables.STATE_COLUMNS,
+    rows="""
+    SELECT found.*, n, coalesce(length(state), 0) + length(replies) AS size
+    FROM unnest($1, $2) WITH ORDINALITY AS wanted (type, key, n), LATERAL (
+        SELECT * FROM _mesh_store_states WHERE type = wanted.type AND key = wanted.key LIMIT 1
+    ) AS found""",
+    window="ORDER BY n",
+    order="n",
+)
+_FIND_REQUESTS: Final = _LIMITED.format(
+    columns=tables.REQUEST_COLUMNS,
+    rows=f"""
+    SELECT found.*, n, length(reply) AS size
+    FROM unnest($1, $2, $3) WITH ORDINALITY AS wanted (type, key, id, n), LATERAL (
+        SELECT * FROM _mesh_store_requests
+        WHERE type = wanted.type AND key = wanted.key AND id = wanted.id LIMIT 1
+    ) AS found WHERE expiry >= {_NOW}""",
+    window="ORDER BY n",
+    order="n",
+)
+_FIND_MESSAGES: Final = _LIMITED.format(
+    columns=f"{tables.MESSAGE_COLUMNS}, id",
+    rows=f"""
+    SELECT found.*, n, length(arguments) AS size
+    FROM unnest($2, $3) WITH ORDINALITY AS wanted (shard, key, n), LATERAL (
+        (SELECT *
+        {tables.CASTS_OF.format(type="$1", shard="wanted.shard", key="wanted.key", guard="")}
+        LIMIT $5) UNION ALL
+        (SELECT * {tables.TIMERS_OF.format(type="$1", key="wanted.key")} LIMIT $5)
+    ) AS found WHERE due <= $4""",
+    window="PARTITION BY due > 0 ORDER BY n, due, id",
+    order="n, due, id",
+)
+
+_EXISTING_MESSAGES: Final = """
+SELECT found.id FROM {wanted} AS wanted (id, checksum), LATERAL (
+    SELECT id FROM _mesh_store_messages WHERE id = wanted.id AND checksum = wanted.checksum {lock}
+    LIMIT 1) AS found"""
 
 _PASSED: Final = "EXISTS (SELECT FROM fence)"
 
@@ -63,9 +138,10 @@ _PASSED: Final = "EXISTS (SELECT FROM fence)"
 _ADDRESS: Final = (str, bytes)
 _NAMED: Final = (str, bytes, bytes)
 _STATE: Final = (str, bytes, str, str, bytes, bytes, int)
-_REQUEST: Final = (str, bytes, bytes, bytes, bytes, int, int)
-_MESSAGE: Final = (str, bytes, str, int, bytes, str, str, bytes, int, int)
-_RETRY: Final = (int, int, int, str)
+_REQUEST: Final = (str, bytes, bytes, bytes, bytes, int)
+_MESSAGE: Final = (str, bytes, str, int, bytes, str, str, bytes, int, int, int, int)
+_RETRY: Final = (int, int, int, str, int)
+_PAIR: Final = (int, int)
 
 
 class _Parameters(list[Any]):
@@ -78,20 +154,33 @@ class _Parameters(list[Any]):
 
     def table(self, types: Sequence[type], rows: Sequence[Row]) -> str:
         """Add an array for each of the first columns of `rows`, and return a table expression."""
-        arrays = [self.add((kind, [row[i] for row in rows])) for i, kind in enumerate(types)]
-        return f"unnest({', '.join(arrays)})"
+        return f"unnest({', '.join(map(self.add, _arrays(types, rows)))})"
+
+
+def _arrays(types: Sequence[type], rows: Sequence[Row]) -> list[tuple[type, list[Any]]]:
+    """Return a parameter for each of the first columns of `rows`."""
+    return [(kind, [row[index] for row in rows]) for index, kind in enumerate(types)]
 
 
 class PostgresStore(SqlStore):
-    """A store in the PostgreSQL database at `url`, in the first schema of the search path."""
+    """A store in the PostgreSQL database at `url`, in the first schema of the search path.
+
+    Attributes:
+        lock_timeout: The milliseconds for which a commit, an eviction or a read waits for a lock.
+    """
+
+    NOW = _NOW
 
     def __init__(self, url: str, *, read_only: bool = False) -> None:
         super().__init__("the PostgreSQL store")
+        self.lock_timeout = SHORT_LOCK_TIMEOUT
         self._read_only = read_only
         self._url = url
         self._connection: Connection | None = None
 
-    async def _run(self, sql: str, parameters: Sequence[Any] | None) -> list[Row]:
+    async def _run(
+        self, sql: str, parameters: Sequence[Any] | None, allowance: float = 0.0
+    ) -> list[Row]:
         if self._connection is None:
             try:
                 # psycopg is optional, and its import is slow enough to stall other processes.
@@ -101,12 +190,32 @@ class PostgresStore(SqlStore):
             except OSError as error:
                 raise StoreUnavailable(f"cannot load psycopg: {error.strerror}") from None
             self._connection = sys.modules[_DRIVER].Connection(
-                self._url, self.name, self._read_only
+                self._url, self.name, self._read_only, self.lock_timeout
             )
         verified, self._verified = self._verified, False
-        rows = await self._connection.run(sql, parameters)
+        await self._connection.connect()
+        rows = await self._within_deadline(sql, self._connection.run(sql, parameters), allowance)
         self._verified = verified
         return rows
+
+    def _with_settings(self, *, waits: bool = False) -> str:
+        """Return the start of a writing statement. `waits` selects the long lock timeout."""
+        timeout = max(self.lock_timeout, _LONG_LOCK_TIMEOUT * waits)
+        return f"WITH settings AS ({_SETTINGS.format(lock_timeout=timeout)})"
+
+    async def _write(self, sql: str, *parameters: Any) -> list[Row]:
+        statement = sql.replace("{guard}", _CONFIGURED)
+        return await self._run(f"{self._with_settings(waits=True)} {statement}", parameters)
+
+    async def _select_durably(self, member: int, sql: str, *parameters: Any) -> list[Row]:
+        if not member:
+            return await self.select(sql, *parameters)
+        # The update runs after the query, so a paused client that does not read holds no lock.
+        touch = f"""
+            UPDATE _mesh_store_members SET seq = seq
+            WHERE id = ${len(parameters) + 1} AND {_CONFIGURED}"""
+        statement = f"{self._with_settings()}, touched AS ({touch}) {sql}"
+        return await self.select(statement, *parameters, member)
 
     async def _query(self, sql: str, *parameters: Any) -> list[Row]:
         return await self._run(sql, parameters)
@@ -114,57 +223,64 @@ class PostgresStore(SqlStore):
     async def _has_tables(self) -> bool:
         return bool(await self._query("SELECT WHERE to_regclass('_mesh_store') IS NOT NULL"))
 
-    async def _create_tables(self) -> None:
-        schema = tables.schema("bytea", "bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY")
-        await self._run(f"{schema}; SELECT {_DURABLE}", None)
+    async def _create_tables(self) -> bool:
+        serial = "bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY"
+        await self._change_schema(schema.creation("bytea", serial), 0.0)
+        return True
+
+    async def _migrate_tables(self) -> None:
+        statements = schema.migration(int(time.time() * 1000))
+        await self._change_schema(statements, tables.MIGRATION_TIMEOUT)
+
+    async def _change_schema(self, statements: str, allowance: float) -> None:
+        settings = _SETTINGS.format(lock_timeout=max(self.lock_timeout, _LONG_LOCK_TIMEOUT))
+        unlimited = "SET LOCAL statement_timeout = 0"
+        await self._run(f"{settings}; {unlimited}; {statements}; {_STORAGE}", None, allowance)
 
     async def join(self, member: Member) -> int | None:
-        while True:
+        sql = f"{self._with_settings(waits=True)}, {_JOIN}"
+        for _ in range(_JOIN_ATTEMPTS):
             await self.open()
-            if rows := await self._query(_JOIN, *tables.member_parameters(member)):
+            if rows := await self._query(sql, *tables.member_parameters(member)):
                 life: int | None = rows[0][0]
                 return life
+        raise StoreUnavailable(f"{self.name} is unavailable: its claims change too often")
 
     async def evict(self, member: int, seq: int) -> None:
-        await self.select(_EVICT, member, seq)
+        await self.select(f"{self._with_settings()}, {_EVICT}", member, seq)
 
-    async def _apply(self, commit: Commit) -> bool:
+    async def _apply(self, commit: Commit) -> Receipt | None:
         # `$1` is the member and `$6` is the age of the cluster. Empty parts are left out, because
-        # planning takes most of the time of a small commit.
+        # even a prepared statement takes time to start each of them.
         parameters = _Parameters(tables.member_parameters(commit.member))
-        parts = {"fence": tables.FENCE}
+        parts = _fence(commit, parameters)
         for build in (_insertions, _message_changes, _purge, _claim_changes):
             parts |= build(commit, parameters)
-        sql = ", ".join(f"{name} AS ({part})" for name, part in parts.items())
-        return bool(await self._run(f"WITH {sql} SELECT {_DURABLE} FROM fence", parameters))
+        result = _new_ids(commit) if commit.wants_ids else "SELECT FROM fence"
+        sql = "".join(f", {name} AS ({part})" for name, part in parts.items())
+        statement = f"{self._with_settings()}{sql} {result}"
+        rows = await self._run(statement, parameters, tables.allowance(commit))
+        return Receipt([row[0] for row in rows if row]) if rows else None
 
-    async def load(
-        self, entities: Sequence[Address], requests: Sequence[tuple[str, bytes, bytes]]
-    ) -> tuple[Sequence[StateRow], Sequence[RequestRow]]:
-        states = await self._find("states", tables.STATE_COLUMNS, "type, key", entities)
-        replies = await self._find("requests", tables.REQUEST_COLUMNS, "type, key, id", requests)
-        return self.records(StateRow, states), self.records(RequestRow, replies)
-
-    async def _find(self, table: str, columns: str, key: str, wanted: Sequence[Row]) -> list[Row]:
-        if not wanted:
-            return []
+    async def missing_messages(self, messages: Sequence[tuple[int, int]]) -> Sequence[int]:
         parameters = _Parameters()
-        keys = parameters.table(_NAMED[: len(wanted[0])], wanted)
-        # `LIMIT` forces one index lookup for each key. With outdated statistics, the planner would
-        # scan the table.
-        sql = f"""
-            SELECT found.* FROM {keys} AS wanted, LATERAL (
-                SELECT {columns} FROM _mesh_store_{table} WHERE ({key}) = ROW(wanted.*) LIMIT 1
-            ) AS found"""
-        return await self.select(sql, *parameters)
+        sql = _EXISTING_MESSAGES.format(wanted=parameters.table(_PAIR, messages), lock="")
+        existing = {id for (id,) in await self.select(sql, *parameters)}
+        return [id for id, _ in messages if id not in existing]
 
-    async def due_messages(
-        self, member: int, now: int, limit: int, excluded: Sequence[Address]
-    ) -> Sequence[Message]:
-        parameters = _Parameters([member, now, limit])
-        guard = f"(type, key) NOT IN (SELECT * FROM {parameters.table(_ADDRESS, excluded)})"
-        sql = tables.DUE_MESSAGES.format(guard=guard)
-        return self._messages(await self.select(sql, *parameters))
+    async def _find(
+        self, entities: Sequence[Address], requests: Sequence[tuple[str, bytes, bytes]]
+    ) -> tuple[list[Row], list[Row]]:
+        return (
+            await self.select(_FIND_STATES, *_arrays(_ADDRESS, entities)) if entities else [],
+            await self.select(_FIND_REQUESTS, *_arrays(_NAMED, requests)) if requests else [],
+        )
+
+    async def _find_messages(
+        self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int
+    ) -> tuple[list[Row], list[Row]]:
+        rows = await self.select(_FIND_MESSAGES, type, *_arrays(_ADDRESS, entities), now, limit)
+        return [row for row in rows if row[3] <= 0], [row for row in rows if row[3] > 0]
 
     async def aclose(self) -> None:
         self._verified = False
@@ -172,20 +288,46 @@ class PostgresStore(SqlStore):
             self._connection.close()
 
 
+def _fence(commit: Commit, parameters: _Parameters) -> dict[str, str]:
+    if not commit.consumed:
+        return {"fence": tables.FENCE.format(guard=_CONFIGURED)}
+    # The lock keeps an operator from discarding a message between this check and its deletion.
+    wanted = parameters.table(_PAIR, commit.consumed)
+    existing = _EXISTING_MESSAGES.format(wanted=wanted, lock="FOR UPDATE")
+    is_complete = f"(SELECT count(*) FROM handled) = {parameters.add(len(commit.consumed))}"
+    return {
+        "handled": f"{existing} WHERE {_CONFIGURED}",
+        "fence": tables.FENCE.format(guard=f"{_CONFIGURED} AND {is_complete}"),
+    }
+
+
+def _new_ids(commit: Commit) -> str:
+    """Return the query for `Receipt.ids`. Its snapshot does not show this commit's changes."""
+    guard = "AND id <> ALL(ARRAY(SELECT id FROM handled))" if commit.consumed else ""
+    earlier = tables.CASTS_OF.format(type="new.type", shard="new.shard", key="new.key", guard=guard)
+    return f"""
+        SELECT CASE WHEN (SELECT id {earlier} LIMIT 1) IS NULL THEN new.id ELSE 0 END
+        FROM messages AS new ORDER BY new.id"""
+
+
 def _insertions(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     parts = {}
     if commit.states:
         states = parameters.table(_STATE, commit.states)
-        rows = f"SELECT *, {tables.LIFE}, $6 FROM {states} WHERE {_PASSED}"
+        rows = f"""
+            SELECT *, {tables.LIFE}, $6, (state IS NULL)::int
+            FROM {states} AS new ({tables.STATE_COLUMNS}) WHERE {_PASSED}"""
         parts["states"] = tables.WRITE_STATES.format(rows=rows)
     if commit.requests:
-        rows = f"SELECT * FROM {parameters.table(_REQUEST, commit.requests)} WHERE {_PASSED}"
+        requests = parameters.table(_REQUEST, commit.requests)
+        rows = f"SELECT *, {tables.EXPIRY.format(now=_NOW)} FROM {requests} WHERE {_PASSED}"
         parts["requests"] = tables.WRITE_REQUESTS.format(rows=rows)
     if commit.messages:
         parts["messages"] = tables.WRITE_MESSAGES.format(
             rows=f"""
             SELECT {tables.MESSAGE_COLUMNS} FROM {parameters.table(_MESSAGE, commit.messages)}
-            WITH ORDINALITY AS sent ({tables.MESSAGE_COLUMNS}, n) WHERE {_PASSED} ORDER BY n"""
+            WITH ORDINALITY AS new ({tables.MESSAGE_COLUMNS}, n) WHERE {_PASSED} ORDER BY n
+            RETURNING id, type, shard, key"""
         )
     return parts
 
@@ -195,7 +337,7 @@ def _message_changes(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     parts = {}
     delete = f"DELETE FROM _mesh_store_messages WHERE {_PASSED} AND"
     if commit.consumed:
-        parts["consumed"] = f"{delete} id = ANY({parameters.add((int, commit.consumed))})"
+        parts["consumed"] = f"{delete} id = ANY(ARRAY(SELECT id FROM handled))"
     if commit.cancelled:
         timers = parameters.table(_NAMED, commit.cancelled)
         parts["cancelled"] = f"{delete} (type, key, timer) IN (SELECT * FROM {timers})"
@@ -205,14 +347,19 @@ def _message_changes(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     if commit.retries:
         parts["retries"] = f"""
             UPDATE _mesh_store_messages AS message
-            SET due = retry.due, attempts = retry.attempts, error = retry.error
-            FROM {parameters.table(_RETRY, commit.retries)} AS retry (id, due, attempts, error)
-            WHERE message.id = retry.id AND {_PASSED}"""
+            SET due = new.due, attempts = new.attempts, error = new.error, crashes = new.crashes
+            FROM {parameters.table(_RETRY, commit.retries)} AS new ({", ".join(Retry._fields)})
+            WHERE message.id = new.id AND {_PASSED}"""
+    if commit.crashes:
+        parts["crashes"] = f"""
+            UPDATE _mesh_store_messages AS message SET crashes = new.crashes
+            FROM {parameters.table(_PAIR, commit.crashes)} AS new (id, crashes)
+            WHERE message.id = new.id AND {_PASSED}"""
     return parts
 
 
 def _purge(commit: Commit, parameters: _Parameters) -> dict[str, str]:
-    if (purge := commit.purge) is None:
+    if commit.purge is None:
         return {}
 
     def delete(table: str, key: str, condition: str, written: str) -> str:
@@ -223,10 +370,8 @@ def _purge(commit: Commit, parameters: _Parameters) -> dict[str, str]:
                 WHERE {_PASSED} AND {condition} AND ({key}) NOT IN (SELECT * FROM {written})
                 LIMIT {tables.PURGE_LIMIT} FOR UPDATE SKIP LOCKED))"""
 
-    expired = f"expiry < {parameters.add(purge.now)}"
-    tombstones = f"""
-        state IS NULL AND shard = ANY({parameters.add((str, purge.shards))})
-        AND (life <> {tables.LIFE} OR age < {parameters.add(purge.age)})"""
+    expired = f"expiry < {_NOW}"
+    tombstones = tables.OLD_TOMBSTONES.format(age=parameters.add(commit.purge))
     requests = parameters.table(_NAMED, commit.requests)
     states = parameters.table(_ADDRESS, commit.states)
     return {

@@ -1,8 +1,8 @@
 """Statements with binary parameters on a PostgreSQL connection, for the store.
 
 `meshrt.sql.postgres.session` serves Mesh processes and exchanges text. The store runs in a Trio
-task, and exchanges arrays of bytes. It keeps no prepared statements, so it works through a
-connection pooler.
+task, and exchanges arrays of bytes. It prepares its statements only on a direct connection, so it
+also works through a connection pooler.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ import re
 from struct import Struct
 from typing import Any, Final
 
+import trio
 from psycopg import OperationalError, pq
 from psycopg.adapt import Transformer
 from trio.lowlevel import wait_readable, wait_writable
@@ -32,12 +33,25 @@ _DEFAULTS: Final = {
 }
 
 # A stricter isolation level would only add serialization failures, which are retried. JIT
-# compilation takes longer than any of the statements. Through a pooler, the settings would affect
-# other clients, so they are skipped. A pooler invents its process ID.
+# compilation takes longer than any of the statements, and so does planning. A plan that was made
+# for an empty table is still used after the table has grown, so it must use only index lookups.
+# Through a pooler, the settings would affect other clients, so they are skipped. A pooler invents
+# its process ID.
 _CONFIGURE: Final = """
 SELECT set_config('default_transaction_isolation', 'read committed', false),
-    set_config('jit', 'off', false)
+    set_config('jit', 'off', false), set_config('lock_timeout', $2::text, false),
+    set_config('plan_cache_mode', 'force_generic_plan', false),
+    set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false),
+    set_config('enable_hashjoin', 'off', false), set_config('enable_mergejoin', 'off', false)
 WHERE pg_backend_pid() = $1"""
+
+# Each combination of the parts of a commit is a statement. The rare ones are not worth keeping.
+_MAX_PREPARED: Final = 128
+
+# The server function that warns when it stops waiting for the replica. The text is translated.
+_REPLICA_WAIT: Final = b"SyncRepWaitForLSN"
+
+_LOCK_NOT_AVAILABLE: Final = b"55P03"
 
 # libpq reports no SQLSTATE for a failed connection.
 _MISCONFIGURED: Final = re.compile(
@@ -62,17 +76,22 @@ _NULL: Final = _pack_length(-1)
 
 
 class Connection:
-    """A connection that opens on first use, and again after any failure or cancellation.
+    """A connection that closes after a failure or a cancellation, and can be opened again.
 
     `name` is the store's name in messages. Unless `read_only` is true, a standby is rejected,
-    because its reads may be stale.
+    because its reads may be stale. On a direct connection, a statement waits for a lock for
+    `lock_timeout` milliseconds.
     """
 
-    def __init__(self, url: str, name: str, read_only: bool) -> None:
+    def __init__(self, url: str, name: str, read_only: bool, lock_timeout: int) -> None:
         self._url = url
         self._name = name
         self._defaults = _DEFAULTS | ({} if read_only else {"target_session_attrs": "read-write"})
         self._connection: pq.abc.PGconn | None = None
+        self._lock_timeout = lock_timeout
+        # The names of the prepared statements, or None if the connection may be a pooler's.
+        self._prepared: dict[tuple[str, tuple[int, ...]], bytes] | None = None
+        self._is_unconfirmed = False
         self._rows = Transformer()
         close_on_fork(self)
 
@@ -81,24 +100,46 @@ class Connection:
         connection = self._connection
         return [connection.socket] if connection and connection.status == pq.ConnStatus.OK else []
 
+    async def connect(self) -> None:
+        """Open the connection within 10 seconds, unless it is open. Raises `StoreError`."""
+        if self._connection is not None:
+            return
+        try:
+            with trio.fail_after(_CONNECT_TIMEOUT):
+                connection = await connect(self._url, _CONNECT_TIMEOUT, self._defaults)
+                self._connection, self._prepared = connection, None
+                connection.notice_handler = self._on_notice
+                if await self.run(_CONFIGURE, [connection.backend_pid, self._lock_timeout]):
+                    self._prepared = {}
+        except trio.TooSlowError:
+            raise StoreUnavailable(f"{self._name} is unavailable: connection timed out") from None
+        except ConnectionFailed as error:
+            reason = str(error).removeprefix("connection failed: ")
+            if _MISCONFIGURED.search(reason):
+                raise StoreFailure(
+                    f"cannot connect to {self._name}: {reason}. Check MESH_STORE"
+                ) from None
+            raise StoreUnavailable(f"{self._name} is unavailable: {reason}") from None
+        if connection.parameter_status(b"server_encoding") not in (b"UTF8", b"SQL_ASCII"):
+            self.close()
+            raise StoreFailure(f"cannot use {self._name}: the database's encoding must be UTF8")
+
+    def _on_notice(self, notice: pq.abc.PGresult) -> None:
+        if notice.error_field(pq.DiagnosticField.SOURCE_FUNCTION) == _REPLICA_WAIT:
+            self._is_unconfirmed = True
+
     async def run(self, sql: str, parameters: Any) -> list[tuple[Any, ...]]:
-        """Run a statement and return its rows. Raises `StoreError`.
+        """Run a statement on the open connection, and return its rows. Raises `StoreError`.
 
         A parameter is an `int`, a `str`, `bytes`, or an array given as `(type, items)`. If
         `parameters` is None, `sql` may be several statements, which form one transaction.
         """
+        self._is_unconfirmed = False
         try:
-            connection = self._connection or await self._connect()
-            if parameters is None:
-                connection.send_query(sql.encode())
-            else:
-                types, values = [*zip(*map(_encode, parameters), strict=True)] or [(), ()]
-                connection.send_query_params(sql.encode(), values, types, [1] * len(types), 1)
-            result = await self._result(connection)
-            if result.status == pq.ExecStatus.FATAL_ERROR:
-                raise self._error(result)
-            self._rows.set_pgresult(result)
-            return self._rows.load_rows(0, result.ntuples, tuple)
+            result = await self._execute(sql, parameters)
+            if result.status != pq.ExecStatus.FATAL_ERROR:
+                self._rows.set_pgresult(result)
+                rows = self._rows.load_rows(0, result.ntuples, tuple)
         except BaseException as error:
             self.close()
             if isinstance(error, OperationalError):
@@ -107,22 +148,35 @@ class Connection:
             if isinstance(error, UnicodeError):
                 raise StoreFailure(f"cannot use {self._name}: a name is not valid UTF-8") from None
             raise
+        if result.status == pq.ExecStatus.FATAL_ERROR:
+            failure = self._error(result)
+            if not _is_lock_timeout(result):
+                self.close()
+            raise failure
+        if self._is_unconfirmed:
+            # The server reports success after a cancelled wait, although a failover may undo it.
+            raise StoreUnavailable(f"{self._name} is unavailable: its replica has not confirmed")
+        return rows
 
-    async def _connect(self) -> pq.abc.PGconn:
-        try:
-            connection = await connect(self._url, _CONNECT_TIMEOUT, self._defaults)
-        except ConnectionFailed as error:
-            reason = str(error).removeprefix("connection failed: ")
-            if _MISCONFIGURED.search(reason):
-                raise StoreFailure(
-                    f"cannot connect to {self._name}: {reason}. Check MESH_STORE"
-                ) from None
-            raise StoreUnavailable(f"{self._name} is unavailable: {reason}") from None
-        self._connection = connection
-        if connection.parameter_status(b"server_encoding") not in (b"UTF8", b"SQL_ASCII"):
-            raise StoreFailure(f"cannot use {self._name}: the database's encoding must be UTF8")
-        await self.run(_CONFIGURE, [connection.backend_pid])
-        return connection
+    async def _execute(self, sql: str, parameters: Any) -> pq.abc.PGresult:
+        connection, prepared = self._connection, self._prepared
+        assert connection is not None
+        if parameters is None:
+            connection.send_query(sql.encode())
+            return await self._result(connection)
+        types, values = [*zip(*map(_encode, parameters), strict=True)] or [(), ()]
+        name = None if prepared is None else prepared.get((sql, types))
+        if name is None and prepared is not None and len(prepared) < _MAX_PREPARED:
+            name = b"mesh_%d" % len(prepared)
+            connection.send_prepare(name, sql.encode(), types)
+            if (result := await self._result(connection)).status == pq.ExecStatus.FATAL_ERROR:
+                return result
+            prepared[sql, types] = name
+        if name is None:
+            connection.send_query_params(sql.encode(), values, types, [1] * len(types), 1)
+        else:
+            connection.send_query_prepared(name, values, [1] * len(types), 1)
+        return await self._result(connection)
 
     async def _result(self, connection: pq.abc.PGconn) -> pq.abc.PGresult:
         """Send the request, and return the last result once the transaction has finished."""
@@ -137,7 +191,7 @@ class Connection:
             if result is None:
                 assert last is not None
                 return last
-            if result.status == pq.ExecStatus.FATAL_ERROR:
+            if result.status == pq.ExecStatus.FATAL_ERROR and not _is_lock_timeout(result):
                 return result
             last = result
 
@@ -155,6 +209,11 @@ class Connection:
         if self._connection is not None:
             self._connection.finish()
             self._connection = None
+
+
+def _is_lock_timeout(result: pq.abc.PGresult) -> bool:
+    """Return whether a statement has failed in a way that leaves its connection usable."""
+    return result.error_field(pq.DiagnosticField.SQLSTATE) == _LOCK_NOT_AVAILABLE
 
 
 def _encode(value: Any) -> tuple[int, bytes]:

@@ -5,24 +5,28 @@ from __future__ import annotations
 import json
 import marshal
 import os
+import re
 import socket
 import sqlite3
 import subprocess
 import sys
-from collections.abc import Sequence
+import time
+from collections.abc import Callable, Sequence
 from contextlib import suppress
-from functools import cache
+from functools import cache, lru_cache
 from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
 import meshrt
-from meshrt.entities.store import tables
+from meshrt.entities.store import schema, tables
 from meshrt.entities.store.interface import (
+    READ_BYTES,
     Address,
     Commit,
     Member,
     Message,
+    Receipt,
     RequestRow,
     StateRow,
     StoreError,
@@ -30,12 +34,15 @@ from meshrt.entities.store.interface import (
     StoreUnavailable,
 )
 from meshrt.entities.store.sqlite_database import HEADER, MEMORY, Database, frame
-from meshrt.entities.store.tables import Row, SqlStore
+from meshrt.entities.store.tables import Record, Row, SqlStore
 from meshrt.system.descriptors import is_exhausted
 from meshrt.system.forking import close_on_fork
 
 if TYPE_CHECKING:
     from meshrt.entities.store.sqlite_database import Reply, Step
+
+    Request = tuple[bool, Sequence[Step], int]
+    """The arguments of `Database.run`."""
 
 _CHILD: Final = """\
 import sys
@@ -65,34 +72,56 @@ _TRANSIENT: Final = (sqlite3.SQLITE_BUSY, sqlite3.SQLITE_PROTOCOL, sqlite3.SQLIT
 _DELETE_MESSAGES: Final = "DELETE FROM _mesh_store_messages WHERE "
 _PURGE: Final = f"""
 DELETE FROM {{0}} WHERE rowid IN (SELECT rowid FROM {{0}} WHERE {{1}} LIMIT {tables.PURGE_LIMIT})"""
-_OLD_TOMBSTONES: Final = f"""
-state IS NULL AND shard IN (SELECT value FROM json_each($1))
-AND (life <> {tables.LIFE} OR age < $2)"""
+_NOW: Final = "store_time()"
 _WRITE_STATES: Final = tables.WRITE_STATES.format(
-    rows=f"VALUES ({'?, ' * len(StateRow._fields)}{tables.LIFE}, ?)"
+    rows=f"VALUES ($1, $2, $3, $4, $5, $6, $7, {tables.LIFE}, $8, $5 IS NULL)"
 )
+_WRITE_REQUESTS: Final = tables.WRITE_REQUESTS.format(
+    rows=f"VALUES (?, ?, ?, ?, ?, ?, {tables.EXPIRY.format(now=_NOW)})"
+)
+_RETRY: Final = """
+UPDATE _mesh_store_messages SET due = $2, attempts = $3, error = $4, crashes = $5 WHERE id = $1"""
+
+# The ids of the messages in a JSON array of ids and checksums that do not exist.
+_MISSING_MESSAGES: Final = """
+SELECT json_extract(value, '$[0]') FROM json_each({wanted}) WHERE NOT EXISTS (
+    SELECT 1 FROM _mesh_store_messages WHERE id = json_extract(value, '$[0]')
+    AND CAST(checksum AS integer) = json_extract(value, '$[1]'))"""
+
+# The ids of one transaction are consecutive, and `$1` is their number.
+_EARLIER_CASTS: Final = tables.CASTS_OF.format(
+    type="new.type", shard="new.shard", key="new.key", guard=""
+)
+_NEW_IDS: Final = f"""\
+SELECT CASE WHEN (SELECT id {_EARLIER_CASTS} LIMIT 1) <= last_insert_rowid() - $1 THEN 0 ELSE id END
+FROM _mesh_store_messages AS new WHERE id > last_insert_rowid() - $1 ORDER BY id"""
 
 
 class SqliteStore(SqlStore):
     """A store in this OS process. Its operations block and never suspend.
 
-    `path` is the path of a file, or `:memory:`.
+    `path` is the path of a file, or `:memory:`. `clock` replaces the system's time.
     """
 
-    def __init__(self, path: str, *, read_only: bool = False) -> None:
+    NOW = _NOW
+
+    def __init__(
+        self, path: str, *, read_only: bool = False, clock: Callable[[], int] | None = None
+    ) -> None:
         self.path = path if path == MEMORY else os.path.abspath(path)
         super().__init__(f"the store {self.path}")
-        self._database = Database(self.path, read_only)
+        self._database = Database(self.path, read_only, clock)
 
-    async def _exchange(self, writes: bool, steps: Sequence[Step]) -> Reply:
-        return self._database.run(writes, steps)
+    async def _transact(self, request: Request, allowance: float) -> Reply:
+        return self._database.run(*request)
 
-    async def _run(self, writes: bool, *steps: Step) -> list[list[Row]]:
+    async def _run(
+        self, writes: bool, *steps: Step, max_bytes: int = 0, allowance: float = 0.0
+    ) -> list[list[Row]]:
         """Run a transaction, as `Database.run` describes. Raises `StoreError`."""
         verified, self._verified = self._verified, False
-        reply = await self._exchange(
-            writes, [(sql.replace("$", "?"), executions) for sql, executions in steps if executions]
-        )
+        translated = [(_numbered(sql), executions) for sql, executions in steps if executions]
+        reply = await self._transact((writes, translated, max_bytes), allowance)
         if isinstance(reply, tuple):
             raise self._error(*reply)
         self._verified = verified
@@ -108,6 +137,13 @@ class SqliteStore(SqlStore):
 
     async def _query(self, sql: str, *parameters: Any) -> list[Row]:
         return (await self._run(False, (sql, [parameters])))[0]
+
+    async def _write(self, sql: str, *parameters: Any) -> list[Row]:
+        return (await self._run(True, (sql.replace("{guard}", "true"), [parameters])))[0]
+
+    async def _select_records(self, kind: type[Record], sql: str, *parameters: Any) -> list[Record]:
+        rows = await self.select(f"SELECT {_typed(kind)} FROM ({sql})", *parameters)
+        return self.records(kind, _decoded(kind, rows))
 
     async def open(self) -> str:
         if self.path != MEMORY and self.may_create:
@@ -126,10 +162,16 @@ class SqliteStore(SqlStore):
     async def _has_tables(self) -> bool:
         return bool(await self._query("SELECT 1 FROM sqlite_master WHERE name = '_mesh_store'"))
 
-    async def _create_tables(self) -> None:
-        statements = tables.schema("blob", "integer PRIMARY KEY AUTOINCREMENT").split(";")
+    async def _create_tables(self) -> bool:
+        statements = schema.creation("blob", "integer PRIMARY KEY AUTOINCREMENT").split(";")
         guard = "SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM sqlite_master WHERE name = '_mesh_store')"
-        await self._run(True, *((sql, [()]) for sql in (guard, *statements)))
+        return bool((await self._run(True, *((sql, [()]) for sql in (guard, *statements))))[0])
+
+    async def _migrate_tables(self) -> None:
+        guard = "SELECT 1 FROM _mesh_store WHERE schema_version = 1"
+        statements = schema.migration(int(time.time() * 1000)).split(";")
+        steps = [(sql, [()]) for sql in (guard, *statements)]
+        await self._run(True, *steps, allowance=tables.MIGRATION_TIMEOUT)
 
     async def join(self, member: Member) -> int | None:
         await self.open()
@@ -141,34 +183,38 @@ class SqliteStore(SqlStore):
 
     async def evict(self, member: int, seq: int) -> None:
         await self._verify()
-        await self._run(True, (tables.EVICT, [(member, seq)]), (tables.CHANGE_CLAIMS, [()]))
+        eviction = tables.EVICT.format(guard="true")
+        await self._run(True, (eviction, [(member, seq)]), (tables.CHANGE_CLAIMS, [()]))
 
-    async def _apply(self, commit: Commit) -> bool:
+    async def _apply(self, commit: Commit) -> Receipt | None:
         me, age = commit.member.id, commit.member.age
+        parameters, guard = tables.member_parameters(commit.member), "true"
+        if commit.consumed:
+            parameters += (json.dumps(commit.consumed),)
+            guard = f"NOT EXISTS ({_MISSING_MESSAGES.format(wanted='$9')})"
         # Deletions come first, because they must not affect the rows that this commit writes.
         steps: list[Step] = [
-            (tables.FENCE, [tables.member_parameters(commit.member)]),
-            (_DELETE_MESSAGES + "id = ?", [(id,) for id in commit.consumed]),
+            (tables.FENCE.format(guard=guard), [parameters]),
+            (_DELETE_MESSAGES + "id = ?", [(id,) for id, _ in commit.consumed]),
             (_DELETE_MESSAGES + "type = ? AND key = ? AND timer = ?", _plain(commit.cancelled)),
             (
                 _DELETE_MESSAGES + "type = ? AND key = ? AND timer IS NOT NULL",
                 _plain(commit.cleared),
             ),
-            (
-                "UPDATE _mesh_store_messages SET due = $2, attempts = $3, error = $4 WHERE id = $1",
-                _plain(commit.retries),
-            ),
+            (_RETRY, _plain(commit.retries)),
+            ("UPDATE _mesh_store_messages SET crashes = $2 WHERE id = $1", _plain(commit.crashes)),
         ]
-        if (purge := commit.purge) is not None:
-            shards = json.dumps(list(purge.shards))
+        if commit.purge is not None:
+            tombstones = tables.OLD_TOMBSTONES.format(age="$2")
             steps += [
-                (_PURGE.format("_mesh_store_requests", "expiry < $1"), [(purge.now,)]),
-                (_PURGE.format("_mesh_store_states", _OLD_TOMBSTONES), [(shards, purge.age)]),
+                (_PURGE.format("_mesh_store_requests", f"expiry < (SELECT {_NOW})"), [()]),
+                (_PURGE.format("_mesh_store_states", tombstones), [(me, commit.purge)]),
             ]
         steps += [
             (_WRITE_STATES, [(*row, age) for row in commit.states]),
-            _insert(tables.WRITE_REQUESTS, _plain(commit.requests)),
+            (_WRITE_REQUESTS, [row[:-1] for row in commit.requests]),
             _insert(tables.WRITE_MESSAGES, [message[:-1] for message in commit.messages]),
+            (_NEW_IDS, [(len(commit.messages),)] if commit.wants_ids else []),
             _insert(tables.CLAIM, [(name, me, 1, 0) for name in commit.claim]),
             (
                 "UPDATE _mesh_store_claims SET owner = NULL, released = 1 "
@@ -177,35 +223,47 @@ class SqliteStore(SqlStore):
             ),
             (tables.CHANGE_CLAIMS, [()] if commit.claim or commit.release else []),
         ]
-        return bool((await self._run(True, *steps))[0])
+        fence, *ids = await self._run(True, *steps, allowance=tables.allowance(commit))
+        return Receipt([id for rows in ids for (id,) in rows]) if fence else None
 
-    async def load(
+    async def missing_messages(self, messages: Sequence[tuple[int, int]]) -> Sequence[int]:
+        rows = await self.select(_MISSING_MESSAGES.format(wanted="$1"), json.dumps(messages))
+        return [id for (id,) in rows]
+
+    async def _find(
         self, entities: Sequence[Address], requests: Sequence[tuple[str, bytes, bytes]]
-    ) -> tuple[Sequence[StateRow], Sequence[RequestRow]]:
+    ) -> tuple[list[Row], list[Row]]:
         await self._verify()
-        match = "WHERE type = ? AND key = ?"
-        found = await self._run(
-            False,
-            (f"SELECT {_typed(StateRow)} FROM _mesh_store_states {match}", _plain(entities)),
-            (
-                f"SELECT {_typed(RequestRow)} FROM _mesh_store_requests {match} AND id = ?",
-                _plain(requests),
-            ),
-        )
+        states = f"""
+            SELECT {_typed(StateRow)}, coalesce(length(state), 0) + length(replies)
+            FROM _mesh_store_states WHERE type = ? AND key = ?"""
+        replies = f"""
+            SELECT {_typed(RequestRow)}, length(reply) FROM _mesh_store_requests
+            WHERE type = ? AND key = ? AND id = ? AND expiry >= {_NOW}"""
+        steps = (states, _plain(entities)), (replies, _plain(requests))
+        rows = await self._run(False, *steps, max_bytes=READ_BYTES)
         return (
-            self.records(StateRow, _decoded(StateRow, found[0] if entities else ())),
-            self.records(RequestRow, _decoded(RequestRow, found[-1] if requests else ())),
+            _decoded(StateRow, rows[0] if entities else ()),
+            _decoded(RequestRow, rows[-1] if requests else ()),
         )
 
-    async def due_messages(
-        self, member: int, now: int, limit: int, excluded: Sequence[Address]
-    ) -> Sequence[Message]:
-        guard = "hex(key) || ':' || type NOT IN (SELECT value FROM json_each($4))"
-        skipped = json.dumps([f"{key.hex().upper()}:{type}" for type, key in excluded])
-        sql = f"SELECT {_typed(Message)} FROM ({tables.DUE_MESSAGES.format(guard=guard)})"
-        return self._messages(
-            _decoded(Message, await self.select(sql, member, now, limit, skipped))
+    async def _find_messages(
+        self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int
+    ) -> tuple[list[Row], list[Row]]:
+        await self._verify()
+        columns = f"{_typed(Message)}, length(arguments)"
+        casts = tables.CASTS_OF.format(type="$1", shard="$2", key="$3", guard="")
+        timers = tables.TIMERS_OF.format(type="$1", key="$3")
+        cast_rows, timer_rows = await self._run(
+            False,
+            (f"SELECT {columns} {casts} LIMIT $4", [(type, *each, limit) for each in entities]),
+            (
+                f"SELECT {columns} FROM (SELECT * {timers} LIMIT $4) WHERE due <= $2",
+                [(type, now, key, limit) for _, key in entities],
+            ),
+            max_bytes=READ_BYTES,
         )
+        return _decoded(Message, cast_rows), _decoded(Message, timer_rows)
 
     async def aclose(self) -> None:
         self._verified = False
@@ -224,12 +282,15 @@ class SqliteProcessStore(SqliteStore):
         self.child: subprocess.Popen[bytes] | None = None
         self._socket: socket.socket | None = None
 
-    async def _exchange(self, writes: bool, steps: Sequence[Step]) -> Reply:
+    async def _transact(self, request: Request, allowance: float) -> Reply:
+        return await self._within_deadline(request[1][0][0], self._exchange(request), allowance)
+
+    async def _exchange(self, request: Request) -> Reply:
         try:
             if self._socket is None:
                 await self._reap()
                 self._socket = self._start()
-            data = await _round_trip(self._socket, frame((writes, steps)))
+            data = await _round_trip(self._socket, frame(request))
         except BaseException as error:
             # After a cancellation, the reply would be mistaken for that of the next request.
             self._disconnect()
@@ -280,9 +341,15 @@ class SqliteProcessStore(SqliteStore):
         await self._reap()
 
 
+@lru_cache(maxsize=256)
+def _numbered(sql: str) -> str:
+    """Convert the parameters `$1`, `$2`, … to SQLite's numbered form."""
+    return re.sub(r"\$(?=[0-9])", "?", sql)
+
+
 @cache
 def _typed(kind: Any) -> str:
-    """Return the columns of a record with a checksum, each cast to an integer or to bytes.
+    """Return the columns of a record, each cast to an integer or to bytes.
 
     SQLite accepts any value in any column. A wrong one must fail the checksum of its own row, not
     a read that other entities wait for.

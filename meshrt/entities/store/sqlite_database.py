@@ -19,7 +19,7 @@ from contextlib import suppress
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Sequence
     from typing import Any
 
     Step = tuple[str, Sequence[tuple[Any, ...]]]
@@ -40,23 +40,28 @@ _LOCK_INTERVAL = 0.001
 
 
 class Database:
-    """A connection to an existing file. It opens on first use, and again after a failure."""
+    """A connection to an existing file. It opens on first use, and again after a failure.
 
-    def __init__(self, path: str, read_only: bool) -> None:
+    `clock()` is the value of the SQL function `store_time()`. It defaults to the system's time.
+    """
+
+    def __init__(self, path: str, read_only: bool, clock: Callable[[], int] | None = None) -> None:
         self._path = path
+        self._clock = clock or _system_time
         self._read_only = read_only
         self._connection: sqlite3.Connection | None = None
         self._file: os.stat_result | None = None
 
-    def run(self, writes: bool, steps: Sequence[Step]) -> Reply:
-        """Run the steps in one transaction.
+    def run(self, writes: bool, steps: Sequence[Step], max_bytes: int = 0) -> Reply:
+        """Run the steps in one transaction, and return the rows of the first one and of queries.
 
         If `writes` is true, the first step is a guard. The others run only if it returns a row.
+        With `max_bytes`, the last column of each row is its size, and a step stops at that total.
         """
         due = time.monotonic() + _LOCK_TIMEOUT
         while True:
             try:
-                return self._transact(writes, steps)
+                return self._transact(writes, steps, max_bytes)
             except OSError as error:
                 failure = sqlite3.SQLITE_CANTOPEN, str(error.strerror)
             except (sqlite3.Error, OverflowError, UnicodeError) as error:
@@ -68,19 +73,18 @@ class Database:
                 self.close()
             return failure
 
-    def _transact(self, writes: bool, steps: Sequence[Step]) -> Reply:
+    def _transact(self, writes: bool, steps: Sequence[Step], max_bytes: int) -> Reply:
         connection = self._connection or self._connect()
         results: list[list[tuple[Any, ...]]] = []
         with connection:
             connection.execute("BEGIN IMMEDIATE" if writes else "BEGIN")
             for sql, executions in steps:
-                if writes and results:
-                    if results[0]:
-                        connection.executemany(sql, executions)
+                if writes and results and not results[0]:
+                    break
+                if writes and results and not sql.startswith("SELECT"):
+                    connection.executemany(sql, executions)
                 else:
-                    results.append(
-                        [row for each in executions for row in connection.execute(sql, each)]
-                    )
+                    results.append(_rows(connection, sql, executions, max_bytes))
         # SQLite keeps writing to a deleted file, whose contents would be lost at exit.
         if self._file is not None and not os.path.samestat(self._file, os.stat(self._path)):
             raise OSError(0, "the file was replaced")
@@ -94,6 +98,7 @@ class Database:
             uri = f"file:{escaped}?mode=rw"
         connection = sqlite3.connect(uri, timeout=0, isolation_level=None, uri=True)
         try:
+            connection.create_function("store_time", 0, self._clock)
             # A reader does not use `mode=ro`, which would leave the WAL files behind.
             access = "query_only = ON" if self._read_only else "journal_mode = WAL"
             durability = "synchronous = FULL", "fullfsync = ON"
@@ -110,6 +115,23 @@ class Database:
         if self._connection is not None:
             self._connection.close()
             self._connection = None
+
+
+def _rows(
+    connection: sqlite3.Connection, sql: str, executions: Sequence[tuple[Any, ...]], max_bytes: int
+) -> list[tuple[Any, ...]]:
+    rows, size = [], 0
+    for parameters in executions:
+        for row in (cursor := connection.execute(sql, parameters)):
+            rows.append(row)
+            if max_bytes and (size := size + row[-1]) >= max_bytes:
+                cursor.close()
+                return rows
+    return rows
+
+
+def _system_time() -> int:
+    return int(time.time() * 1000)
 
 
 def frame(message: Any) -> bytes:

@@ -1,69 +1,68 @@
-"""The store's schema, and the operations whose SQL is the same in SQLite and PostgreSQL.
-
-The names of all tables and indexes start with `_mesh_store`, so the store can share a database
-with an application. Booleans are stored as 0 and 1.
-"""
+"""The operations of the store whose SQL is the same in SQLite and PostgreSQL."""
 
 from __future__ import annotations
 
 import json
-import secrets
+import time
 from abc import ABC, abstractmethod
-from collections.abc import Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from functools import cache, lru_cache
 from typing import Any, Final, NamedTuple, TypeVar, get_type_hints
 
+import trio
+
 from meshrt.entities.store.interface import (
+    ID_LIFETIME,
+    NEVER,
+    READ_BYTES,
+    Address,
     Claim,
     Commit,
+    Cursor,
+    Fetched,
+    Loaded,
     Member,
     Message,
+    MessageCount,
+    Queue,
+    Receipt,
     RequestRow,
+    Scan,
     StateRow,
     Store,
     StoreError,
     StoreFailure,
+    StoreUnavailable,
     View,
 )
+from meshrt.entities.store.schema import SCHEMA_VERSION
 
 Row = tuple[Any, ...]
 Record = TypeVar("Record", bound=Row)
+T = TypeVar("T")
 
-SCHEMA_VERSION: Final = 1
+TIMEOUT: Final = 4.0
+"""The seconds after which a small statement of a node fails. Each MiB of it adds a second."""
 
-# Every later schema must keep `schema_version` and `identifier`, so that this one can reject it.
-# There is no `IF NOT EXISTS`, because an empty table must never replace one that was lost.
-_SCHEMA: Final = """\
-CREATE TABLE _mesh_store (
-    schema_version bigint NOT NULL, identifier text NOT NULL, claims_version bigint NOT NULL,
-    PRIMARY KEY (identifier));
-INSERT INTO _mesh_store VALUES ({version}, '{identifier}', 0);
-CREATE TABLE _mesh_store_members (
-    id bigint PRIMARY KEY, node text NOT NULL, types text NOT NULL, leaving bigint NOT NULL,
-    seq bigint NOT NULL, age bigint NOT NULL, life bigint NOT NULL);
-CREATE TABLE _mesh_store_claims (
-    name text PRIMARY KEY, owner bigint REFERENCES _mesh_store_members ON DELETE SET NULL,
-    epoch bigint NOT NULL, released bigint NOT NULL);
-CREATE TABLE _mesh_store_states (
-    type text NOT NULL, key {bytes} NOT NULL, shard text NOT NULL, state_type text NOT NULL,
-    state {bytes}, replies {bytes} NOT NULL, checksum bigint NOT NULL, life bigint NOT NULL,
-    age bigint NOT NULL, PRIMARY KEY (type, key));
-CREATE INDEX _mesh_store_tombstones ON _mesh_store_states (shard) WHERE state IS NULL;
-CREATE TABLE _mesh_store_messages (
-    id {serial}, type text NOT NULL, key {bytes} NOT NULL, shard text NOT NULL,
-    due bigint NOT NULL, timer {bytes}, handler text NOT NULL, signature text NOT NULL,
-    arguments {bytes} NOT NULL, attempts bigint NOT NULL, checksum bigint NOT NULL,
-    error text NOT NULL DEFAULT '');
-CREATE INDEX _mesh_store_due ON _mesh_store_messages (due, id);
-CREATE INDEX _mesh_store_timers ON _mesh_store_messages (type, key, timer) WHERE timer IS NOT NULL;
-CREATE TABLE _mesh_store_requests (
-    type text NOT NULL, key {bytes} NOT NULL, id {bytes} NOT NULL, digest {bytes} NOT NULL,
-    reply {bytes} NOT NULL, expiry bigint NOT NULL, checksum bigint NOT NULL,
-    PRIMARY KEY (type, key, id));
-CREATE INDEX _mesh_store_expiry ON _mesh_store_requests (expiry)"""
+MIGRATION_TIMEOUT: Final = 3600.0
+"""The seconds that a migration may take. It builds indexes of all stored messages."""
+
+# The bytes that take as long to write as a message without arguments.
+_ROW_BYTES: Final = 200
+
+# A statement that has timed out gets twice as long each time, up to this multiple.
+_MAX_PATIENCE: Final = 8
+
+# The seconds for which the members of an old version must be silent before a migration.
+_MIGRATION_SILENCE: Final = 1.0
 
 PURGE_LIMIT: Final = 10_000
 """The maximum number of rows that one purge deletes from a table, which keeps a commit short."""
+
+# The number of messages that one statement reads at most.
+_CASTS_PER_SCAN: Final = 256
+_TIMERS_PER_SCAN: Final = 1024
+_MESSAGES_PER_COUNT: Final = 10_000
 
 STATE_COLUMNS: Final = ", ".join(StateRow._fields)
 REQUEST_COLUMNS: Final = ", ".join(RequestRow._fields)
@@ -73,54 +72,111 @@ MESSAGE_COLUMNS: Final = ", ".join(Message._fields[:-1])
 LIFE: Final = "(SELECT min(life) FROM _mesh_store_members)"
 """The identifier of the cluster's life, which all members share."""
 
-# The templates below take their new rows as `{rows}`, and a further condition as `{guard}`.
+# The templates below take their new rows as `{rows}`, a further condition as `{guard}`, and the
+# store's clock as `{now}`.
 JOIN: Final = f"""
 INSERT INTO _mesh_store_members
-SELECT $1, $2, $3, $4, $5, $6, coalesce({LIFE}, $1)
+SELECT $1, $2, $3, $4, $5, $6, coalesce({LIFE}, $1), $7, $8
 WHERE {{guard}} AND NOT EXISTS (
-    SELECT 1 FROM _mesh_store_members WHERE id <> $1 AND (node = '' OR $2 = ''))
+    SELECT 1 FROM _mesh_store_members WHERE id <> $1 AND (node IN ('', $2) OR $2 = ''))
 ON CONFLICT (id) DO UPDATE SET life = _mesh_store_members.life RETURNING life"""
 FENCE: Final = """
-UPDATE _mesh_store_members SET node = $2, types = $3, leaving = $4, seq = $5, age = $6
-WHERE id = $1 AND seq = $5 - 1 RETURNING 1"""
-EVICT: Final = "DELETE FROM _mesh_store_members WHERE id = $1 AND seq = $2 RETURNING 1"
+UPDATE _mesh_store_members
+SET node = $2, types = $3, leaving = $4, seq = $5, age = $6, unreachable = $7, pins = $8
+WHERE id = $1 AND seq = $5 - 1 AND {guard} RETURNING 1"""
+RESOLVE: Final = """
+UPDATE _mesh_store_members SET seq = CASE WHEN seq IN ($2 - 1, $2) THEN seq + 2 ELSE seq END
+WHERE id = $1 AND {guard} RETURNING seq"""
+EVICT: Final = "DELETE FROM _mesh_store_members WHERE id = $1 AND seq = $2 AND {guard} RETURNING 1"
 CHANGE_CLAIMS: Final = "UPDATE _mesh_store SET claims_version = claims_version + 1"
 WRITE_STATES: Final = f"""
-INSERT INTO _mesh_store_states ({STATE_COLUMNS}, life, age) {{rows}}
+INSERT INTO _mesh_store_states ({STATE_COLUMNS}, life, age, deleted) {{rows}}
 ON CONFLICT (type, key) DO UPDATE SET
     shard = excluded.shard, state_type = excluded.state_type, state = excluded.state,
     replies = excluded.replies, checksum = excluded.checksum, life = excluded.life,
-    age = excluded.age"""
+    age = excluded.age, deleted = excluded.deleted"""
 WRITE_REQUESTS: Final = f"""
 INSERT INTO _mesh_store_requests ({REQUEST_COLUMNS}) {{rows}}
 ON CONFLICT (type, key, id) DO UPDATE SET
     digest = excluded.digest, reply = excluded.reply, expiry = excluded.expiry,
     checksum = excluded.checksum"""
+EXPIRY: Final = f"{{now}} + {ID_LIFETIME}"
 WRITE_MESSAGES: Final = f"INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS}) {{rows}}"
 CLAIM: Final = """
 INSERT INTO _mesh_store_claims AS claim {rows}
 ON CONFLICT (name) DO UPDATE SET owner = excluded.owner, epoch = claim.epoch + 1, released = 0
 WHERE claim.owner IS NULL"""
+OLD_TOMBSTONES: Final = f"""
+deleted = 1 AND (life <> {LIFE} OR age < {{age}})
+AND (SELECT owner FROM _mesh_store_claims WHERE name = shard) = $1"""
 
-# The statistics of a queue are always outdated. The unusual forms of the conditions and the limit
-# make PostgreSQL read the index in order, instead of joining and sorting a whole backlog.
-_DUE: Final = f"""
-SELECT * FROM (
-    SELECT {MESSAGE_COLUMNS}, id FROM _mesh_store_messages
-    WHERE {{due}} AND {{guard}}
-    AND (shard IN (SELECT name FROM _mesh_store_claims WHERE owner = $1)) IS TRUE
-    ORDER BY due, id LIMIT (SELECT $3)) AS found"""
+# The statistics of a queue are always outdated, and one entity may have nearly all messages. With
+# `key = …`, PostgreSQL could filter an index without the key, and read past that whole backlog.
+CASTS_OF: Final = """
+FROM _mesh_store_messages WHERE due <= 0 AND type = {type} AND shard = {shard}
+AND key BETWEEN {key} AND {key} {guard} ORDER BY key, id"""
+TIMERS_OF: Final = """
+FROM _mesh_store_messages WHERE due > 0 AND type = {type}
+AND key BETWEEN {key} AND {key} ORDER BY key, due, id"""
 
-DUE_MESSAGES: Final = " UNION ALL ".join(
-    _DUE.format(due=due, guard="{guard}")
-    for due in ("(due, id) >= (1, 0) AND due <= $2", "due <= 0")
+# The recursive queries are loose index scans: each step skips to the next distinct value
+# (PostgreSQL wiki, "Loose indexscan").
+_NEXT_TYPE: Final = "(SELECT min(type) FROM _mesh_store_messages WHERE {kind} AND type > {after})"
+_TYPES: Final = ", ".join(
+    f"""{name} (type) AS (
+        SELECT {_NEXT_TYPE.format(kind=kind, after="''")} UNION ALL
+        SELECT {_NEXT_TYPE.format(kind=kind, after=f"{name}.type")} FROM {name}
+        WHERE type IS NOT NULL)"""
+    for name, kind in (("casts", "due <= 0"), ("timers", "due > 0"))
 )
-"""The query for `due_messages`. Its parameters are the member, the time and the limit."""
+_DUE_QUEUES: Final = f"""
+WITH RECURSIVE {_TYPES}
+SELECT type, 0 AS is_timers FROM casts WHERE type IS NOT NULL UNION ALL
+SELECT type, 1 FROM timers
+WHERE (SELECT min(due) FROM _mesh_store_messages WHERE due > 0 AND type = timers.type) <= $1"""
+
+_NEXT_CAST: Final = """coalesce(
+    CASE WHEN (SELECT owner FROM _mesh_store_claims WHERE name = {shard}) = $1 THEN (
+        SELECT id FROM _mesh_store_messages WHERE due <= 0 AND type = $2 AND shard = {shard}
+        AND key > {key} ORDER BY key, id LIMIT 1) END,
+    (SELECT id FROM _mesh_store_messages WHERE due <= 0 AND type = $2 AND shard > {shard}
+        ORDER BY shard, key, id LIMIT 1))"""
+_SCAN_CASTS: Final = f"""
+WITH RECURSIVE walk (step, shard, key) AS (
+    SELECT 0, $3, $4 UNION ALL
+    SELECT step + 1, found.shard, found.key FROM walk, _mesh_store_messages AS found
+    WHERE step < {_CASTS_PER_SCAN}
+    AND found.id = {_NEXT_CAST.format(shard="walk.shard", key="walk.key")})
+SELECT step, shard, key FROM walk WHERE step > 0"""
+
+# Many timers can have the same due time, and SQLite does not seek to a pair that ends in a row id.
+_TIMERS_AFTER: Final = f"""
+SELECT * FROM (
+    SELECT due, id, key FROM _mesh_store_messages WHERE due > 0 AND type = $1 AND {{after}}
+    AND due <= $4 ORDER BY due, id LIMIT {_TIMERS_PER_SCAN}) AS part"""
+_SCAN_TIMERS: Final = f"""
+WITH page AS (
+    {_TIMERS_AFTER.format(after="due BETWEEN $2 AND $2 AND id > $3")} UNION ALL
+    {_TIMERS_AFTER.format(after="due > $2")} ORDER BY due, id LIMIT {_TIMERS_PER_SCAN}
+), final AS (SELECT due, id FROM page ORDER BY due DESC, id DESC LIMIT 1)
+SELECT min(due) AS first_due, min(id) AS first_id, key, count(*) AS timers,
+    (SELECT due FROM final) AS last_due, (SELECT id FROM final) AS last_id
+FROM page GROUP BY key"""
+
+_COUNT_MESSAGES: Final = f"""
+SELECT type, shard, count(*) FILTER (WHERE due <= $2) AS waiting,
+    min(CASE WHEN due > sent THEN due ELSE sent END) FILTER (WHERE due <= $2) AS oldest,
+    count(*) FILTER (WHERE attempts > 0 AND due < {NEVER}) AS failing,
+    count(*) FILTER (WHERE attempts > 0 AND due = {NEVER}) AS set_aside, max(id) AS last_id
+FROM (
+    SELECT id, type, shard, due, sent, attempts FROM _mesh_store_messages WHERE id > $1
+    ORDER BY id LIMIT {_MESSAGES_PER_COUNT}
+) AS page GROUP BY type, shard"""
 
 # Without the limit, PostgreSQL assumes a thousand rows and compiles the query with its JIT.
-_MEMBERS: Final = """
-SELECT claims_version, id, node, types, leaving, seq, age
-FROM (SELECT claims_version FROM _mesh_store LIMIT 1) AS store
+MEMBERS: Final = """
+SELECT claims_version, now, id, node, types, leaving, seq, age, unreachable, pins
+FROM (SELECT claims_version, {now} AS now FROM _mesh_store LIMIT 1) AS store
 LEFT JOIN _mesh_store_members ON true ORDER BY id"""
 
 
@@ -140,6 +196,8 @@ class _MemberRow(NamedTuple):
     leaving: int
     seq: int
     age: int
+    unreachable: str
+    pins: str
 
 
 class _ClaimRow(NamedTuple):
@@ -149,19 +207,58 @@ class _ClaimRow(NamedTuple):
     released: int
 
 
+class _QueueRow(NamedTuple):
+    type: str
+    is_timers: int
+
+
+class _CastRow(NamedTuple):
+    step: int
+    shard: str
+    key: bytes
+
+
+class _TimerRow(NamedTuple):
+    first_due: int
+    first_id: int
+    key: bytes
+    timers: int
+    last_due: int
+    last_id: int
+
+
 class SqlStore(Store, ABC):
     """The base class of the stores.
 
     Attributes:
         name: The store's name in messages, such as "the store /srv/store.db". It has no password.
         may_create: Whether `open` creates a missing store. It is false once a store has been open.
+        may_migrate: Whether `open` migrates an old schema. Otherwise it leaves it as it is.
+        version: The version of the schema, once the store is open.
+        package: The package name that `open` records and compares, or "" for none.
+        timeout: The seconds after which a small statement fails.
+        on_created: A function that is called when `open` has created the store.
+        on_migration: A function that is called before `open` migrates the store.
     """
+
+    NOW: str
+    """The SQL expression for the store's clock."""
 
     def __init__(self, name: str) -> None:
         self.name = name
-        self.may_create = True
+        self.may_create = self.may_migrate = True
+        self.version = 0
+        self.package = ""
+        self.timeout = TIMEOUT
+        self.on_created: Callable[[], None] = lambda: None
+        self.on_migration: Callable[[], None] = lambda: None
         self._identifier = ""
         self._verified = False
+        # The last statement that has timed out, and the multiple of `timeout` that it gets now.
+        self._slow_statement: tuple[str, int] = ("", 1)
+        # The members of an old version, and the monotonic time since which they are unchanged.
+        self._old_members: list[Row] = []
+        self._silent_since = 0.0
 
     @abstractmethod
     async def _query(self, sql: str, *parameters: Any) -> list[Row]:
@@ -175,41 +272,133 @@ class SqlStore(Store, ABC):
         """Return whether the table `_mesh_store` exists."""
 
     @abstractmethod
-    async def _create_tables(self) -> None:
-        """Run the statements of `schema` in one transaction."""
+    async def _create_tables(self) -> bool:
+        """Run `schema.creation`. Return false, or raise, if another program has been faster."""
 
     @abstractmethod
-    async def _apply(self, commit: Commit) -> bool:
-        """Apply `commit` if its fence passes, and return whether it did."""
+    async def _migrate_tables(self) -> None:
+        """Run `schema.migration`."""
+
+    @abstractmethod
+    async def _write(self, sql: str, *parameters: Any) -> list[Row]:
+        """Implement `write`, without verifying the connection."""
+
+    @abstractmethod
+    async def _apply(self, commit: Commit) -> Receipt | None:
+        """Implement `commit` on a verified connection."""
+
+    @abstractmethod
+    async def _find(
+        self, entities: Sequence[Address], requests: Sequence[tuple[str, bytes, bytes]]
+    ) -> tuple[list[Row], list[Row]]:
+        """Return the rows for `load` in the order of their keys, up to `READ_BYTES` of each kind.
+
+        Each row has its size as an additional last column.
+        """
+
+    @abstractmethod
+    async def _find_messages(
+        self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int
+    ) -> tuple[list[Row], list[Row]]:
+        """Return the casts and the timers for `fetch`, in the form that `_find` uses."""
+
+    async def _select_records(self, kind: type[Record], sql: str, *parameters: Any) -> list[Record]:
+        """Return the rows of a query whose columns are named like the fields of `kind`."""
+        return self.records(kind, await self.select(sql, *parameters))
+
+    async def _select_durably(self, member: int, sql: str, *parameters: Any) -> list[Row]:
+        """Run a query, and wait until everything that it has seen is durable."""
+        return await self.select(sql, *parameters)
+
+    async def _within_deadline(self, sql: str, operation: Awaitable[T], allowance: float) -> T:
+        """Await the statement `sql`, which gets `allowance` seconds more than a small one.
+
+        A statement that is slow for a reason succeeds eventually, because its deadline grows.
+        """
+        patience = self._slow_statement[1] if self._slow_statement[0] == sql else 1
+        seconds = self.timeout * patience + allowance
+        with trio.move_on_after(seconds):
+            result = await operation
+            if patience > 1:
+                self._slow_statement = "", 1
+            return result
+        self._slow_statement = sql, min(2 * patience, _MAX_PATIENCE)
+        raise StoreUnavailable(f"{self.name} is unavailable: no answer within {seconds:.0f} s")
+
+    # Opening.
 
     async def open(self) -> str:
         if not await self._has_tables():
             if not self.may_create:
                 raise StoreFailure(f"{self.name} has no entity tables. Check MESH_STORE")
             try:
-                await self._create_tables()
+                if await self._create_tables():
+                    self.on_created()
             except StoreError:
                 # Another node may have created them at the same time.
                 if not await self._has_tables():
                     raise
-        rows = await self._query("SELECT schema_version, identifier FROM _mesh_store")
-        if len(rows) != 1:
-            raise self.corrupt("the table _mesh_store must have one row")
-        ((version, identifier),) = self.records(_Header, rows)
-        if version > SCHEMA_VERSION:
-            raise StoreFailure(
-                f"{self.name} was written by a newer version of Mesh (schema {version}; this "
-                f"version supports {SCHEMA_VERSION}). Upgrade Mesh"
-            )
-        if version != SCHEMA_VERSION or not identifier:
-            raise self.corrupt("the schema version or the identifier is invalid")
+        self.version, identifier = await self._header()
         if self._identifier not in ("", identifier):
             raise StoreFailure(
                 f"{self.name} was replaced by another store while the program ran. Put the "
                 "original back, or restart all nodes to use the new one"
             )
+        if self.version < SCHEMA_VERSION and self.may_migrate:
+            await self._migrate()
+        if self.package:
+            await self._check_package()
         self._identifier, self._verified, self.may_create = identifier, True, False
         return identifier
+
+    async def _header(self) -> _Header:
+        rows = await self._query("SELECT schema_version, identifier FROM _mesh_store")
+        if len(rows) != 1:
+            raise self.corrupt("the table _mesh_store must have one row")
+        (header,) = self.records(_Header, rows)
+        if header.schema_version > SCHEMA_VERSION:
+            raise StoreFailure(
+                f"{self.name} was written by a newer version of Mesh (schema "
+                f"{header.schema_version}; this version supports {SCHEMA_VERSION}). Upgrade Mesh"
+            )
+        if header.schema_version < 1 or not header.identifier:
+            raise self.corrupt("the schema version or the identifier is invalid")
+        return header
+
+    async def _migrate(self) -> None:
+        """Migrate the schema once no program of the old version commits any more."""
+        members = await self._query("SELECT id, seq FROM _mesh_store_members ORDER BY id")
+        now = time.monotonic()
+        if members != self._old_members:
+            self._old_members, self._silent_since = members, now
+        if members and now - self._silent_since < _MIGRATION_SILENCE:
+            raise StoreUnavailable(
+                f"{self.name} needs a migration, which waits until no program of the older "
+                "version of Mesh uses it. Stop all of them"
+            )
+        self.on_migration()
+        try:
+            await self._migrate_tables()
+        except StoreError:
+            # Another node may have migrated it at the same time.
+            if (await self._header()).schema_version < SCHEMA_VERSION:
+                raise
+        self.version = SCHEMA_VERSION
+
+    async def _check_package(self) -> None:
+        select = "SELECT package FROM _mesh_store"
+        if (rows := await self._query(select)) == [("",)]:
+            record = (
+                "UPDATE _mesh_store SET package = $1 WHERE package = '' AND {guard} RETURNING 1"
+            )
+            await self._write(record, self.package)
+            rows = await self._query(select)
+        if rows != [(self.package,)]:
+            raise StoreFailure(
+                f"{self.name} belongs to the package {rows[0][0]!r}, but this program is "
+                f"{self.package!r}. Give each application its own MESH_STORE. If the package was "
+                f"renamed, run `meshc entities set-package {self.package}`"
+            )
 
     async def _verify(self) -> None:
         """Check the version and the identifier again if the connection may be new."""
@@ -221,8 +410,19 @@ class SqlStore(Store, ABC):
         await self._verify()
         return await self._query(sql, *parameters)
 
-    async def view(self, version: object) -> View:
-        rows = await self.select(_MEMBERS)
+    async def write(self, sql: str, *parameters: Any) -> list[Row]:
+        """Run a durable INSERT, UPDATE or DELETE, and return the rows of its RETURNING clause.
+
+        `{guard}` must be one of its conditions. Raises `StoreError`.
+        """
+        await self._verify()
+        return await self._write(sql, *parameters)
+
+    # Members.
+
+    async def view(self, version: object, member: int = 0, is_durable: bool = False) -> View:
+        sql = MEMBERS.format(now=self.NOW)
+        rows = await self._select_durably(member if is_durable else 0, sql)
         if not rows or rows[0][0] is None:
             raise self.corrupt("the table _mesh_store must have one row")
         # The claims may be newer than `current`, which only makes the caller read them again.
@@ -230,42 +430,100 @@ class SqlStore(Store, ABC):
         if current != version:
             rows = await self.select("SELECT * FROM _mesh_store_claims ORDER BY name")
             claims = [Claim(*row[:3], bool(row.released)) for row in self.records(_ClaimRow, rows)]
-            rows = await self.select(_MEMBERS)
-        found = self.records(_MemberRow, [row[1:] for row in rows if row[1] is not None])
-        return View([self._member(row) for row in found], current, claims)
+            rows = await self._select_durably(member, sql)
+        members = self.records(_MemberRow, [row[2:] for row in rows if row[2] is not None])
+        return View([self._member(row) for row in members], current, claims, rows[0][1])
 
     def _member(self, row: _MemberRow) -> Member:
-        try:
-            types = json.loads(row.types)
-        except (ValueError, RecursionError):
-            types = None
-        if not isinstance(types, list) or not all(isinstance(name, str) for name in types):
-            raise self.corrupt("a member has an invalid list of entity types")
-        return Member(row.id, row.node, tuple(types), bool(row.leaving), row.seq, row.age)
+        types, unreachable = _decode_list(row.types, str), _decode_list(row.unreachable, int)
+        pins = _decode_list(row.pins, int)
+        if types is None or unreachable is None or pins is None:
+            raise self.corrupt("a member has an invalid list")
+        return Member(
+            row.id, row.node, types, bool(row.leaving), row.seq, row.age, unreachable, pins
+        )
 
-    async def commit(self, commit: Commit) -> bool:
+    async def commit(self, commit: Commit) -> Receipt | None:
         await self._verify()
         if commit.retries:
             # A panic's message may contain characters that a text column rejects.
             retries = [each._replace(error=_storable(each.error)) for each in commit.retries]
             commit = commit._replace(retries=retries)
-        # The check is a separate statement. If this commit waited for an earlier transmission of
-        # itself, its snapshot is too old to show that one's result.
-        return await self._apply(commit) or await self.is_current(
-            commit.member.id, commit.member.seq
-        )
+        return await self._apply(commit)
+
+    async def resolve(self, member: int, seq: int) -> int | None:
+        # A read would show a commit that the replica lacks, and could not stop a late one.
+        rows = await self.write(RESOLVE, member, seq)
+        return rows[0][0] if rows else None
 
     async def is_current(self, member: int, seq: int) -> bool:
         sql = "SELECT 1 FROM _mesh_store_members WHERE id = $1 AND seq = $2"
         return bool(await self.select(sql, member, seq))
 
-    async def keys(self, type: str, after: bytes | None, limit: int) -> Sequence[bytes]:
+    # States.
+
+    async def load(
+        self, entities: Sequence[Address], requests: Sequence[tuple[str, bytes, bytes]]
+    ) -> Loaded:
+        state_rows, request_rows = await self._find(entities, requests)
+        skipped: list[Any] = []
+        if _is_cut_off(state_rows):
+            skipped += entities[entities.index(state_rows[-1][:2]) + 1 :]
+        if _is_cut_off(request_rows):
+            skipped += requests[requests.index(request_rows[-1][:3]) + 1 :]
+        return Loaded(
+            self.records(StateRow, [row[:-1] for row in state_rows]),
+            self.records(RequestRow, [row[:-1] for row in request_rows]),
+            skipped,
+        )
+
+    async def keys(
+        self, type: str, after: bytes | None, limit: int, member: int = 0
+    ) -> Sequence[bytes]:
         sql = f"""
             SELECT key FROM _mesh_store_states
             WHERE type = $1 AND key {">=" if after is None else ">"} $2 AND state IS NOT NULL
             ORDER BY key LIMIT $3"""
-        rows = await self.select(sql, type, after or b"", limit)
+        rows = await self._select_durably(member, sql, type, after or b"", limit)
         return [row.key for row in self.records(_Key, rows)]
+
+    # Messages.
+
+    async def due_queues(self, now: int) -> Sequence[Queue]:
+        rows = await self._select_records(_QueueRow, _DUE_QUEUES, now)
+        return sorted(Queue(row.type, bool(row.is_timers)) for row in rows)
+
+    async def scan(self, member: int, queue: Queue, after: Cursor | None, now: int) -> Scan:
+        if queue.is_timers:
+            parameters = queue.type, *(after or (0, 0)), now
+            timers = sorted(await self._select_records(_TimerRow, _SCAN_TIMERS, *parameters))
+            count = sum(row.timers for row in timers)
+            last = (timers[0].last_due, timers[0].last_id) if count == _TIMERS_PER_SCAN else None
+            return Scan([row.key for row in timers], count, last)
+        start = after or ("", b"")
+        casts = sorted(
+            await self._select_records(_CastRow, _SCAN_CASTS, member, queue.type, *start)
+        )
+        end = (casts[-1].shard, casts[-1].key) if len(casts) == _CASTS_PER_SCAN else None
+        return Scan([row.key for row in casts], len(casts), end)
+
+    async def fetch(
+        self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int
+    ) -> tuple[Fetched, Fetched]:
+        keys = [key for _, key in entities]
+
+        def fetched(rows: list[Row]) -> Fetched:
+            messages = self.records(Message, [row[:-1] for row in rows])
+            skipped = keys[keys.index(messages[-1].key) :] if _is_cut_off(rows) else []
+            return Fetched(messages, skipped)
+
+        casts, timers = await self._find_messages(type, entities, now, limit)
+        return fetched(casts), fetched(timers)
+
+    async def count_messages(self, after: int, now: int) -> Sequence[MessageCount]:
+        return self.records(MessageCount, await self.select(_COUNT_MESSAGES, after, now))
+
+    # Rows.
 
     def records(self, kind: type[Record], rows: Sequence[Row]) -> list[Record]:
         """Convert rows to named tuples. Raises `StoreFailure` if a value has the wrong type."""
@@ -275,32 +533,43 @@ class SqlStore(Store, ABC):
                 raise self.corrupt("a column has a value of the wrong type")
         return [kind(*row) for row in rows]
 
-    def _messages(self, rows: Sequence[Row]) -> list[Message]:
-        """Convert the result of `DUE_MESSAGES`. SQL does not define the order of a union."""
-        return sorted(self.records(Message, rows), key=lambda m: (m.due == 0, m.due, m.id))
-
     def corrupt(self, reason: str) -> StoreFailure:
         """Return the error for a damaged store."""
         return StoreFailure(f"{self.name} is corrupt ({reason}). Restore it from a backup")
 
 
-def schema(bytes_type: str, serial_type: str) -> str:
-    """Return the statements that create a store with a new identifier, separated by `;`."""
-    identifier = secrets.token_hex(16)
-    return _SCHEMA.format(
-        bytes=bytes_type, serial=serial_type, version=SCHEMA_VERSION, identifier=identifier
-    )
-
-
 def member_parameters(member: Member) -> Row:
-    """Return the six parameters of `JOIN` and `FENCE`."""
-    types = _encode_types(member.types)
-    return member.id, member.node, types, int(member.leaving), member.seq, member.age
+    """Return the eight parameters of `JOIN` and `FENCE`."""
+    types, unreachable = _encode_list(member.types), _encode_list(member.unreachable)
+    pins = _encode_list(member.pins)
+    return member.id, member.node, types, int(member.leaving), *member[4:6], unreachable, pins
 
 
-@lru_cache(maxsize=1)
-def _encode_types(types: tuple[str, ...]) -> str:
-    return json.dumps(types)
+def allowance(commit: Commit) -> float:
+    """Return the seconds that `commit` may take in addition to those of a small statement."""
+    size = sum([row.size for row in commit.states])
+    size += sum([len(row.reply) for row in commit.requests])
+    size += sum([len(row.arguments) + _ROW_BYTES for row in commit.messages])
+    return size / (1 << 20)
+
+
+@lru_cache(maxsize=4)
+def _encode_list(items: tuple[object, ...]) -> str:
+    return json.dumps(items, separators=(",", ":"))
+
+
+@lru_cache(maxsize=64)
+def _decode_list(text: str, kind: type[T]) -> tuple[T, ...] | None:
+    try:
+        items = json.loads(text)
+    except (ValueError, RecursionError):
+        return None
+    is_valid = isinstance(items, list) and all(isinstance(item, kind) for item in items)
+    return tuple(items) if is_valid else None
+
+
+def _is_cut_off(rows: Sequence[Row]) -> bool:
+    return bool(sum([row[-1] for row in rows]) >= READ_BYTES)
 
 
 @cache

@@ -68,6 +68,7 @@ from meshrt.values.collections.queue import Queue
 from meshrt.values.collections.range import Range
 from meshrt.values.collections.set import Set
 from meshrt.values.decimal import Decimal, decimal_of, is_decimal
+from meshrt.values.preemption_marks import preemptible, preemptible_passthrough
 from meshrt.values.sql_strings import EMPTY, NULL, Blob, SqlString
 from meshrt.values.structs import (  # noqa: F401 - registers the types for decoding
     bootstrap_status,
@@ -235,6 +236,7 @@ class TermCodec:
 
     # ------------------------------------------------------------------- decoding
 
+    @preemptible_passthrough
     def decode(self, data: bytes) -> Any:
         """Deserialize a value. Raises `ProtocolError` or `UnknownType`."""
         self.unknown = None
@@ -243,6 +245,7 @@ class TermCodec:
             raise UnknownType(self.unknown)
         return value
 
+    @preemptible_passthrough
     def unpack(self, data: bytes) -> Any:
         """Deserialize `data`, which must encode a tuple. Raises `ProtocolError`.
 
@@ -316,6 +319,9 @@ class TermCodec:
             ends.append(unpacker.tell())
         return [data[start:end] for start, end in itertools.pairwise(ends)]
 
+    # This takes effect only for the state of an entity, whose codec records nothing in `unknown`.
+    # No other caller of `unpack` is preemptible.
+    @preemptible
     def _decode_map(self, pairs: list[tuple[Any, Any]]) -> Any:
         try:
             decoder = self._decoders[pairs[0][0]]
@@ -323,6 +329,7 @@ class TermCodec:
             raise ProtocolError("map with an unknown type tag") from None
         return decoder(pairs)
 
+    @preemptible
     def _decode_checked_map(self, pairs: list[tuple[Any, Any]]) -> Any:
         for pair in pairs:
             _checked_items(pair)

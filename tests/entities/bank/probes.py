@@ -24,7 +24,7 @@ import trio
 from meshrt.entities import runtime
 from meshrt.entities.activation import Activation
 from meshrt.entities.client import Call
-from meshrt.entities.store.interface import Commit, Member, StoreUnavailable, View
+from meshrt.entities.store.interface import Commit, Member, Receipt, StoreUnavailable, View
 from meshrt.entities.store.opening import configured_store
 from meshrt.entities.turn import Turn
 
@@ -100,9 +100,9 @@ class FaultyStore:
             record(f"joined {member.id}")
         return life
 
-    async def view(self, version: object) -> View:
+    async def view(self, *arguments: Any) -> View:
         await self._reachable()
-        view: View = await self.store.view(version)
+        view: View = await self.store.view(*arguments)
         return view
 
     async def evict(self, member: int, seq: int) -> None:
@@ -114,9 +114,9 @@ class FaultyStore:
         await self._reachable()
         return bool(await self.store.is_current(member, seq))
 
-    async def commit(self, commit: Commit) -> bool:
+    async def commit(self, commit: Commit) -> Receipt | None:
         await self._reachable()
-        committed: bool = await self.store.commit(commit)
+        committed: Receipt | None = await self.store.commit(commit)
         if committed and commit.states and flag("die-after-commit"):
             os.kill(os.getpid(), signal.SIGKILL)
         if committed and commit.states and flag("drop-answer"):

@@ -20,7 +20,7 @@ from tests.entities.history import Account, History
 
 # An evicted member puts its row back, and continues as if nothing had happened.
 _NO_FENCE = """
-INSERT INTO _mesh_store_members VALUES ($1, $2, $3, $4, $5, $6, 1)
+INSERT INTO _mesh_store_members VALUES ($1, $2, $3, $4, $5, $6, 1, $7, $8)
 ON CONFLICT (id) DO UPDATE SET leaving = $4, seq = $5 WHERE seq < $5 RETURNING 1"""
 
 _seen: set[str] = set()
@@ -71,7 +71,7 @@ class FaultyStore:
             if may_fail and (is_down or random.random() < self._fault_rate):
                 return await self._fail(lambda: operation(*arguments), is_down)
             result = await operation(*arguments)
-            if name == "commit" and not result:
+            if name == "resolve" and result is None:
                 _seen.add("fenced commit")
             elif name == "join":
                 self._members.add(arguments[0].id)
@@ -109,7 +109,7 @@ def _check_commit(commit: Any) -> None:
     """Check the rules of `Commit` that PostgreSQL needs and SQLite does not."""
     for rows in (
         [*commit.claim, *commit.release],
-        [*commit.consumed, *(retry.id for retry in commit.retries)],
+        [row[0] for row in (*commit.consumed, *commit.retries, *commit.crashes)],
         [row[:2] for row in commit.states],
         [row[:3] for row in commit.requests],
     ):

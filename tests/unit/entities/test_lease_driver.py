@@ -205,7 +205,7 @@ def test_body_is_killed_while_the_store_hangs(monkeypatch: pytest.MonkeyPatch) -
     monkeypatch.setenv("MESH_LEASE_MS", "100")
 
     def body(me: Process, _token: int) -> Steps:
-        monkeypatch.setattr(SqliteStore, "_exchange", lambda *_: trio.sleep_forever())
+        monkeypatch.setattr(SqliteStore, "_transact", lambda *_: trio.sleep_forever())
         yield from me.receive()
 
     def main(me: Process) -> Steps:

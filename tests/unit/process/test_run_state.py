@@ -32,7 +32,7 @@ PROCESS_WIDE = {
     "node.wire.messages": {"MESSAGES"},
     "observe.health": {"BUILT_IN"},
     "observe.metrics": {"REGISTRY"},
-    "observe.runtime_metrics": {"COLLECTORS", "DECLARED"},
+    "observe.runtime_metrics": {"COLLECTORS", "DECLARED", "REFRESHERS"},
     "process.behaviours.definitions": {"_NAMES"},
     "web.http.routes": {"_NO_PARAMETERS"},
     # `restart_numbers` resets the counter.

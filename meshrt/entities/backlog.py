@@ -1,0 +1,89 @@
+"""The census of the stored messages, for the metrics of the backlog.
+
+It reads the whole table, so it runs only when the metrics are read. It takes a page at a time
+between the other operations of the writer, and rests for a multiple of the time that it took.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from math import inf
+from typing import Final
+
+from meshrt.entities.membership import Membership
+from meshrt.entities.store.interface import MessageCount, Store
+from meshrt.entities.writer import Clock, Writer
+from meshrt.observe import runtime_metrics as metrics
+
+_MIN_REST: Final = 1.0
+_REST_FACTOR: Final = 20
+
+
+class _Totals:
+    """The messages of one entity type. The attributes are those of `MessageCount`."""
+
+    def __init__(self) -> None:
+        self.waiting = self.failing = self.set_aside = 0
+        self.oldest = inf
+
+
+class Census:
+    """The counts of the messages in the shards of one member.
+
+    Attributes:
+        is_running: Whether a count is in progress.
+    """
+
+    def __init__(self, membership: Membership, writer: Writer, clock: Clock) -> None:
+        self._membership = membership
+        self._writer = writer
+        self._clock = clock
+        self.is_running = False
+        self._totals: dict[str, _Totals] = {}
+        self._partial: dict[str, _Totals] = {}
+        self._last_id = self._counted_at = 0
+        self._seconds = self._rests_until = 0.0
+
+    def refresh(self) -> None:
+        """Start a count, unless the last one is recent."""
+        if not self.is_running and self._clock.now() >= self._rests_until:
+            self.is_running, self._partial, self._last_id, self._seconds = True, {}, 0, 0.0
+            self._writer.queries.append(self._count_page)
+
+    async def _count_page(self, store: Store) -> bool:
+        clock = self._clock
+        started_at = clock.now()
+        counts = await store.count_messages(self._last_id, clock.wall())
+        self._seconds += clock.now() - started_at
+        for count in filter(self._is_own, counts):
+            totals = self._partial.setdefault(count.type, _Totals())
+            totals.waiting += count.waiting
+            totals.failing += count.failing
+            totals.set_aside += count.set_aside
+            if count.oldest is not None:
+                totals.oldest = min(totals.oldest, count.oldest)
+        if counts:
+            self._last_id = max(count.last_id for count in counts)
+            return False
+        self.is_running, self._totals, self._counted_at = False, self._partial, clock.wall()
+        self._rests_until = clock.now() + max(_MIN_REST, _REST_FACTOR * self._seconds)
+        return True
+
+    def _is_own(self, count: MessageCount) -> bool:
+        # The member with the lowest id also counts the shards that have no owner.
+        membership = self._membership
+        claim = membership.claims.get(count.shard)
+        return membership.me.id == ((claim and claim.owner) or min(membership.members, default=0))
+
+    def samples(self) -> Iterator[metrics.Sample]:
+        """Yield the results of the last complete count."""
+        for name in dict.fromkeys([*self._membership.me.types, *self._totals]):
+            totals = self._totals.get(name) or _Totals()
+            yield metrics.ENTITY_BACKLOG, (name,), totals.waiting
+            yield (
+                metrics.ENTITY_BACKLOG_AGE,
+                (name,),
+                max(self._counted_at - totals.oldest, 0) / 1000,
+            )
+            yield metrics.ENTITY_FAILING, (name,), totals.failing
+            yield metrics.ENTITY_SET_ASIDE, (name,), totals.set_aside

@@ -1,0 +1,60 @@
+"""The log of failed turns that have no caller to report to, with a rate limit."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Final
+
+from meshrt.entities.store.interface import Address, decode_key
+
+# Each entity type gets this many lines in each interval of this many seconds.
+_LINES: Final = 10
+_INTERVAL: Final = 60.0
+
+_MAX_KEY_LENGTH: Final = 80
+
+
+class FailureLog:
+    """A writer of lines about single entities to `log`."""
+
+    def __init__(self, log: Callable[[str], None]) -> None:
+        self._log = log
+        # For each type, the start of its interval and the number of failures in it.
+        self._intervals: dict[str, tuple[float, int]] = {}
+
+    def write(self, address: Address, text: str, now: float) -> None:
+        """Log `text` about an entity, or only count it if its type has had too many lines."""
+        name = address[0]
+        since, count = self._intervals.get(name, (now, 0))
+        self._intervals[name] = since, count + 1
+        if count < _LINES:
+            self._log(f"{entity_name(address)}: {text}")
+
+    def flush(self, now: float) -> None:
+        """Close the intervals that are over, and log how many lines they have left out."""
+        for name, (since, count) in list(self._intervals.items()):
+            if now - since >= _INTERVAL:
+                del self._intervals[name]
+                if count > _LINES:
+                    self._log(
+                        f"{name.removeprefix('Main.')}: {count - _LINES} more failures within "
+                        f"{_INTERVAL:.0f} s were not logged. Run `meshc entities failed`"
+                    )
+
+
+def key_text(key: bytes) -> str:
+    """Return a key as a Mesh literal, or "" for a type without keys."""
+    try:
+        value = decode_key(key)
+    except ValueError:
+        # Another node or the store has supplied it.
+        return "(invalid)"
+    return "" if value is None else f'"{value}"' if isinstance(value, str) else str(value)
+
+
+def entity_name(address: Address) -> str:
+    """Return the name of an entity in a message, such as `Account("ann")`."""
+    name, key = address[0].removeprefix("Main."), key_text(address[1])
+    if len(key) > _MAX_KEY_LENGTH:
+        key = key[:_MAX_KEY_LENGTH] + "…"
+    return f"{name}({key})" if key else name

@@ -1,0 +1,112 @@
+"""Discovery of the entities that have due messages in the store.
+
+A poll finds the queues with a due message, and a pass over each of them finds the entities. Both
+only back up what a member learns from its own commits and from hints, except for timers, which
+fall due without any event.
+
+A pass costs time in proportion to the backlog, so the next complete pass waits for a time in
+proportion to that cost. Meanwhile, passes over timers cover only those that have fallen due since.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import Final
+
+from meshrt.entities.store.interface import NEVER, Cursor, Queue, Scan
+
+# The seconds of rest for each message that a complete pass has read. They keep the passes over a
+# queue at about one percent of the store's time.
+_REST_PER_CAST: Final = 0.002
+_REST_PER_TIMER: Final = 0.0002
+
+
+class _Pass:
+    """A scan of a queue from `cursor` to its end.
+
+    Attributes:
+        is_complete: Whether it began at the start of the queue.
+        repeats: Whether a complete pass must follow, because it may have missed an entity.
+    """
+
+    def __init__(self, cursor: Cursor | None = None) -> None:
+        self.cursor = cursor
+        self.is_complete = cursor is None
+        self.repeats = False
+        self.rows = 0
+
+
+class Scanner:
+    """The polls and passes of one member.
+
+    Attributes:
+        poll_at: The monotonic time of the next poll.
+    """
+
+    def __init__(self) -> None:
+        self.poll_at = 0.0
+        self._is_stale = False
+        self._passes: dict[Queue, _Pass] = {}
+        self._rests_until: dict[Queue, float] = {}
+        # For each queue of timers, the wall-clock time that its last pass has reached.
+        self._reached: dict[Queue, int] = {}
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether the results of the last poll and of the last `restart` are complete."""
+        return not (self._is_stale or self._passes)
+
+    @property
+    def may_find_casts(self) -> bool:
+        """Whether a search for casts is in progress."""
+        return self._is_stale or not all(queue.is_timers for queue in self._passes)
+
+    def restart(self) -> None:
+        """Search all queues from their start, because more entities can receive messages now."""
+        self.poll_at, self._is_stale = 0.0, True
+
+    def rescan(self, queue: Queue) -> None:
+        """Search one queue from its start."""
+        if queue in self._passes:
+            self._passes[queue].repeats = True
+        else:
+            self._passes[queue] = _Pass()
+
+    def polled(self, queues: Iterable[Queue], now: float) -> None:
+        """Begin a pass over each of the `queues` that have a due message, unless it is resting."""
+        for queue in queues:
+            if self._is_stale:
+                self.rescan(queue)
+            elif queue in self._passes:
+                continue
+            elif now >= self._rests_until.get(queue, now):
+                self._passes[queue] = _Pass()
+            elif queue.is_timers:
+                self._passes[queue] = _Pass((self._reached[queue], NEVER))
+        self._is_stale = False
+
+    def next_page(self, has_room: Callable[[str], bool]) -> tuple[Queue, Cursor | None] | None:
+        """Return the next page to read among the types that have room, or None."""
+        for queue, scan in self._passes.items():
+            if has_room(queue.type):
+                return queue, scan.cursor
+        return None
+
+    def postpone(self, queue: Queue) -> None:
+        """Let the other queues go before this one. Call this before reading a page."""
+        self._passes[queue] = self._passes.pop(queue)
+
+    def scanned(self, queue: Queue, page: Scan, now: float, wall: int) -> None:
+        """Advance past a page that was read with the wall-clock time `wall`."""
+        scan = self._passes[queue]
+        scan.cursor = page.cursor
+        scan.rows += page.rows
+        if page.cursor is not None:
+            return
+        del self._passes[queue]
+        self._reached[queue] = wall
+        if scan.is_complete:
+            rest = _REST_PER_TIMER if queue.is_timers else _REST_PER_CAST
+            self._rests_until[queue] = now + scan.rows * rest
+        if scan.repeats:
+            self.rescan(queue)

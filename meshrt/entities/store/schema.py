@@ -1,0 +1,83 @@
+"""The store's schema, and the migrations from its earlier versions.
+
+The names of all tables and indexes start with `_mesh_store`, so the store can share a database
+with an application. Booleans are stored as 0 and 1, and lists as JSON.
+"""
+
+from __future__ import annotations
+
+import secrets
+from typing import Final
+
+SCHEMA_VERSION: Final = 2
+
+# Every later schema must keep `schema_version` and `identifier`, so that this one can reject it.
+# There is no `IF NOT EXISTS`, because an empty table must never replace one that was lost.
+_TABLES: Final = """\
+CREATE TABLE _mesh_store (
+    schema_version bigint NOT NULL, identifier text NOT NULL, claims_version bigint NOT NULL,
+    package text NOT NULL DEFAULT '', PRIMARY KEY (identifier));
+INSERT INTO _mesh_store VALUES ({version}, '{identifier}', 0, '');
+CREATE TABLE _mesh_store_members (
+    id bigint PRIMARY KEY, node text NOT NULL, types text NOT NULL, leaving bigint NOT NULL,
+    seq bigint NOT NULL, age bigint NOT NULL, life bigint NOT NULL,
+    unreachable text CHECK (unreachable IS NOT NULL), pins text CHECK (pins IS NOT NULL));
+CREATE TABLE _mesh_store_claims (
+    name text PRIMARY KEY, owner bigint REFERENCES _mesh_store_members ON DELETE SET NULL,
+    epoch bigint NOT NULL, released bigint NOT NULL);
+CREATE TABLE _mesh_store_states (
+    type text NOT NULL, key {bytes} NOT NULL, shard text NOT NULL, state_type text NOT NULL,
+    state {bytes}, replies {bytes} NOT NULL, checksum bigint NOT NULL, life bigint NOT NULL,
+    age bigint NOT NULL, deleted bigint NOT NULL DEFAULT 0, PRIMARY KEY (type, key));
+CREATE TABLE _mesh_store_messages (
+    id {serial}, type text NOT NULL, key {bytes} NOT NULL, shard text NOT NULL,
+    due bigint NOT NULL, timer {bytes}, handler text NOT NULL, signature text NOT NULL,
+    arguments {bytes} NOT NULL, attempts bigint NOT NULL, checksum bigint NOT NULL,
+    error text NOT NULL DEFAULT '', sent bigint NOT NULL DEFAULT 0,
+    crashes bigint NOT NULL DEFAULT 0);
+CREATE INDEX _mesh_store_timers ON _mesh_store_messages (type, key, timer) WHERE timer IS NOT NULL;
+CREATE TABLE _mesh_store_requests (
+    type text NOT NULL, key {bytes} NOT NULL, id {bytes} NOT NULL, digest {bytes} NOT NULL,
+    reply {bytes} NOT NULL, expiry bigint NOT NULL, checksum bigint NOT NULL,
+    PRIMARY KEY (type, key, id));
+CREATE INDEX _mesh_store_expiry ON _mesh_store_requests (expiry)"""
+
+# The column `deleted` repeats `state IS NULL`. If an index named `state`, PostgreSQL could not
+# update a state without adding index entries (its manual calls that a heap-only update).
+_INDEXES: Final = """\
+CREATE INDEX _mesh_store_tombstones ON _mesh_store_states (shard) WHERE deleted = 1;
+CREATE INDEX _mesh_store_casts ON _mesh_store_messages (type, shard, key, id) WHERE due <= 0;
+CREATE INDEX _mesh_store_due ON _mesh_store_messages (type, due, id) WHERE due > 0;
+CREATE INDEX _mesh_store_due_by_key ON _mesh_store_messages (type, key, due, id) WHERE due > 0"""
+
+# Deleting the members fences any program of the old version, and the new columns of their table
+# keep it from joining again.
+_FROM_VERSION_1: Final = """\
+DELETE FROM _mesh_store_members;
+ALTER TABLE _mesh_store_members ADD unreachable text CHECK (unreachable IS NOT NULL);
+ALTER TABLE _mesh_store_members ADD pins text CHECK (pins IS NOT NULL);
+ALTER TABLE _mesh_store ADD package text NOT NULL DEFAULT '';
+ALTER TABLE _mesh_store_states ADD deleted bigint NOT NULL DEFAULT 0;
+UPDATE _mesh_store_states SET deleted = 1 WHERE state IS NULL;
+ALTER TABLE _mesh_store_messages ADD sent bigint NOT NULL DEFAULT {now};
+ALTER TABLE _mesh_store_messages ADD crashes bigint NOT NULL DEFAULT 0;
+DROP INDEX _mesh_store_tombstones;
+DROP INDEX _mesh_store_due;
+UPDATE _mesh_store SET schema_version = 2, claims_version = claims_version + 1"""
+
+
+def creation(bytes_type: str, serial_type: str) -> str:
+    """Return the statements that create a store with a new identifier, separated by `;`."""
+    identifier = secrets.token_hex(16)
+    tables = _TABLES.format(
+        bytes=bytes_type, serial=serial_type, version=SCHEMA_VERSION, identifier=identifier
+    )
+    return f"{tables}; {_INDEXES}"
+
+
+def migration(now: int) -> str:
+    """Return the statements that migrate version 1 at the time `now`, separated by `;`.
+
+    They must run in one transaction. They fail on a store that is already migrated.
+    """
+    return f"{_FROM_VERSION_1.format(now=now)}; {_INDEXES}"
