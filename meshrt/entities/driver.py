@@ -29,7 +29,6 @@ from meshrt.entities.turn import RUNNING, Behaviour, Turn
 from meshrt.entities.writer import Clock, Writer
 from meshrt.loader import EVALUATING_LETS
 from meshrt.node.bootstrap import is_configured
-from meshrt.node.wire import names
 from meshrt.node.wire.messages import Send
 from meshrt.observe.runtime_metrics import ENTITY_TURN_TIMEOUTS
 from meshrt.process.behaviours import job
@@ -279,11 +278,7 @@ class Driver:
         if missing and now - self._dialled_at >= _DIAL_INTERVAL:
             self._dialled_at = now
             for name in missing:
-                try:
-                    names.parse(name)
-                except names.InvalidName:
-                    continue
-                node.cluster.sessions.want(name, node.now)
+                node.cluster.introduce(name, node.now)
             node.flush()
 
     # Effects.

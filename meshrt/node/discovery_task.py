@@ -111,9 +111,9 @@ class DiscoveryTask:
         def inspect(peer: PeerInfo) -> str | None:
             """Return None to continue the handshake with `peer`, or the reason to abandon it."""
             self._discovery.is_of(address, peer.name)
-            attempt = self._host.cluster.meet(peer.name, trio.current_time())
+            attempt = self._host.cluster.meet(peer.name, peer.creation, trio.current_time())
             if attempt is None:
-                return "already connected"
+                return "no connection is needed"
             met.append((peer.name, attempt))
             scope.deadline = trio.current_time() + PROOF_TIME
             return None

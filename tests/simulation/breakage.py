@@ -36,7 +36,7 @@ class Breakage:
             when = rng.random() * rng.choice((0.0, 10.0))
             network.clock.after(when, lambda b=breaking, p=pair: self._break(b, *p))  # type: ignore[misc]
         cluster.run(SECONDS)
-        cluster.groups()
+        cluster.lasting_groups(10.0)
         cluster.network.heal()
         cluster.settle()
         cluster.audit()

@@ -8,6 +8,8 @@ check the invariants that must hold at all times (see `simulated_node`).
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from functools import partial
+from itertools import permutations
 
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire.messages import PidTriple
@@ -59,6 +61,20 @@ class SimulatedCluster:
             self.network, name, self._incarnations, self.settings, self.find, self.note
         )
 
+    def share_store(self) -> None:
+        """Have every node dial the other running nodes once a second, as it does with entities."""
+        names = [node.name for node in self.living()]
+        for node in self.living():
+            node.later(self.rng.random(), partial(node.introduce, names))
+        self.network.clock.after(1.0, self.share_store)
+
+    def share_seed(self) -> None:
+        """Have every node dial the addresses of its missing peers, as DNS discovery does."""
+        for node, other in permutations(self.living(), 2):
+            if node.cluster.sessions.find(other.name) is None:
+                node.later(self.rng.random(), partial(node.discover, other.name))
+        self.network.clock.after(5.0, self.share_seed)
+
     def find(self, name: str) -> SimulatedNode | None:
         """Return the running node with this name, or None."""
         node = self.nodes.get(name)
@@ -106,6 +122,15 @@ class SimulatedCluster:
             if any(views[name] != view for name in view):
                 raise Violation(f"groups overlap: {views}")
         return [list(group) for group in sorted(set(views.values()))]
+
+    def lasting_groups(self, seconds: float) -> list[list[str]]:
+        """Return `groups`. Raise `Violation` if a node joins or leaves in the next `seconds`."""
+        groups = self.groups()
+        before = [str(node.node_events) for node in self.living()]
+        self.run(seconds)
+        if before != [str(node.node_events) for node in self.living()]:
+            raise Violation(f"the groups did not stay separate: {groups}")
+        return groups
 
     def complete(self) -> bool:
         """Return whether every node is connected to all others."""

@@ -141,7 +141,7 @@ class Discovering(Handshake):
         stream.send(machine.data_to_send())
 
     def _inspect(self, peer: PeerInfo) -> str | None:
-        attempt = self._node.cluster.meet(peer.name, self._node.now)
+        attempt = self._node.cluster.meet(peer.name, peer.creation, self._node.now)
         if attempt is None:
             return "already connected"
         self._met.append((peer.name, attempt))

@@ -392,6 +392,13 @@ class SimulatedNode:
 
         attempt()
 
+    def introduce(self, names: list[str]) -> None:
+        """Dial the members that are not connected, as the entity runtime does."""
+        for name in names:
+            if self.cluster.sessions.find(name) is None:
+                self.cluster.introduce(name, self.now)
+        self.flush()
+
     def discover(self, name: str) -> None:
         """Dial a node's address without expecting a particular name, as DNS discovery does."""
         peer = self._find(name)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 from itertools import pairwise, permutations
@@ -10,6 +11,7 @@ import pytest
 
 from meshrt.node.wire.messages import PidTriple, WireReason
 from tests.simulation.breakage import Breakage
+from tests.simulation.random_story import Story
 from tests.simulation.simulated_cluster import SETTINGS, TICKTIME, SimulatedCluster
 from tests.support.tiers import sampled
 
@@ -100,6 +102,59 @@ def test_broken_connection_isolates_one_of_its_two_nodes() -> None:
 @pytest.mark.parametrize("seed", sampled(range(40), 4))
 def test_groups_are_disjoint_after_random_connection_failures(seed: int) -> None:
     Breakage(seed, max_nodes=6).play()
+
+
+@pytest.mark.parametrize("source", [SimulatedCluster.share_store, SimulatedCluster.share_seed])
+def test_groups_stay_separate_although_a_store_or_a_seed_lists_all_nodes(
+    source: Callable[[SimulatedCluster], None],
+) -> None:
+    cluster = SimulatedCluster(1)
+    cluster.start("a@h", "b@h", "c@h")
+    source(cluster)
+    cluster.settle(60.0)
+    cluster.network.block("b@h", "c@h")
+    cluster.run(4 * TICKTIME)
+    assert cluster.lasting_groups(30.0) == [["a@h", "b@h"], ["c@h"]]
+    cluster.network.heal()
+    cluster.settle(20.0)
+    cluster.audit()
+
+
+def test_dropped_node_discovers_the_successor_of_the_node_that_dropped_it() -> None:
+    cluster = full_mesh("a@h", "b@h", "c@h")
+    a, b, c = cluster.living()
+    cluster.network.block("b@h", "c@h")
+    cluster.run(4 * TICKTIME)
+    a.crash(silently=False)
+    b.crash(silently=False)
+    cluster.start("a@h")
+    c.discover("a@h")
+    cluster.settle(1.0)
+
+
+@pytest.mark.parametrize("heal", [True, False])
+def test_store_does_not_undo_a_disconnect_or_disabled_healing(heal: bool) -> None:
+    cluster = SimulatedCluster(1, settings=replace(SETTINGS, heal=heal))
+    a, _ = cluster.start("a@h", "b@h")
+    cluster.share_store()
+    cluster.settle(60.0)
+    if heal:
+        a.cluster.disconnect("b@h", a.now)
+        a.flush()
+    else:
+        cluster.network.cut("a@h", "b@h")
+    cluster.run(2 * TICKTIME)
+    cluster.network.heal()
+    assert cluster.lasting_groups(30.0) == [["a@h"], ["b@h"]]
+
+
+@pytest.mark.parametrize("seed", sampled(range(10), 2))
+@pytest.mark.parametrize("scenario", [Breakage, Story])
+def test_random_faults_with_a_store_and_a_seed(scenario: type[Breakage | Story], seed: int) -> None:
+    made = scenario(seed, max_nodes=5)
+    made.cluster.share_store()
+    made.cluster.share_seed()
+    made.play()
 
 
 def test_restart_reveals_an_undetected_crash() -> None:

@@ -69,6 +69,8 @@ NO_NODE = "nonode@nohost"
 """The node name that is used for global names until the node is started."""
 DISCONNECT = "disconnect"
 """The `Goodbye` reason for an explicit `Node.disconnect`."""
+PARTITION = "partition"
+"""The `Goodbye` reason for a peer that is dropped because other members cannot reach it."""
 
 _DEPARTURES = {
     Cause.LOST: "the connection was lost",
@@ -160,6 +162,16 @@ class Cluster:
             self.sessions.want(name, now)
             self._membership.expect(name, now + self.settings.connect_time)
 
+    def introduce(self, name: str, now: float) -> None:
+        """Dial a node that another source, such as the store of entities, lists as a member.
+
+        The call does nothing if `name` is invalid, or if the nodes are disconnected on purpose: by
+        `Node.disconnect`, to keep the groups of a partition disjoint, or because healing is
+        disabled. A failed dial is not retried, so the caller may repeat the call at intervals.
+        """
+        if self.started and name != self.name:
+            self._membership.introduce(name, now)
+
     def disconnect(self, name: str, now: float) -> bool:
         """Close the session with `name` and do not reconnect. Return False if not connected."""
         self._membership.forget(name)
@@ -205,11 +217,14 @@ class Cluster:
         if session is not None:
             self._lost(session, reason, now)
 
-    def meet(self, name: str, now: float) -> int | None:
+    def meet(self, name: str, creation: int, now: float) -> int | None:
         """Record that a discovery dial has reached `name`. See `Sessions.meet`.
 
-        Returns the dial's attempt number, or None if the connection is not needed.
+        Returns the dial's attempt number. Returns None if the connection is not needed, or if a
+        partial partition has put the two nodes in different groups.
         """
+        if self._membership.is_separated(name, creation):
+            return None
         return self.sessions.meet(name, now)
 
     def dial_did_fail(
@@ -235,6 +250,8 @@ class Cluster:
                 self.sessions.end(session, cause, message.reason, now)
                 if message.reason == DISCONNECT:
                     self._membership.forget(session.name)
+                elif message.reason == PARTITION:
+                    self._membership.dropped_by(session)
             case PeerList():
                 self._membership.peers_of(session, message.names, now)
             case LostPeer():
@@ -402,7 +419,7 @@ class Cluster:
                 self._emit(Transmit(session.connection, Ping(0)))
         self.sessions.tick(now)
         for session in self._membership.tick(now):
-            self._leave(session, "partition", now)
+            self._leave(session, PARTITION, now)
         self._names.tick(now)
         self._spawns.tick(now)
         self.calls.tick(now)

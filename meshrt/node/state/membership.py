@@ -23,6 +23,10 @@ A dropped node is not redialled while the other end of the broken connection is 
 That end is notified of the drop, and reunites the cluster when it reaches the node again, or if it
 has just done so. The other members are notified too, because they may have chosen a different group
 from older information and must then choose again.
+
+*Other sources of names.* DNS discovery and the store of entities keep naming the nodes of the other
+groups. Neither side of a drop connects to the other on their word, because that would make the
+groups overlap again.
 """
 
 from __future__ import annotations
@@ -108,6 +112,10 @@ class Membership:
         # them.
         self._unwanted: set[str] = set()
         self._dropped: dict[str, Dropped] = {}
+        # The creation of each node that has dropped this one, and will redial it.
+        self._dropped_by: dict[str, int] = {}
+        # Nodes that were lost or have stopped while healing is disabled.
+        self._abandoned: set[str] = set()
 
     def clear(self) -> None:
         """Discard all state when the node stops."""
@@ -117,11 +125,27 @@ class Membership:
         self._announced.clear()
         self._unwanted.clear()
         self._dropped.clear()
+        self._dropped_by.clear()
+        self._abandoned.clear()
 
     def expect(self, name: str, at: float) -> None:
         """Dial `name` with backoff from the time `at`, unless it has connected by then."""
         if self._sessions.find(name) is None:
             self._redials.setdefault(name, Redial(at, FIRST_PAUSE, at + GIVE_UP_AFTER))
+
+    def introduce(self, name: str, now: float) -> None:
+        """Dial `name` once, unless the two nodes are disconnected on purpose."""
+        if name in self._unwanted or name in self._abandoned or not _dialable(name):
+            return
+        if name not in self._dropped and name not in self._dropped_by:
+            self._sessions.want(name, now)
+
+    def is_separated(self, name: str, creation: int) -> bool:
+        """Return whether this node has dropped that incarnation of `name`, or was dropped by it."""
+        dropped = self._dropped.get(name)
+        if dropped is not None and dropped.creation == creation:
+            return True
+        return self._dropped_by.get(name) == creation
 
     # ------------------------------------------------------------------- session events
 
@@ -129,6 +153,8 @@ class Membership:
         """Send the peer list to a new peer. If it was reported as lost, announce its return."""
         self._redials.pop(session.name, None)
         self._unwanted.discard(session.name)
+        self._abandoned.discard(session.name)
+        self._dropped_by.pop(session.name, None)
         dropped = self._dropped.get(session.name)
         if dropped is not None and dropped.creation == session.creation:
             # The creation check rules out a second node with the same name.
@@ -162,6 +188,16 @@ class Membership:
             pause = FIRST_PAUSE if self._sessions.own_name < name else 2 * FIRST_PAUSE
             first = 0.0 if self._sessions.own_name < name else FIRST_PAUSE
             self._redials[name] = Redial(now + first, pause, now + GIVE_UP_AFTER)
+        else:
+            if len(self._abandoned) >= MAX_PEERS:
+                self._abandoned.clear()
+            self._abandoned.add(name)
+
+    def dropped_by(self, session: Session) -> None:
+        """Record that the peer of `session` has dropped this node to keep the groups disjoint."""
+        if len(self._dropped_by) >= MAX_PEERS:
+            self._dropped_by.clear()
+        self._dropped_by[session.name] = session.creation
 
     def _announce(self, name: str, creation: int) -> None:
         for peer in self._sessions.all():

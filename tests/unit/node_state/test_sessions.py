@@ -300,32 +300,32 @@ def test_stop_resolves_pending_calls_and_resets_the_state() -> None:
 
 def test_discovered_node_connects_like_a_dialled_one() -> None:
     lab = Lab()
-    attempt = lab.cluster.meet(HIGHER, lab.now)
+    attempt = lab.cluster.meet(HIGHER, 1, lab.now)
     assert attempt is not None
     assert lab.take() == []
     # From here on, the attempt behaves like any other dial.
     assert lab.refuses(HIGHER) is Rejection.CONNECTING
-    assert lab.cluster.meet(HIGHER, lab.now) is None
+    assert lab.cluster.meet(HIGHER, 1, lab.now) is None
     key = lab.connect(HIGHER)
     assert lab.take() == []
     lab.hear(lab.connection(HIGHER, dialled=True), SYNCED)
     assert lab.results() == {key: CONNECTED}
-    assert lab.cluster.meet(HIGHER, lab.now) is None
+    assert lab.cluster.meet(HIGHER, 1, lab.now) is None
 
 
 def test_rejection_by_a_discovered_node_is_not_retried_or_logged() -> None:
     lab = Lab()
-    attempt = lab.cluster.meet(HIGHER, lab.now)
+    attempt = lab.cluster.meet(HIGHER, 1, lab.now)
     assert attempt is not None
     lab.cluster.dial_did_fail(HIGHER, attempt, Outcome.REFUSED, "cookie", lab.now)
     lab.wait(0.0)
     assert lab.take() == []
-    assert lab.cluster.meet(HIGHER, lab.now) not in (None, attempt)
+    assert lab.cluster.meet(HIGHER, 1, lab.now) not in (None, attempt)
 
 
 def test_impostor_at_a_discovered_address_does_not_block_connect() -> None:
     lab = Lab()
-    attempt = lab.cluster.meet(HIGHER, lab.now)
+    attempt = lab.cluster.meet(HIGHER, 1, lab.now)
     assert attempt is not None
     key = lab.connect(HIGHER)
     assert lab.take() == []
@@ -341,7 +341,7 @@ def test_impostor_at_a_discovered_address_does_not_block_connect() -> None:
 @pytest.mark.parametrize("outcome", list(Outcome))
 def test_unauthenticated_name_claim_triggers_no_dial(outcome: Outcome) -> None:
     lab = Lab()
-    attempt = lab.cluster.meet(HIGHER, lab.now)
+    attempt = lab.cluster.meet(HIGHER, 1, lab.now)
     assert attempt is not None
     lab.cluster.dial_did_fail(HIGHER, attempt, outcome, "no proof", lab.now)
     assert lab.refuses(HIGHER) is None
@@ -359,16 +359,16 @@ def test_simultaneous_discovery_creates_one_connection() -> None:
             lab.cluster.start(name, 1, lab.now)
         assert lower.cluster.admit(HIGHER, 1) is None
         assert higher.cluster.admit(LOWER, 1) is None
-        assert higher.cluster.meet(LOWER, higher.now) is not None
+        assert higher.cluster.meet(LOWER, 1, higher.now) is not None
         if both_meet_first:
-            assert lower.cluster.meet(HIGHER, lower.now) is not None
+            assert lower.cluster.meet(HIGHER, 1, lower.now) is not None
             # The higher-named node's proof arrives too late, so the lower-named node's dial wins.
             assert lower.cluster.confirm(HIGHER, 1, lower.now) is Rejection.CONNECTING
             assert higher.cluster.confirm(LOWER, 1, higher.now) is None
         else:
             assert lower.cluster.confirm(HIGHER, 1, lower.now) is None
             # The higher-named node's challenge arrives too late.
-            assert lower.cluster.meet(HIGHER, lower.now) is None
+            assert lower.cluster.meet(HIGHER, 1, lower.now) is None
 
 
 def test_transition_table_is_complete() -> None:
