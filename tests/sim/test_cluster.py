@@ -6,18 +6,54 @@ program cannot read. `tests/cluster` covers TLS, real sockets and real signals.
 
 from __future__ import annotations
 
+import shutil
+from pathlib import Path
+
 import pytest
 
-from tests.sim.running import outcomes
+from tests.sim.running import PROGRAMS, outcomes
 
 MEMBERSHIP = "cluster/membership.test.mpl"
 WORK = "cluster/work.test.mpl"
 
+# Every node of a program with an entity type joins the store, and dials the store's other members.
+ENTITIES = """
+@entity service Counter do
+  fn init(_key :: Int) -> Int = 0
 
-def traces(file: str, *options: str) -> dict[str, str]:
+  call Next() :: Int do |n|
+    (n + 1, n + 1)
+  end
+end
+
+fn count(machine :: String) -> List<Int> = on(machine, fn -> (0..8).to_list().map(Counter.next) end)
+
+test("nodes meet through the store, and calls resume after a partial partition") do
+  Sim.run(fn ->
+    let machines = ["a", "b", "c"]
+    for machine in machines do
+      start(machine, %{"MESH_NET_TICKTIME_MS" => "2000", "MESH_LEASE_MS" => "5000"})
+    end
+    Sim.eventually("all meet", 5000, fn -> machines.all(fn m -> peers(m).length() == 2 end) end)
+    assert(count("a").all(fn n -> n == 1 end))
+    Sim.cut("b", "c")
+    Sim.eventually("c is dropped", 15000, fn -> peers("c").is_empty() end)
+    for _ in 0..4 do
+      Timer.sleep(500)
+      assert_eq(machines.map(peers), [[node("b")], [node("a")], []])
+    end
+    Sim.heal()
+    Sim.eventually("c returns", 15000, fn -> peers("c").length() == 2 end)
+    assert(count("c").all(fn n -> n == 2 end))
+  end)
+end
+"""
+
+
+def traces(file: str, *options: str, **environment: str) -> dict[str, str]:
     """Assert that all tests of a file pass, and return their output by test name."""
     # The limit only stops a run that hangs, also on a slow machine.
-    found = outcomes(file, "-j", "1", "--sim-limit", "100", *options)
+    found = outcomes(file, "-j", "1", "--sim-limit", "100", *options, **environment)
     assert found
     failures = [f"{name}: {each.failure}" for name, each in found.items() if each.failure]
     assert not failures, "\n".join(failures)
@@ -39,6 +75,14 @@ def test_nodes_detect_failures_and_recover() -> None:
 @pytest.mark.slow
 def test_nodes_recover_under_priority_scheduling() -> None:
     traces(MEMBERSHIP, "--sim-seed", "1")
+
+
+@pytest.mark.parametrize("tests", ["the store", pytest.param("", marks=pytest.mark.slow, id="all")])
+def test_nodes_recover_with_entities(tests: str, tmp_path: Path) -> None:
+    shutil.copy(PROGRAMS / "cluster/nodes.mpl", tmp_path)
+    file = tmp_path / "membership.test.mpl"
+    file.write_text((PROGRAMS / MEMBERSHIP).read_text() + ENTITIES)
+    traces(str(file), "-k", tests, "--sim-seed", "0", ENTITIES="1")
 
 
 @pytest.mark.slow

@@ -1,4 +1,5 @@
 # Failure detection, reconnection and global names. The tick time is 60 seconds.
+# `test_cluster.py` also runs this file with an entity type appended, and then sets `ENTITIES`.
 
 from Nodes import await_event, await_start, connect, events, node, on, owner, peers, register, start, start_as, watch
 
@@ -80,7 +81,8 @@ for disconnected in [false, true] do
       Sim.restart("b")
       await_start("b")
       Timer.sleep(300000)
-      assert_eq(peers("b").is_empty(), disconnected)
+      # The new incarnation does not know about the disconnect, and finds `a` in the store.
+      assert_eq(peers("b").is_empty(), disconnected && Env.get("ENTITIES", "") == "")
     end)
   end
 end
@@ -133,4 +135,27 @@ test("the conflicts of a split brain are resolved on reconnect") do
       assert_eq(events(machine), ["nodedown ${node("c")}", "nodeup ${node("c")}"])
     end
   end)
+end
+
+for both_ways in [false, true] do
+  test("a partial partition separates the groups until it heals: ${both_ways}") do
+    Sim.run(fn ->
+      three(%{"MESH_NET_TICKTIME_MS" => "4000"})
+      Sim.cut("b", "c")
+      if both_ways do
+        Sim.cut("c", "b")
+      end
+      await_event("c", "nodedown ${node("a")}", 15000)
+      Timer.sleep(10000)
+      assert_eq(["a", "b", "c"].map(peers), [[node("b")], [node("a")], []])
+      assert_eq(events("a"), ["nodedown ${node("c")}"])
+      assert_eq([register("a", "svc"), register("b", "svc"), register("c", "svc")], [0, 1, 0])
+      Sim.heal()
+      for text in ["conflict svc", "nodeup ${node("a")}", "nodeup ${node("b")}"] do
+        await_event("c", text, 30000)
+      end
+      Timer.sleep(1000)
+      assert_eq(["a", "b", "c"].map(fn machine -> owner(machine, "svc") end), ["a", "a", "a"])
+    end)
+  end
 end

@@ -12,7 +12,13 @@ pub fn start(machine :: String, env :: Map<String, String>) do
 end
 
 pub fn start_as(machine :: String, name :: String, env :: Map<String, String>) do
-  Sim.start(machine, env.put("MESH_DISCOVERY_SEED", ""), fn ->
+  # With the default lease, the commits of idle entities would dominate the cost of long scenarios.
+  let lease = if Env.get("ENTITIES", "") == "" do
+    "5000"
+  else
+    "60000"
+  end
+  Sim.start(machine, %{"MESH_DISCOVERY_SEED" => "", "MESH_LEASE_MS" => lease}.merge(env), fn ->
     Node.start(name, "a cookie for tests")
     Process.register("agent", spawn(agent))
     Sim.note("node", Node.self())
