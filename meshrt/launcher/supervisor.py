@@ -17,6 +17,7 @@ import sys
 import threading
 import time
 from contextlib import ExitStack, suppress
+from dataclasses import replace
 
 from meshrt import log
 from meshrt.launcher.output import Output, Pipe
@@ -136,10 +137,15 @@ class _Launcher:
                 node.due, node.started_at = math.inf, time.monotonic()
                 _report("info", f"started {node.plan.name} (OS process {pid})")
             else:
-                _become(node, self._nodes.index(node), self._accept_times)
+                _become(node, self._nodes.index(node), self._remaining(), self._accept_times)
         finally:
             signal.pthread_sigmask(signal.SIG_SETMASK, mask)
         return pid
+
+    def _remaining(self) -> tuple[str, ...]:
+        """Return the names of the nodes that are running or will be started."""
+        running = self._running.values()
+        return tuple(n.plan.name for n in self._nodes if n.due < math.inf or n in running)
 
     def _wait(self, timeout: float | None) -> None:
         """Wait for events and handle them. While output is queued, the pipes apply backpressure."""
@@ -233,8 +239,10 @@ class _Launcher:
         self._ports.release(node.channel)
 
 
-def _become(node: _Node, index: int, accept_times: memoryview[float]) -> None:
-    """Turn a forked child into `node`, whose `index` counts from 0."""
+def _become(
+    node: _Node, index: int, peers: tuple[str, ...], accept_times: memoryview[float]
+) -> None:
+    """Turn a forked child into `node`, whose `index` counts from 0. It will wait for `peers`."""
     # In its own session, the node receives Ctrl-C only through the launcher.
     os.setsid()
     _kill_group_at_eof(os.dup(node.lifeline))
@@ -253,7 +261,7 @@ def _become(node: _Node, index: int, accept_times: memoryview[float]) -> None:
     channel = node.far.dup()
     close_on_fork(channel)
     SHARED_LISTEN.append(PortClient(channel, accept_times, index).listen)
-    LAUNCHED.append(node.plan)
+    LAUNCHED.append(replace(node.plan, peers=peers))
     SUPERVISED.append(None)
 
 

@@ -16,6 +16,7 @@ import trio
 from meshrt.crash_report import report_failed_call
 from meshrt.node.bootstrap import LAUNCHED, BadEnvironment, describe_bind, plan
 from meshrt.node.driver import ALREADY_STARTED, CANNOT_BIND, STARTED, Node
+from meshrt.node.joining import wait_for_peers
 from meshrt.node.remote_pid import pid_to_triple
 from meshrt.node.state.calls import TIMEOUT
 from meshrt.node.state.effects import NOCONNECTION
@@ -59,8 +60,11 @@ def start(me: Process, name: str, cookie: str, cookie_file: str = "") -> IntLate
     return code
 
 
-def start_from_env(me: Process) -> Generator[Any, Any, Any]:
-    """Start the node from environment variables. Return `Ok(BootstrapStatus)` or `Err(message)`."""
+def start_from_env(me: Process, started: Callable[[], object]) -> Generator[Any, Any, Any]:
+    """Start the node from environment variables, call `started`, and wait for the node's peers.
+
+    Returns `Ok(BootstrapStatus)` or `Err(message)`.
+    """
     try:
         wanted = LAUNCHED[0] if LAUNCHED else plan(os.environ, socket.gethostname())
     except BadEnvironment as error:
@@ -73,7 +77,11 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
         for peer in wanted.peers:
             node.cluster.join(peer, _now())
             node.flush()
-        return Ok(BootstrapStatus("cluster", self_name(), wanted.seed, wanted.port))
+        status = BootstrapStatus("cluster", self_name(), wanted.seed, wanted.port)
+        # The peers that are connected already may send work during the wait.
+        started()
+        yield from me.trio(wait_for_peers, node, wanted.peers)
+        return Ok(status)
     if code == ALREADY_STARTED:
         return Err("this node is already started")
     if code == CANNOT_BIND:

@@ -37,7 +37,7 @@ class BadEnvironment(Exception):
 class Plan:
     """A node configuration. `name` is empty if the program runs standalone.
 
-    `peers` names the nodes of the same launcher.
+    `peers` names the nodes of the same launcher, except those that have exited for good.
     """
 
     name: str = ""

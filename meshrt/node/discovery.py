@@ -25,6 +25,7 @@ class Discovery:
     """The cached results of dialling a seed's addresses."""
 
     def __init__(self) -> None:
+        self._found: list[str] = []
         self._own: set[str] = set()
         self._names: dict[str, str] = {}
         self._content: dict[str, tuple[frozenset[str], int]] = {}
@@ -36,7 +37,7 @@ class Discovery:
 
         `connected` lists the nodes that this node has a session with.
         """
-        found = list(dict.fromkeys(addresses))[:MAX_ADDRESSES]
+        found = self._found = list(dict.fromkeys(addresses))[:MAX_ADDRESSES]
         known = set(found)
         self._round += 1
         for table in (self._names, self._content):
@@ -47,6 +48,19 @@ class Discovery:
             # reassigned.
             self._own &= known
         return [address for address in found if self._wanted(address, connected)]
+
+    def unreached(self, connected: Collection[str]) -> list[str] | None:
+        """Return the addresses that belong neither to this node nor to one in `connected`.
+
+        Returns None if the last lookup found no address. A seed can list each machine under both
+        IPv4 and IPv6 while the nodes use only one. So once an address has been reached, only the
+        families that have such an address count.
+        """
+        if not self._found:
+            return None
+        reached = {address for address in self._found if not self._wanted(address, connected)}
+        families = {":" in address for address in reached or self._found}
+        return [each for each in self._found if each not in reached and (":" in each) in families]
 
     def _wanted(self, address: str, connected: Collection[str]) -> bool:
         if address in self._own or self._names.get(address) in connected:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import socket
-from collections.abc import Mapping
+from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from typing import TYPE_CHECKING, Protocol
 
@@ -30,6 +30,9 @@ PROOF_TIME = 2.0
 
 The limit is short because connections to the real node of that name may be delayed until then.
 """
+FIRST_PAUSE = 0.1
+MAX_EARLY_PAUSE = 1.0
+"""The range of the seconds between two lookups while a starting node has not reached all peers."""
 
 
 class Host(Protocol):
@@ -48,7 +51,11 @@ class Host(Protocol):
 
 
 class DiscoveryTask:
-    """A task that resolves the seed every `interval` seconds and dials its addresses on `port`."""
+    """A task that resolves the seed every `interval` seconds and dials its addresses on `port`.
+
+    Attributes:
+        on_change: Called when the result of `unreached` may have changed.
+    """
 
     def __init__(
         self, host: Host, wire: TransportConfig, seed: str, port: int, interval: float
@@ -59,13 +66,30 @@ class DiscoveryTask:
         self._port = port
         self._interval = interval
         self._discovery = Discovery()
+        self.on_change: Callable[[], object] = lambda: None
         self._report_success = Reporter(partial(log_line, level="info"))
 
     async def run(self) -> None:
         """Run discovery until cancelled."""
-        while True:
+        # A starting node waits for its peers, whose DNS records and listeners may be moments away.
+        early_until = trio.current_time() + self._host.cluster.settings.join_time
+        pause = FIRST_PAUSE
+        await self.look()
+        while self.unreached(self._connected()) and trio.current_time() < early_until:
+            await trio.sleep(min(pause, self._interval))
+            pause = min(2 * pause, MAX_EARLY_PAUSE)
             await self.look()
+        while True:
             await trio.sleep(self._interval)
+            await self.look()
+
+    def unreached(self, connected: Collection[str]) -> list[str]:
+        """Return the addresses that belong neither to this node nor to one in `connected`.
+
+        While the seed has no address, the result has one item that describes the seed.
+        """
+        addresses = self._discovery.unreached(connected)
+        return [f"the nodes of {self._seed}"] if addresses is None else addresses
 
     async def look(self) -> None:
         """Resolve the seed once and dial the addresses that are not connected."""
@@ -76,6 +100,7 @@ class DiscoveryTask:
             addresses = []
             failures.append(error.strerror or str(error))
         due = self._discovery.to_dial(addresses, self._connected())
+        self.on_change()
         places = trio.Semaphore(MAX_DIALS)
         async with trio.open_nursery() as nursery:
             for address in due:
@@ -98,6 +123,7 @@ class DiscoveryTask:
             await self._try(address, failures)
         finally:
             places.release()
+        self.on_change()
 
     async def _try(self, address: str, failures: list[str]) -> None:
         from meshrt.node.wire.dialling import DialFailed, dial

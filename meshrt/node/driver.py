@@ -25,7 +25,7 @@ import trio
 from meshrt import log
 from meshrt.node.admin_server import AdminServer
 from meshrt.node.bootstrap import SEED, bind_address, describe_bind
-from meshrt.node.discovery_task import discovery_task_from, outcome_of
+from meshrt.node.discovery_task import DiscoveryTask, discovery_task_from, outcome_of
 from meshrt.node.groups import SERVICE, Groups
 from meshrt.node.metrics import measure
 from meshrt.node.pending_requests import Requests
@@ -95,6 +95,8 @@ class Node:
         self.is_starting = False
         self._wire: TransportConfig | None = None
         self._listener: Listener | None = None
+        self.discovery: DiscoveryTask | None = None
+        self._changed: trio.Event | None = None
         self._serving = trio.CancelScope()
         self._alarm = trio.CancelScope()
         self.alarm_at = math.inf
@@ -218,6 +220,9 @@ class Node:
         self.cluster.start(name.text, creation, self.started_at)
         log.CONTEXT["node"] = lambda: {"node": name.text} if self.cluster.started else {}
         scheduler.hold(HOLD)
+        self.discovery = discovery_task_from(os.environ, self, self._wire)
+        if self.discovery is not None:
+            self.discovery.on_change = self._announce_change
         self.nursery.start_soon(self._serve, self._wire, listener, self._serving)
         self.nursery.start_soon(self._run_timer)
         entity_hooks.node_started()
@@ -256,14 +261,23 @@ class Node:
     async def _serve(
         self, wire: TransportConfig, listener: Listener, scope: trio.CancelScope
     ) -> None:
-        discovery = discovery_task_from(os.environ, self, wire)
         with scope:
             async with trio.open_nursery() as nursery:
-                if discovery is not None:
-                    nursery.start_soon(discovery.run)
+                if self.discovery is not None:
+                    nursery.start_soon(self.discovery.run)
                 if wire.certificates is not None:
                     nursery.start_soon(wire.certificates.watch)
                 await listener.serve(wire, self._decide, self._welcome, self._confirm)
+
+    async def changed(self) -> None:
+        """Wait until the state of the cluster or of discovery may have changed."""
+        self._changed = self._changed or trio.Event()
+        await self._changed.wait()
+
+    def _announce_change(self) -> None:
+        if self._changed is not None:
+            self._changed.set()
+            self._changed = None
 
     async def _run_timer(self) -> None:
         """Call the cluster's `tick` at each of its deadlines."""
@@ -446,6 +460,7 @@ class Node:
                     self._actions[effect.__class__](effect)
         finally:
             self._flushing = False
+        self._announce_change()
         if self.cluster.started:
             self._set_alarm()
 

@@ -27,6 +27,8 @@ _PARENT_PID: Final = 5_000_000
 
 _variables: Final[dict[Incarnation, dict[str, str]]] = {}
 _inherited: Final[dict[str, str]] = {}
+# The incarnations that have started a node.
+_nodes: Final[set[Incarnation]] = set()
 
 
 class _EncodedVariables(MutableMapping[bytes, bytes]):
@@ -119,7 +121,10 @@ def locate(host: str) -> tuple[str, str]:
 
 
 async def _resolve_seed(seed: str) -> list[str]:
-    """Return the address of the host `seed`, or those of all machines that have this seed."""
+    """Return the address of the host `seed`, or those of the live nodes that have this seed.
+
+    A starting node waits for every address, so a machine that is down or runs no node has none.
+    """
     try:
         return [locate(seed)[1]]
     except socket.gaierror:
@@ -127,12 +132,14 @@ async def _resolve_seed(seed: str) -> list[str]:
             address_of(name)
             for name, machine in sim.machines.items()
             if name != TEST and machine.environment.get(_SEED, _DEFAULT_SEED).strip() == seed
+            if machine.incarnation.alive and machine.incarnation in _nodes
         )
 
 
 @patches.each_copy("meshrt.node.discovery_task")
 def _discover_machines(module: Any) -> None:
     def discovery_task_from(variables: dict[str, str], host: object, wire: Any) -> object:
+        _nodes.add(sim.running)
         # A program that chooses its own name with `Node.start` has not asked for the default seed.
         if variables.get(_SEED) == _DEFAULT_SEED and wire.identity.name != variables[name]:
             return None

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.process.cluster_functions import DECLARED
-from meshrt.values import Ok
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -66,17 +65,17 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
     name, or `MESH_NODE_HOST` its address. `MESH_CLUSTER_PORT` is the port of every node (4370 by
     default). The result has the fields `mode`, `node_name`, `discovery_seed` and `cluster_port`.
     `mode` is `cluster`, or `standalone` if no variable is set. Returns `Err` if the configuration
-    is invalid. Under `meshc run --nodes`, the node needs no variables and joins the other nodes in
-    the background.
+    is invalid. Under `meshc run --nodes`, the node needs no variables.
+
+    The call returns once the node has connected to the other nodes of its launcher and of the seed,
+    and knows their global names. After 15 seconds (`MESH_JOIN_TIMEOUT_MS`), it logs the missing
+    nodes and returns `Ok` as well.
 
     Example: Node.start_from_env()?.mode == "standalone"
     """
     from meshrt.node import api
 
-    status = yield from api.start_from_env(me)
-    if api.self_name() and status.__class__ is Ok:
-        _node_started(from_environment=True)
-    return status
+    return (yield from api.start_from_env(me, lambda: _node_started(from_environment=True)))
 
 
 @mesh("Node.read_cookie", "(String) -> Result<String, String>")

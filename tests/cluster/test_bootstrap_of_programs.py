@@ -41,12 +41,12 @@ def test_nodes_form_a_cluster_through_the_discovery_seed(start: Start, port: int
     first, second, third = (
         f"{part}:{port}" for part in ("a@127.0.0.1", "b@127.0.0.2", "c@127.0.0.3")
     )
-    b = start("b", "127.0.0.2", third)
+    b = start("b", "127.0.0.2", third, MESH_JOIN_TIMEOUT_MS="0")
     b.expect(f"cluster {second} localhost {port}")
     # No node listens at the seed's address yet.
     b.error("discovery: localhost has .* address.*cannot connect")
     b.expect(f"down {third}")
-    c = start("c", "127.0.0.3", second)
+    c = start("c", "127.0.0.3", second, MESH_JOIN_TIMEOUT_MS="0")
     c.expect(f"down {second}")
     a = start("a", "127.0.0.1")
     a.expect(f"cluster {first} localhost {port}")

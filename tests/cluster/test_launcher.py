@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
 from http.client import HTTPConnection
 from pathlib import Path
-from time import monotonic
+from time import monotonic, sleep
 
 import pytest
 
@@ -131,6 +131,41 @@ def get(port: int, *paths: str) -> list[str]:
             connection.request("GET", path)
             bodies.append(connection.getresponse().read().decode())
         return bodies
+
+
+def test_nodes_meet_before_they_register_a_global_name(launch: Launch) -> None:
+    launcher = launch("""
+fn main() do
+  Node.start_from_env().unwrap()
+  println("${Node.list().length()} peer, code ${Global.register("leader", self())}")
+  Timer.sleep(600000)
+end
+""")
+    assert sorted(launcher.expect(r"1 peer, code (\d)", 2)) == ["0", "1"]
+
+
+@pytest.mark.slow
+def test_restarted_node_does_not_wait_for_a_node_that_has_finished(launch: Launch) -> None:
+    source = """
+fn main() do
+  Node.start_from_env().unwrap()
+  println("ready")
+  if Env.get("MESH_NODE_INDEX", "") == "2" do
+    exit(0)
+  end
+end
+"""
+    launcher = launch(source, MESH_JOIN_TIMEOUT_MS="600000")
+    first, second = launcher.pids()
+    launcher.expect("ready", 2)
+    launcher.expect("left: it stopped", 1)
+    # The launcher has reaped the second node once its OS process ID is free.
+    with pytest.raises(ProcessLookupError):
+        for _ in range(TIMEOUT * 100):
+            os.kill(second, 0)
+            sleep(0.01)
+    os.kill(first, signal.SIGKILL)
+    launcher.expect("ready", 3)
 
 
 @pytest.mark.slow

@@ -39,6 +39,8 @@ def settings(port: int, host: int = 1, seed: str = "localhost") -> dict[str, str
         "MESH_NODE_NAME": f"node{host}@127.0.0.{host}:{port}",
         # A slow machine must not cause an eviction.
         "MESH_LEASE_MS": "60000",
+        # The seed's node is not running in every test.
+        "MESH_JOIN_TIMEOUT_MS": "0",
     }
 
 

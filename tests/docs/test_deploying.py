@@ -154,6 +154,8 @@ def test_systemd_recipe_forms_a_two_node_cluster(tmp_path: Path) -> None:
         one = dict(line.split("=", 1) for line in lines)
         one |= {"HOSTNAME": "vm", "MESH_CLUSTER_PORT": str(port), "PORT": str(first)}
         one["MESH_DISCOVERY_INTERVAL_MS"] = "200"
+        # A node whose peer rejects it would wait for the whole timeout.
+        one["MESH_JOIN_TIMEOUT_MS"] = "0"
         other = one | {"MESH_NODE_HOST": "127.0.0.2", "PORT": str(second)}
         other["MESH_DISCOVERY_SEED"] = "127.0.0.1"
         start = [settings["ExecStart"]]

@@ -14,6 +14,7 @@ import pytest
 from tests.sim.running import PROGRAMS, outcomes
 
 MEMBERSHIP = "cluster/membership.test.mpl"
+JOINING = "cluster/joining.test.mpl"
 WORK = "cluster/work.test.mpl"
 
 # Every node of a program with an entity type joins the store, and dials the store's other members.
@@ -70,6 +71,19 @@ def test_nodes_detect_failures_and_recover() -> None:
         "lost b@b:4370: unresponsive, and replaced by a restarted node"
         in trace["a duplicate replaces an unresponsive original before the heartbeat timeout"]
     )
+
+
+def test_starting_node_waits_for_its_peers() -> None:
+    trace = traces(JOINING, "--sim-seed", "0")
+    line = "start: continuing without 10.0.0.1 after 15 s (MESH_JOIN_TIMEOUT_MS)"
+    assert {name: text.count(line) for name, text in trace.items() if "continuing" in text} == {
+        "a node continues without a peer that never starts": 1
+    }
+
+
+@pytest.mark.slow
+def test_cold_start_has_one_leader_under_other_schedules() -> None:
+    traces(JOINING, "-k", "cold start", "--sim-seeds", "10")
 
 
 @pytest.mark.slow

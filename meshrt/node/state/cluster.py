@@ -103,6 +103,8 @@ class Cluster:
         self._duplicates = DuplicateNodes(emit, settings.ticktime)
         # Called with the name of a peer that has failed, as opposed to one that has left.
         self.on_loss: Callable[[str], object] = lambda _name: None
+        # Called with the name of a peer whose global names have been merged.
+        self.on_ready: Callable[[str], object] | None = None
         self._names = GlobalNames(emit, self.sessions, alive, epoch, settings.register_time)
         self._names.rename(NO_NODE, 0, 0.0)
         self.links = Links(emit, self)
@@ -145,6 +147,11 @@ class Cluster:
     def nodes(self) -> list[str]:
         """Return the names of the connected nodes, sorted."""
         return self.sessions.ready_names()
+
+    def pending_peers(self) -> list[str]:
+        """Return the nodes that are about to be dialled, are connecting or are being synced."""
+        syncing = [session.name for session in self.sessions.all() if not session.ready]
+        return [*self._membership.untried(), *self.sessions.connecting(), *syncing]
 
     def connect(self, name: str, key: int, now: float) -> None:
         """Connect to `name`, and resolve `key` with the code for `Node.connect`."""
@@ -282,6 +289,8 @@ class Cluster:
 
     def session_ready(self, session: Session, now: float) -> None:
         self._node_monitors.up(session.name)
+        if self.on_ready is not None:
+            self.on_ready(session.name)
         self._emit(Announce(f"{session.name} joined"))
 
     def session_closed(self, session: Session, cause: Cause, now: float) -> None:

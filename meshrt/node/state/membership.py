@@ -140,6 +140,11 @@ class Membership:
         if name not in self._dropped and name not in self._dropped_by:
             self._sessions.want(name, now)
 
+    def untried(self) -> list[str]:
+        """Return the nodes from peer lists whose first dial has not finished."""
+        redials = self._redials.items()
+        return [name for name, each in redials if each.known_to and each.pause == FIRST_PAUSE]
+
     def is_separated(self, name: str, creation: int) -> bool:
         """Return whether this node has dropped that incarnation of `name`, or was dropped by it."""
         dropped = self._dropped.get(name)

@@ -356,6 +356,8 @@ def test_settings_are_read_from_environment_variables() -> None:
     for nonsense in ("", "0", "-5", "1.5", "x", "٣"):
         found = Settings.from_environment({"MESH_NET_TICKTIME_MS": nonsense})
         assert found.ticktime == 60.0
+    for text, seconds in (("0", 0.0), ("2500", 2.5), ("-1", 15.0)):
+        assert Settings.from_environment({"MESH_JOIN_TIMEOUT_MS": text}).join_time == seconds
     off = Settings.from_environment({"MESH_NET_DISJOINT": "0", "MESH_NET_HEAL": "0"})
     assert (off.disjoint, off.heal) == (False, False)
 

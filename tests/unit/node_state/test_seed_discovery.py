@@ -75,3 +75,15 @@ def test_lookup_result_is_logged_only_when_it_changes() -> None:
     assert (
         discovery.status_change("s", 9, list("dcba")) == "discovery: s has 9 addresses; a; b; c; …"
     )
+
+
+def test_unreached_addresses_of_an_unused_family_are_ignored() -> None:
+    discovery = Discovery()
+    assert discovery.unreached([]) is None
+    addresses = ["10.0.0.1", "10.0.0.2", "fd00::1", "fd00::2"]
+    discovery.to_dial(addresses, [])
+    assert discovery.unreached([]) == addresses
+    discovery.is_own("10.0.0.1")
+    discovery.is_of("10.0.0.2", "b@host:1")
+    assert discovery.unreached([]) == ["10.0.0.2"]
+    assert discovery.unreached(["b@host:1"]) == []

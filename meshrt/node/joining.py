@@ -1,0 +1,50 @@
+"""The wait of a starting node for its peers, so that it does not decide a global name by itself.
+
+A node listens before it looks for its peers, so of any two nodes, at least the later one finds the
+other. It returns only once the two have exchanged their global names, and from then on each has a
+vote in the other's registrations.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+import trio
+
+from meshrt.node.driver import Node
+from meshrt.node.state.settings import JOIN_TIMEOUT
+
+# The number of missing peers that the log line names.
+_SHOWN = 3
+
+
+async def wait_for_peers(node: Node, peers: Collection[str]) -> None:
+    """Wait until `node` has met all nodes that it knows of, or has stopped.
+
+    These are `peers`, the nodes at the addresses of the discovery seed, and the nodes that any of
+    them is connected to. After the join timeout, the function logs the missing ones and returns.
+    """
+    cluster = node.cluster
+    # A peer that has left again, for example in a rolling restart, is not awaited a second time.
+    met = {cluster.name, *cluster.nodes()}
+
+    def missing() -> list[str]:
+        if not cluster.started:
+            return []
+        names = sorted({*peers, *cluster.pending_peers()} - met)
+        return names + (node.discovery.unreached(met) if node.discovery else [])
+
+    timeout = cluster.settings.join_time
+    cluster.on_ready = met.add
+    try:
+        with trio.move_on_after(timeout):
+            while missing():
+                await node.changed()
+    finally:
+        cluster.on_ready = None
+    if timeout and (late := missing()):
+        names = ", ".join(late[:_SHOWN]) + (", …" if len(late) > _SHOWN else "")
+        node.report(
+            f"start: continuing without {names} after {timeout:g} s ({JOIN_TIMEOUT}). "
+            "Global names may conflict when they connect"
+        )
