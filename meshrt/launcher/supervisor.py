@@ -30,6 +30,7 @@ from meshrt.sockets.listener import SHARED_LISTEN
 from meshrt.sockets.rotation import remove_node, shared_times
 from meshrt.sockets.sharing import PortClient, SharedPorts
 from meshrt.system.forking import close_on_fork
+from meshrt.system.stalled_output import INTERRUPT, discard_when_stalled
 from meshrt.system.stdio import ERROR, write_now
 
 _SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGCHLD)
@@ -173,7 +174,7 @@ class _Launcher:
                 self._ports.serve(channel)
         if self._signals in ready:
             for number in self._signals.recv(4096):
-                if number != signal.SIGCHLD:
+                if number not in (signal.SIGCHLD, INTERRUPT):
                     self._on_signal(number)
             self._reap()
 
@@ -189,6 +190,7 @@ class _Launcher:
         """Send the signal `number` to all nodes, unless they are already stopping."""
         if self._status is None:
             self._status = status
+            discard_when_stalled()
             for node in self._nodes:
                 node.due = math.inf
                 if node not in self._running.values():

@@ -50,7 +50,9 @@ from meshrt.process.scheduling import async_stdio, preemption, thread_offload
 from meshrt.process.scheduling.dispatcher import dispatch, in_turn
 from meshrt.system.forking import TrioSockets
 from meshrt.system.gc_tuning import set_collector
+from meshrt.system.log_settings import STANDALONE
 from meshrt.system.recursion_limit import allow_recursion
+from meshrt.system.stalled_output import discard_when_stalled
 from meshrt.system.tracing_switch import ENDPOINT_VARIABLES
 
 # The recursion limit for processes, in calls.
@@ -187,6 +189,9 @@ class _Program:
             os._exit(128 + number)
         self.interrupted = True
         self.signalled = 128 + number
+        # The streams of a Python host outlive the run.
+        if STANDALONE:
+            discard_when_stalled()
         self.token.run_sync_soon(self.stop, 128 + number)
 
     async def end_processes(self) -> None:
@@ -201,6 +206,8 @@ class _Program:
 
     async def flush(self) -> None:
         """Run the `at_shutdown` hooks and flush printed output."""
+        # This reports the suppressed crashes. After the run, that write could block.
+        HISTORY.clear()
         await _call_all([async_stdio.drained, *scheduler.shutdown_hooks], _FLUSH_SECONDS)
 
 

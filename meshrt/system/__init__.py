@@ -1,6 +1,7 @@
 """Access to the operating system and the interpreter, for programs with or without processes.
 
 stdio            standard output and standard error
+stalled_output   keeps an unread standard stream from blocking a shutdown
 terminal         escapes untrusted text for terminals and logs; ANSI styles
 redaction        hides the credentials in URLs
 offload          the hook that runs blocking calls in a thread

@@ -169,6 +169,20 @@ end
 
 
 @pytest.mark.slow
+def test_unread_output_does_not_block_the_shutdown(launch: Launch) -> None:
+    launcher = launch("""
+fn main() do
+  println("x".repeat(1000000))
+  Timer.sleep(600000)
+end
+""")
+    while "xxx" not in launcher.text:
+        assert launcher.read(), launcher.text
+    launcher.process.terminate()
+    assert launcher.process.wait(TIMEOUT) == 128 + signal.SIGTERM
+
+
+@pytest.mark.slow
 def test_start_up_failure_stops_the_other_node_and_sets_the_status(launch: Launch) -> None:
     launcher = launch("""
 fn main() do

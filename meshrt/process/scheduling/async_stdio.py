@@ -10,7 +10,8 @@ writable. Later writes join the same queue, so output is never interleaved or re
   update. It continues, and its write stays queued. Once such writes exceed `MAX_UNATTENDED` bytes,
   the node blocks.
 * Runtime reports never block. Beyond `MAX_UNATTENDED` bytes they are dropped and counted.
-* At shutdown, queued output is written until the flush timeout expires.
+* At shutdown, queued output is written until the flush timeout expires. After SIGINT or SIGTERM,
+  `meshrt.system.stalled_output` also limits the writes that block.
 
 Code in this module is not preemptible.
 """
@@ -32,6 +33,7 @@ from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.nonblocking_write import Sink
 from meshrt.process.scheduling.parking import parkable
+from meshrt.system.stalled_output import DISCARDED
 from meshrt.system.stdio import ERROR, OUTPUT, exit_on_write_error, write_now
 
 if TYPE_CHECKING:
@@ -62,6 +64,7 @@ class WriteQueue:
 
     def __init__(self, descriptor: int, fail: Callable[[OSError], object]) -> None:
         self.sink = Sink(descriptor)
+        self._descriptor = descriptor
         self.texts: deque[PendingWrite] = deque()
         self._fail = fail
         # The size of the writes that no process is waiting for, and the number of dropped reports.
@@ -123,7 +126,9 @@ class WriteQueue:
                 await wait_writable(self.sink.descriptor)
                 self._write()
         except OSError as failure:
-            self._fail(failure)
+            # epoll rejects the `/dev/null` that replaces a stalled stream.
+            if self._descriptor not in DISCARDED:
+                self._fail(failure)
             while self.texts:
                 self._take()
         finally:
@@ -141,11 +146,15 @@ class WriteQueue:
 
     def _write_waiting(self, text: PendingWrite) -> None:
         while text.at < len(text.data):
-            select.select([], [self.sink.descriptor], [])
+            # Unlike the sink's own descriptor, this one becomes writable when it is discarded.
+            select.select([], [self._descriptor], [])
             self._send(text)
 
     def _send(self, text: PendingWrite) -> None:
-        text.at += self.sink.send(memoryview(text.data)[text.at :])
+        if self._descriptor in DISCARDED:
+            text.at = len(text.data)
+        else:
+            text.at += self.sink.send(memoryview(text.data)[text.at :])
 
     def _take(self) -> None:
         """Remove the first write, which has completed or failed, and wake its process."""

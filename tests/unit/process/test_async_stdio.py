@@ -394,3 +394,63 @@ def test_crash_reports_are_dropped_instead_of_blocking(in_own_process: Callable[
         assert len(shown) == len(reports) and shown <= {str(n) for n in range(200)}
         assert note == f"Mesh: dropped {200 - len(shown)} reports because stderr was not being read"
         assert child.wait() == 0
+
+
+# The program fills stderr, which the test never reads.
+FULL_STDERR = """
+import atexit, os, signal, threading
+from contextlib import suppress
+from meshrt.process import lifecycle
+from meshrt.process.scheduling import async_stdio
+from meshrt.std.prelude import panic
+from meshrt.system import log_settings, stalled_output, stdio
+
+log_settings.STANDALONE.append(None)
+lifecycle._FLUSH_SECONDS = stalled_output.TIMEOUT = 0.05
+os.set_blocking(2, False)
+with suppress(BlockingIOError):
+    while True:
+        os.write(2, bytes(4096))
+os.set_blocking(2, True)
+"""
+
+STORM = """
+def crash(me):
+    panic("the database is away")
+
+def main(me):
+    for _ in [me.watch(spawn(crash)) for _ in range(20)]:
+        yield from receive(me)
+"""
+
+
+def exit_status(child: subprocess.Popen[str]) -> int:
+    with child:
+        try:
+            return child.wait(HANG_TIMEOUT)
+        finally:
+            child.kill()
+
+
+def test_summary_of_suppressed_crashes_does_not_block_the_exit(
+    in_own_process: Callable[..., Any],
+) -> None:
+    assert exit_status(in_own_process(FULL_STDERR + STORM)) == 0
+
+
+@pytest.mark.parametrize(
+    "write",
+    [
+        "async_stdio.MAX_UNATTENDED = 1; async_stdio.parkable = lambda: None; "
+        "stdio.write_error('x'); stdio.write_error('y')",
+        "threading.Thread(target=os.write, args=(2, b'x')).start()",
+        pytest.param("print('x', file=sys.stderr)", marks=pytest.mark.slow),
+        pytest.param("atexit.register(stdio.queue_error_line, 'x')", marks=pytest.mark.slow),
+    ],
+    ids=["critical section", "thread", "print", "atexit"],
+)
+def test_blocked_write_does_not_outlast_sigterm(
+    write: str, in_own_process: Callable[..., Any]
+) -> None:
+    main = f"def main(me):\n    signal.raise_signal(signal.SIGTERM)\n    {write}\n"
+    assert exit_status(in_own_process(FULL_STDERR + main)) == 128 + signal.SIGTERM
