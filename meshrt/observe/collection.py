@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from time import monotonic, thread_time
 from typing import Any, Final
 
+import trio
 from trio.lowlevel import checkpoint
 
+from meshrt import log
 from meshrt.observe import runtime_metrics as metrics
+from meshrt.observe.health import STATUSES, Readiness
 from meshrt.observe.metrics import REGISTRY, Labels, Metric
 from meshrt.observe.runtime_metrics import COLLECTORS, Sample, batches, collector
 from meshrt.process.behaviours import event_counts
 from meshrt.process.behaviours.definitions import qualified_definition
 from meshrt.process.core.process import PROCESSES
-from meshrt.process.core.run_state import RunLocal
+from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import QUEUE, scheduler
 from meshrt.process.core.spawning import spawned_count
 
@@ -26,13 +29,28 @@ _CENSUS_LIFETIME: Final = 50e-6
 # The monotonic time at which the last census expires, and its samples.
 _census: Final[RunLocal[tuple[float, list[Sample]]]] = RunLocal()
 
+# The refreshers whose failure has been logged, and that have not succeeded since.
+_failing: Final[set[Callable[[], Awaitable[None]]]] = per_run(set())
+
 
 async def collect() -> list[dict[str, Any]]:
     """Run the collectors and return every metric, in the format of `Metric.snapshot`.
 
-    Await this in the scheduler's thread. It lets processes run in between.
+    Await this in the scheduler's thread. It first waits for the refreshers and the readiness
+    checks, for at most `REFRESH_TIMEOUT`. It lets processes run between the collectors.
     """
-    collected: dict[Metric, dict[Labels, float]] = {}
+    readiness = Readiness()
+    with trio.move_on_after(metrics.REFRESH_TIMEOUT):
+        async with trio.open_nursery() as nursery:
+            for refresher in metrics.REFRESHERS:
+                nursery.start_soon(_refresh, refresher)
+            await readiness.wait()
+    status, checks = readiness.result()
+    collected: dict[Metric, dict[Labels, float]] = {
+        metrics.READY: {(): int(status == "ready")},
+        metrics.READINESS_STATUS: {(each,): int(each == status) for each in STATUSES},
+        metrics.READINESS_CHECK: {(name,): int(passed) for name, passed in checks.items()},
+    }
     for samples in list(COLLECTORS):
         for sample in samples():
             if sample is None:
@@ -47,6 +65,18 @@ async def collect() -> list[dict[str, Any]]:
         if len(metric.series) > 100:
             await checkpoint()
     return families
+
+
+async def _refresh(refresher: Callable[[], Awaitable[None]]) -> None:
+    try:
+        await refresher()
+    except Exception as error:
+        # A failed scrape would hide the other metrics, and make the node look down.
+        if refresher not in _failing:
+            _failing.add(refresher)
+            log.write("warning", f"some metrics are out of date: {error!r}", logger="mesh.runtime")
+    else:
+        _failing.discard(refresher)
 
 
 @collector

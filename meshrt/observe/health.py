@@ -1,4 +1,4 @@
-"""Readiness: the phase of the program, and the checks that `/readyz` runs.
+"""Readiness: the phase of the program, and the checks that `/readyz` and a scrape run.
 
 Checks run only when a client asks. All clients share one run of a check and its cached result, so
 the request rate does not determine the load on a database.
@@ -7,9 +7,12 @@ the request rate does not determine the load on a database.
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
+from functools import partial
 from math import inf
 from time import monotonic
 from typing import Any, Final
+
+import trio
 
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED
@@ -23,6 +26,8 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 _TIMEOUT: Final = 1.0
 _LIFETIME: Final = 1.0
 
+STATUSES: Final = ("starting", "ready", "failing", "stopping")
+
 BUILT_IN: Final[dict[str, Callable[[], bool]]] = {}
 """The checks of higher layers, by name. They run outside of a process, so they must not wait."""
 
@@ -32,14 +37,14 @@ class Check:
 
     Attributes:
         expires: The monotonic time until which `passed` is valid.
-        waiters: The processes that wait for the current run, or None if the check is not running.
+        waiters: The functions to call after the current run, or None if the check is not running.
     """
 
     def __init__(self, function: Callable[..., Any]) -> None:
         self.function = function
         self.passed = False
         self.expires = -inf
-        self.waiters: list[Process] | None = None
+        self.waiters: list[Callable[[], None]] | None = None
 
     def refresh(self) -> None:
         """Start the check in a new process, unless it is running or its result is still valid."""
@@ -57,7 +62,7 @@ class Check:
                 scheduler.timers.cancel(timer)
                 process.interrupt(KILLED)
                 for waiter in waiters:
-                    waiter.answer(self, None)
+                    waiter()
 
         timer = scheduler.timers.start(monotonic() + _TIMEOUT, finish)
         process.at_exit(finish)
@@ -74,27 +79,47 @@ CHECKS: Final[dict[str, Check]] = per_run({})
 """The checks of `Health.check`, by name. Each replaces a built-in check of the same name."""
 
 
+class Readiness:
+    """One evaluation of the program's readiness. Creating it starts the checks."""
+
+    def __init__(self) -> None:
+        self._phase = _phase()
+        self.checks = {} if self._phase else dict(CHECKS)
+        for check in self.checks.values():
+            check.refresh()
+
+    async def wait(self) -> None:
+        """Wait in a Trio task until every check has finished or timed out."""
+        for check in self.checks.values():
+            if check.waiters is not None:
+                finished = trio.Event()
+                check.waiters.append(finished.set)
+                await finished.wait()
+
+    def result(self) -> tuple[str, dict[str, bool]]:
+        """Return one of `STATUSES`, and whether each check has passed, by name."""
+        if self._phase:
+            return self._phase, {}
+        results = {name: passes() for name, passes in BUILT_IN.items()}
+        results |= {name: check.passed for name, check in self.checks.items()}
+        # A shutdown may have begun while the checks ran.
+        return _phase() or ("ready" if all(results.values()) else "failing"), results
+
+
 def readiness(me: Process) -> Generator[Any, Any, tuple[str, list[str]]]:
     """Return the status of the program, and the sorted names of the checks that fail.
 
     The status is `starting`, `ready`, `failing` or `stopping`. The checks run concurrently, so `me`
     waits for at most one timeout. They do not run while the program is starting or stopping.
     """
-    if phase := _phase():
-        return phase, []
-    checks = dict(CHECKS)
-    for check in checks.values():
-        check.refresh()
-    for check in checks.values():
+    run = Readiness()
+    for check in run.checks.values():
         if check.waiters is not None:
-            check.waiters.append(me)
+            check.waiters.append(partial(me.answer, check, None))
             me.awaiting = check
             yield
-    results = {name: passes() for name, passes in BUILT_IN.items()}
-    results |= {name: check.passed for name, check in checks.items()}
-    failing = sorted(name for name, passed in results.items() if not passed)
-    # A shutdown may have begun while the checks ran.
-    return _phase() or ("failing" if failing else "ready"), failing
+    status, results = run.result()
+    return status, sorted(name for name, passed in results.items() if not passed)
 
 
 def _phase() -> str:

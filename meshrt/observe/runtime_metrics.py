@@ -24,6 +24,9 @@ COLLECTORS: Final[list[Collector]] = []
 REFRESHERS: Final[list[Callable[[], Awaitable[None]]]] = []
 """Functions that are awaited before the collectors run. Each has its own timeout."""
 
+REFRESH_TIMEOUT: Final = 3.0
+"""The seconds for which a scrape waits for the refreshers and the readiness checks, at most."""
+
 # The number of objects that a collector reads before it lets processes run.
 _BATCH_SIZE: Final = 1000
 
@@ -60,12 +63,29 @@ DECLARED: Final[list[Metric]] = []
 per_run(_Values())
 
 
+class _OptionalGauge(Metric):
+    """A gauge without a series until it gets a value, because zero would be a wrong reading."""
+
+    def clear(self) -> None:
+        """Discard the value."""
+        super().clear()
+        self.series.clear()
+
+
+def _register(metric: Metric) -> Metric:
+    REGISTRY[metric.name] = metric
+    DECLARED.append(metric)
+    return metric
+
+
 def _declare(
     kind: str, name: str, help: str, *labels: str, buckets: tuple[float, ...] = ()
 ) -> Metric:
-    metric = REGISTRY[name] = Metric(kind, name, help, labels, buckets)
-    DECLARED.append(metric)
-    return metric
+    return _register(Metric(kind, name, help, labels, buckets))
+
+
+def _optional_gauge(name: str, help: str) -> Metric:
+    return _register(_OptionalGauge("gauge", name, help))
 
 
 def _counter(name: str, help: str, *labels: str) -> Metric:
@@ -96,6 +116,10 @@ UTILIZATION = _gauge(
     "Share of a core that the scheduler used in the last second.",
 )
 LAG = _duration("mesh_scheduler_lag_seconds", "Delay before a woken process runs.")
+
+READY = _gauge("mesh_ready", "1 if the node is ready, and otherwise 0.")
+READINESS_STATUS = _gauge("mesh_readiness_status", "1 for the node's current status.", "status")
+READINESS_CHECK = _gauge("mesh_readiness_check", "1 if a readiness check passes.", "check")
 
 PEERS = _gauge("mesh_cluster_peers", "Connected nodes.")
 GLOBAL_NAMES = _gauge("mesh_global_names", "Global names that this node knows.")
@@ -169,10 +193,10 @@ ENTITY_UNREACHABLE = _gauge(
     "mesh_entity_node_unreachable", "1 if the other members cannot reach this node."
 )
 STORE_ERRORS = _counter("mesh_store_errors_total", "Failed operations of the store.", "operation")
-STORE_COMMIT_AGE = _gauge(
+STORE_COMMIT_AGE = _optional_gauge(
     "mesh_store_last_commit_age_seconds", "Time since this node last committed to the store."
 )
-STORE_CLOCK_OFFSET = _gauge(
+STORE_CLOCK_OFFSET = _optional_gauge(
     "mesh_store_clock_offset_seconds", "Time by which this node's clock is ahead of the store's."
 )
 

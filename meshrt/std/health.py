@@ -16,8 +16,8 @@ def check(name: str, function: Callable[..., Any]) -> None:
 
     `/readyz` responds with 503 and lists `name` if `function` returns false, panics or takes longer
     than 1 second, in which case it is killed. The checks run concurrently, each in a new process,
-    and only when a client requests `/readyz`. A result is cached for 1 second. The environment
-    variable `MESH_ADMIN` or `HTTP.admin` enables the route.
+    and only when a client requests `/readyz` or the metrics. A result is cached for 1 second. The
+    environment variable `MESH_ADMIN` or `HTTP.admin` enables the route.
 
     Example: Health.check("uploads", fn -> File.exists("/") end) == ()
     """

@@ -14,13 +14,14 @@ from time import monotonic
 from typing import Any
 
 import pytest
+import trio
 
 from meshrt.entities import runtime
 from meshrt.entities.definition import EntityType
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.node import api
 from meshrt.node import metrics as node_metrics
-from meshrt.observe import collection, runtime_metrics, timing
+from meshrt.observe import collection, health, runtime_metrics, timing
 from meshrt.process import Process, run, scheduler, spawn
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.reason import KILLED
@@ -534,3 +535,70 @@ def test_an_upgrade_finishes_the_request_and_opens_a_websocket(tmp_path: Path) -
             server.kill()
     assert found["http_server_request_duration_seconds GET /rooms/:id 101"] == 1
     assert (found["mesh_websocket_connections"], found["http_server_active_requests"]) == (1, 0)
+
+
+def test_scrape_awaits_refreshers_concurrently_and_survives_a_failure(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    started = trio.Event()
+    warnings = []
+
+    async def count() -> None:
+        await started.wait()
+        runtime_metrics.ENTITY_BACKLOG.set(("Main.Cart",), 7)
+
+    async def fail() -> None:
+        started.set()
+        raise OSError("no store")
+
+    def body(me: Process) -> Steps:
+        yield from scrape(me)
+        return (yield from scrape(me))
+
+    monkeypatch.setattr(runtime_metrics, "REFRESHERS", [count, fail])
+    monkeypatch.setattr(runtime_metrics, "REFRESH_TIMEOUT", 60)
+    monkeypatch.setattr("meshrt.log.write", lambda _, text, **__: warnings.append(text))
+    assert result_of(body)["mesh_entity_backlog_messages Main.Cart"] == 7
+    assert warnings == ["some metrics are out of date: OSError('no store')"]
+
+
+def test_scrape_does_not_wait_for_a_hung_refresher(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(runtime_metrics, "REFRESHERS", [trio.sleep_forever])
+    monkeypatch.setattr(runtime_metrics, "REFRESH_TIMEOUT", 0.001)
+    assert "mesh_timers" in result_of(scrape)
+
+
+def test_commit_age_is_absent_without_a_store() -> None:
+    assert "mesh_store_last_commit_age_seconds" not in result_of(scrape)
+
+
+def test_readiness_metrics_agree_with_the_probe(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(health, "_TIMEOUT", 60)
+    monkeypatch.setattr(runtime_metrics, "REFRESH_TIMEOUT", 60)
+    monkeypatch.setattr(health, "BUILT_IN", {"store": lambda: False})
+
+    def slow_check(me: Process) -> Steps:
+        yield from me.sleep(1)
+        return True
+
+    def observe(me: Process) -> Steps:
+        found = yield from scrape(me)
+        statuses = [each for each in health.STATUSES if found[f"mesh_readiness_status {each}"]]
+        checks = [found.get(f"mesh_readiness_check {name}") for name in ("own", "store")]
+        return (yield from health.readiness(me)), found["mesh_ready"], statuses, checks
+
+    def body(me: Process) -> Steps:
+        health.CHECKS["own"] = health.Check(Suspending(slow_check))
+        starting = yield from observe(me)
+        scheduler.hold("HTTP server")
+        failing = yield from observe(me)
+        health.BUILT_IN["store"] = lambda: True
+        ready = yield from observe(me)
+        scheduler.release("HTTP server")
+        return [starting, failing, ready]
+
+    assert result_of(body) == [
+        (("starting", []), 0, ["starting"], [None, None]),
+        (("failing", ["store"]), 0, ["failing"], [1, 0]),
+        (("ready", []), 1, ["ready"], [1, 1]),
+    ]
