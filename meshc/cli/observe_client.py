@@ -11,6 +11,7 @@ from types import FunctionType
 from typing import Any
 
 from meshrt.node.admin_client import AdminRequestError, query_subject
+from meshrt.observe.runtime_metrics import REFRESH_TIMEOUT
 from meshrt.system.terminal import hide_passwords
 
 _STACK_DEPTH = 100
@@ -58,6 +59,15 @@ _HISTOGRAM = {"counts": [float], "sum": (float,)}
 _CRASH = {"time": float, "position": str, "process": str, "summary": str, "text": str, "count": int}
 _CRASH["cause"] = str
 
+_ENTITY_FIGURES = {
+    "mesh_entity_shards": "shards",
+    "mesh_entities_active": "active",
+    "mesh_entity_backlog_messages": "backlog",
+    "mesh_entity_backlog_age_seconds": "backlog_age",
+    "mesh_entity_failing_messages": "failing",
+    "mesh_entity_set_aside_messages": "set_aside",
+}
+
 
 class NoSuchProcess(AdminRequestError):
     """The node has no live process with the requested pid or name."""
@@ -104,9 +114,26 @@ def query_snapshot(target: str, cookie: str, timeout: float) -> dict[str, Any]:
 
     Each series has `labels` by name, and a `value`, which is None if it is not finite. That of a
     histogram is its count, next to its `sum` and the cumulative `counts` of its buckets.
+    The node may wait for a slow store, so `REFRESH_TIMEOUT` is added to the timeout.
     """
-    reply = query_subject("snapshot", "", 1, target, cookie, timeout)
+    reply = query_subject("snapshot", "", 1, target, cookie, timeout + REFRESH_TIMEOUT)
     return _validated(reply, {"metrics": [_metric], "crashes": [_CRASH]}, target)
+
+
+def entity_figures(metrics: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """Return the `type` and the figures of each entity type in the metrics of a snapshot.
+
+    `backlog_age` is in seconds, and the other figures are counts. A figure is None if the node does
+    not report it.
+    """
+    found: dict[str, dict[str, Any]] = {}
+    for metric in metrics:
+        if figure := _ENTITY_FIGURES.get(metric["name"]):
+            for series in metric["series"]:
+                name = series["labels"].get("entity", "")
+                unknown = {"type": name, **dict.fromkeys(_ENTITY_FIGURES.values())}
+                found.setdefault(name, unknown)[figure] = series["value"]
+    return list(found.values())
 
 
 def _metric(family: Any) -> dict[str, Any]:

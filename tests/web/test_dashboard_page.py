@@ -5,12 +5,18 @@ from __future__ import annotations
 import hashlib
 import json
 import re
+import threading
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 import meshc
+from meshc.cli import observe_client
+from meshc.cli.dashboard import monitor
+from meshc.cli.dashboard.server import Server
+from meshrt.observe import runtime_metrics as metrics
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.support.free_ports import reserved_ports
 from tests.web.browser import Page, running_browser
@@ -169,3 +175,90 @@ def test_page_follows_a_cluster_through_a_crash_and_a_node_loss(nodes: dict[str,
         assert page.value("problems") == []
         loaded = page.value("performance.getEntriesByType('resource').map(entry => entry.name)")
         assert [name for name in loaded if not name.startswith(url.partition("#")[0])] == []
+
+
+Readings = dict[str, dict[Any, dict[tuple[str, ...], float]]]
+
+
+def healthy_readings() -> dict[Any, dict[tuple[str, ...], float]]:
+    return {
+        metrics.READINESS_STATUS: {("ready",): 1},
+        metrics.STORE_COMMIT_AGE: {(): 0.1},
+        metrics.ENTITY_SHARDS: {("Main.Cart",): 85},
+        metrics.ENTITIES_ACTIVE: {("Main.Cart",): 40},
+        metrics.ENTITY_BACKLOG: {("Main.Cart",): 3},
+        metrics.ENTITY_BACKLOG_AGE: {("Main.Cart",): 0.1},
+    }
+
+
+@pytest.fixture
+def scripted(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[Readings, str]]:
+    """Provide the metrics of three imaginary nodes, which a test can change, and the page's URL."""
+    readings = {name: healthy_readings() for name in "abc"}
+    session = dict.fromkeys(("sent_bytes", "received_bytes", "queued_bytes", "round_trip_us"), 0)
+
+    def status(target: str, *_: object) -> dict[str, Any]:
+        peers = [{**session, "name": name, "state": "up"} for name in readings if name != target]
+        return {"name": target, "uptime_ms": 0, "sessions": peers}
+
+    def snapshot(_subject: str, _key: str, _limit: int, target: str, *_: object) -> dict[str, Any]:
+        families = [metric.snapshot(values) for metric, values in list(readings[target].items())]
+        return {"metrics": families, "crashes": []}
+
+    monkeypatch.setattr(monitor, "query_status", status)
+    monkeypatch.setattr(monitor, "INTERVAL", 0.1)
+    monkeypatch.setattr(observe_client, "query_subject", snapshot)
+    watcher = monitor.Monitor(lambda: COOKIE, 60)
+    watcher.start("a")
+    with Server(watcher, 0) as server:
+        thread = threading.Thread(target=server.serve_forever, args=(0.01,))
+        thread.start()
+        yield readings, f"http://127.0.0.1:{server.server_address[1]}/#token={server.token}"
+        server.shutdown()
+        thread.join()
+    monkeypatch.setattr(monitor, "IDLE_TIMEOUT", 0)
+    for node in watcher._nodes.values():
+        if node.thread is not None:
+            node.thread.join(60)
+
+
+@pytest.mark.external
+def test_banner_reports_an_outage_and_a_backlog_until_they_end(
+    scripted: tuple[Readings, str],
+) -> None:
+    readings, url = scripted
+    outage = {
+        metrics.READINESS_STATUS: {("failing",): 1},
+        metrics.READINESS_CHECK: {("entity_store",): 0, (MARKUP,): 0},
+        metrics.STORE_COMMIT_AGE: {(): 42},
+    }
+    with running_browser() as browser:
+        page = browser.open(url)
+        wait_for_text(page, ".tiles", "3 of 3")
+        assert page.value("document.querySelector('#banner').textContent") == ""
+
+        # The store counts even if the program has replaced the check `entity_store`.
+        readings["b"][metrics.STORE_COMMIT_AGE] = {(): 9}
+        wait_for_text(page, "#banner", "The store is unavailable to bNo commit for 9 s")
+        wait_for_text(page, ".tiles .bad", "2 of 3")
+
+        for node in readings.values():
+            node |= outage
+        wait_for_text(page, "#banner", "No node has committed for 42 s")
+        wait_for_text(page, "#banner", "a, b and c are not ready")
+        wait_for_text(page, "#banner", f"the check {MARKUP} fails and no access to the store")
+        wait_for_text(page, ".tiles .bad", "0 of 3")
+
+        readings["c"] |= {
+            metrics.ENTITY_BACKLOG: {("Main.Cart",): 200_000},
+            metrics.ENTITY_BACKLOG_AGE: {("Main.Cart",): 300},
+            metrics.ENTITY_SET_ASIDE: {("Main.Cart",): 2},
+        }
+        wait_for_text(page, "#banner", "200,006 messages waiting, the oldest for 5 min")
+        click(page, "#banner a", "2 messages set aside in Cart")
+        wait_for_text(page, ".entities tbody tr:last-child", "200,0005 min")
+        page.resize(360, 700)
+        page.wait("document.documentElement.scrollWidth <= 360")
+
+        readings |= {name: healthy_readings() for name in readings}
+        page.wait("!document.querySelector('#banner').textContent")

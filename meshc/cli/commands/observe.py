@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from meshc.cli.node_client import json_text, show_replies, table
-from meshc.cli.observe_client import query_process, query_processes
+from meshc.cli.observe_client import entity_figures, query_process, query_processes, query_snapshot
 from meshrt.node.wire.peer_log import printable
 
 _REFRESH_SECONDS = 1.0
@@ -52,8 +52,27 @@ def _query(
     if wait_for_sample and any(process["time"] is None for process in found["processes"]):
         # The first request only starts the CPU sampler.
         time.sleep(_REFRESH_SECONDS)
-        return ask(options.by)
-    return ask("memory") if options.by == "memory" else found
+        found = ask(options.by)
+    elif options.by == "memory":
+        found = ask("memory")
+    if options.by == "memory":
+        metrics = query_snapshot(options.target, cookie, timeout)["metrics"]
+        found["entities"] = with_backlogs(found["entities"] or [], metrics)
+    return found
+
+
+def with_backlogs(
+    measured: list[dict[str, Any]], metrics: list[dict[str, Any]]
+) -> list[dict[str, Any]]:
+    """Add the figures in a snapshot's `metrics` to the entity types whose memory was `measured`.
+
+    A type without active entities is added as well, because it can have a backlog.
+    """
+    types = {each["type"]: each for each in measured}
+    for figures in entity_figures(metrics):
+        inactive = {"active": 0, "state": 0, "largest": []}
+        types[figures["type"]] = figures | types.get(figures["type"], inactive)
+    return list(types.values())
 
 
 def overview_lines(found: dict[str, Any], target: str) -> list[str]:
@@ -89,10 +108,22 @@ def _row(process: dict[str, Any]) -> tuple[str, ...]:
 
 
 def _entity_lines(types: list[dict[str, Any]]) -> list[str]:
-    rows = [("entity", "active", "state size")]
+    figures = {"backlog": "", "backlog_age": " s", "failing": "", "set_aside": ""}
+    rows: list[tuple[str, ...]] = [
+        ("entity", "active", "state size", "backlog", "oldest", "failing", "set aside")
+    ]
     for each in types:
-        rows.append((each["type"].removeprefix("Main."), str(each["active"]), _size(each["state"])))
-        rows += [(f"  {at['key']}", "", _size(at["state"])) for at in each["largest"] if at["key"]]
+        name = each["type"].removeprefix("Main.")
+        stored = [
+            "-" if each.get(figure) is None else f"{each[figure]:.0f}{unit}"
+            for figure, unit in figures.items()
+        ]
+        rows.append((name, str(each["active"]), _size(each["state"]), *stored))
+        rows += [
+            (f"  {at['key']}", "", _size(at["state"]), *[""] * len(stored))
+            for at in each["largest"]
+            if at["key"]
+        ]
     return table(rows)
 
 

@@ -13,8 +13,9 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
-from meshc.cli.observe_client import query_snapshot
+from meshc.cli.observe_client import entity_figures, query_snapshot
 from meshrt.node.admin_client import AdminRequestError, query_status
+from meshrt.observe.runtime_metrics import REFRESH_TIMEOUT
 
 INTERVAL = 1.0
 """The seconds between two polls of a node."""
@@ -23,7 +24,10 @@ HISTORY = 600.0
 """The seconds for which samples, and nodes that have left, are kept."""
 
 PATIENCE = 2.0
-"""The seconds after which an unanswered query marks its node as down."""
+"""The seconds after which an unanswered query marks its node as down.
+
+A snapshot gets `REFRESH_TIMEOUT` more, because the node may wait for its store.
+"""
 
 IDLE_TIMEOUT = 5.0
 """The seconds after the page's last request at which polling pauses."""
@@ -32,24 +36,25 @@ IDLE_TIMEOUT = 5.0
 MAX_NODES = 256
 MAX_SAMPLE_BYTES = 128 << 10
 
-_ENTITY_COLUMNS = {"mesh_entity_shards": "shards", "mesh_entities_active": "active"}
+# The metrics whose series are combined into their maximum instead of their sum.
+_MAXIMA = ("_longest", "mesh_entity_backlog_age_seconds")
 
 
 @dataclass
 class Node:
-    """The record of one node. `asked_at` and `listed_at` are monotonic times.
+    """The record of one node. `due_at` and `listed_at` are monotonic times.
 
     Attributes:
         address: The name under which the tool reaches the node.
         listed_at: The last time at which the node answered, or a peer listed it.
-        asked_at: The start of the pending query, or None.
+        due_at: The time from which the pending query counts against `PATIENCE`, or None.
         thread: The polling thread, which exits when no page is open.
         latest: The data of the latest replies.
     """
 
     address: str
     listed_at: float
-    asked_at: float | None = None
+    due_at: float | None = None
     error: str = ""
     thread: threading.Thread | None = None
     latest: dict[str, Any] = field(default_factory=dict)
@@ -121,17 +126,18 @@ class Monitor:
                 self._poll(node)
             except (AdminRequestError, OSError) as error:
                 with self._lock:
-                    node.error, node.asked_at = str(error), None
+                    node.error, node.due_at = str(error), None
                     if name != self._target and started_at > node.listed_at + HISTORY:
                         del self._nodes[name]
                         return
             time.sleep(max(0.0, started_at + INTERVAL - time.monotonic()))
 
     def _poll(self, node: Node) -> None:
-        node.asked_at = time.monotonic()
+        node.due_at = time.monotonic()
         status = self.ask(query_status, node.address)
         with self._lock:
-            node.asked_at = node.listed_at = time.monotonic()
+            node.listed_at = time.monotonic()
+            node.due_at = node.listed_at + REFRESH_TIMEOUT
             peers = [_peer(session) for session in status["sessions"]]
             node.latest |= {"uptime": status["uptime_ms"] / 1000, "peers": peers}
             for peer in peers:
@@ -142,10 +148,11 @@ class Monitor:
             raise AdminRequestError(f"{node.address} has too many metrics for the dashboard")
         with self._lock:
             now = time.time()
-            node.error, node.asked_at = "", None
+            node.error, node.due_at = "", None
             node.latest |= {
                 **snapshot,
-                "entities": _entities(snapshot["metrics"]),
+                "entities": entity_figures(snapshot["metrics"]),
+                "readiness": _readiness(snapshot["metrics"]),
                 "last_seen": now,
             }
             node.samples.append({"time": now, **sample})
@@ -160,7 +167,7 @@ def summarize(metrics: list[dict[str, Any]]) -> dict[str, Any]:
         name, series = metric["name"], metric["series"]
         numbers = [each["value"] for each in series if each["value"] is not None]
         if metric["kind"] != "histogram":
-            values[name] = max(numbers, default=0) if name.endswith("_longest") else sum(numbers)
+            values[name] = max(numbers, default=0) if name.endswith(_MAXIMA) else sum(numbers)
             continue
         histograms[name] = {
             "count": sum(numbers),
@@ -173,16 +180,15 @@ def summarize(metrics: list[dict[str, Any]]) -> dict[str, Any]:
     return {"values": values, "histograms": histograms}
 
 
-def _entities(metrics: list[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Return the number of shards and of active entities of each entity type."""
-    found: dict[str, dict[str, Any]] = {}
-    for metric in metrics:
-        if column := _ENTITY_COLUMNS.get(metric["name"]):
-            for series in metric["series"]:
-                name = series["labels"].get("entity", "")
-                row = found.setdefault(name, {"type": name, "shards": 0, "active": 0})
-                row[column] += series["value"] or 0
-    return list(found.values())
+def _readiness(metrics: list[dict[str, Any]]) -> dict[str, Any]:
+    """Return the `status` and the `failing` checks of `/readyz`. An older node has no status."""
+
+    def labels(name: str, label: str, value: int) -> list[str]:
+        series = (each for metric in metrics if metric["name"] == name for each in metric["series"])
+        return [each["labels"].get(label, "") for each in series if each["value"] == value]
+
+    status = next(iter(labels("mesh_readiness_status", "status", 1)), None)
+    return {"status": status, "failing": labels("mesh_readiness_check", "check", 0)}
 
 
 def _peer(session: dict[str, Any]) -> dict[str, Any]:
@@ -193,8 +199,8 @@ def _peer(session: dict[str, Any]) -> dict[str, Any]:
 
 
 def _described(name: str, node: Node, since: float) -> dict[str, Any]:
-    error, asked_at = node.error, node.asked_at
-    if not error and asked_at is not None and time.monotonic() > asked_at + PATIENCE:
+    error, due_at = node.error, node.due_at
+    if not error and due_at is not None and time.monotonic() > due_at + PATIENCE:
         error = f"no response from {name} within {PATIENCE:g} s"
     state = "down" if error else "up" if "last_seen" in node.latest else "connecting"
     return {
@@ -206,6 +212,7 @@ def _described(name: str, node: Node, since: float) -> dict[str, Any]:
         "peers": [],
         "metrics": [],
         "entities": [],
+        "readiness": _readiness([]),
         "crashes": [],
         **node.latest,
         "samples": [sample for sample in node.samples if sample["time"] > since],

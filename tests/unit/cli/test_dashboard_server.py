@@ -8,6 +8,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from http.client import HTTPResponse
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -17,6 +18,7 @@ from meshc.cli.dashboard import monitor
 from meshc.cli.dashboard.monitor import Monitor, summarize
 from meshc.cli.dashboard.server import Server
 from meshrt.node.admin_client import AdminRequestError
+from meshrt.observe import runtime_metrics
 
 HOST = "Host: 127.0.0.1:9"
 
@@ -145,11 +147,12 @@ def test_series_are_combined_without_infinite_values(monkeypatch: pytest.MonkeyP
         monkeypatch,
         family("a", "gauge", 1, 2.5, float("nan"), float("inf")),
         family("b_longest", "gauge", 3, 4),
+        family("mesh_entity_backlog_age_seconds", "gauge", 5, 6),
         family("c", "histogram", {"counts": [1, 2], "sum": 3}, {"counts": [4, 4], "sum": 1}),
     )
     json.dumps(snapshot, allow_nan=False)
     assert summarize(snapshot["metrics"]) == {
-        "values": {"a": 3.5, "b_longest": 4},
+        "values": {"a": 3.5, "b_longest": 4, "mesh_entity_backlog_age_seconds": 6},
         "histograms": {"c": {"count": 6, "sum": 4, "buckets": [(0.5, 5)]}},
     }
 
@@ -209,3 +212,30 @@ def test_hung_node_is_marked_and_delays_no_other_node(monkeypatch: pytest.Monkey
         assert node.thread is not None
         node.thread.join(60)
         assert not node.thread.is_alive()
+
+
+def test_node_that_waits_for_its_store_is_up_but_not_ready(monkeypatch: pytest.MonkeyPatch) -> None:
+    now = 0.0
+    watcher = Monitor(lambda: "cookie", 1)
+    node = monitor.Node("a@h:1", now)
+    states = []
+
+    def slow_snapshot(*arguments: Any) -> dict[str, Any]:
+        nonlocal now
+        assert arguments[-1] > runtime_metrics.REFRESH_TIMEOUT
+        for delay in (runtime_metrics.REFRESH_TIMEOUT, monitor.PATIENCE + 1):
+            now += delay
+            states.append(monitor._described("a", node, 0)["state"])
+        metrics = [
+            runtime_metrics.READINESS_STATUS.snapshot({("failing",): 1, ("ready",): 0}),
+            runtime_metrics.READINESS_CHECK.snapshot({("entity_store",): 0, ("own",): 1}),
+        ]
+        return {"metrics": metrics, "crashes": []}
+
+    monkeypatch.setattr(monitor, "time", SimpleNamespace(monotonic=lambda: now, time=time.time))
+    monkeypatch.setattr(monitor, "query_status", lambda *_: {"uptime_ms": 0, "sessions": []})
+    monkeypatch.setattr(observe_client, "query_subject", slow_snapshot)
+    node.latest["last_seen"] = 0
+    watcher._poll(node)
+    assert states == ["up", "down"]
+    assert node.latest["readiness"] == {"status": "failing", "failing": ["entity_store"]}

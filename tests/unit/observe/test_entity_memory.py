@@ -10,7 +10,7 @@ import pytest
 import trio
 
 from meshc.cli import observe_client
-from meshc.cli.commands.observe import overview_lines
+from meshc.cli.commands.observe import overview_lines, with_backlogs
 from meshrt.entities.activation import Activation
 from meshrt.entities.memory import measure_entities
 from meshrt.entities.store.interface import Key, encode_key
@@ -44,13 +44,26 @@ def test_entity_that_is_still_loading_or_has_an_invalid_key_is_listed() -> None:
     assert cart["largest"] == [{"key": "(invalid)", "state": 0}]
 
 
-def test_overview_lists_types_and_keys(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_overview_lists_types_keys_and_backlogs(monkeypatch: pytest.MonkeyPatch) -> None:
     entities = [entity("Main.Cart", "ann", 1 << 20)]
     monkeypatch.setattr(entity_hooks, "measure_memory", lambda m: measure_entities(entities, m))
     monkeypatch.setattr(overview, "shares", lambda: None)
     monkeypatch.setattr(overview, "PROCESSES", {})
     reply = trio.run(answer, cast("Any", None), "processes", ("memory", 1), False)
     monkeypatch.setattr(observe_client, "query_subject", lambda *_: json.loads(reply))
-    lines = overview_lines(observe_client.query_processes("memory", 1, "a", "cookie", 1), "a")
-    rows = [" ".join(line.split()) for line in lines]
-    assert rows[3:6] == ["entity active state size", "Cart 1 1.0 MiB", '"ann" 1.0 MiB']
+    found = observe_client.query_processes("memory", 1, "a", "cookie", 1)
+    metrics = [
+        {"name": name, "series": [{"labels": {"entity": "Main.Mail"}, "value": value}]}
+        for name, value in [
+            ("mesh_entity_backlog_messages", 200_000),
+            ("mesh_entity_backlog_age_seconds", 75.2),
+            ("mesh_entity_set_aside_messages", 1),
+        ]
+    ]
+    found["entities"] = with_backlogs(found["entities"], metrics)
+    assert [" ".join(line.split()) for line in overview_lines(found, "a")][3:7] == [
+        "entity active state size backlog oldest failing set aside",
+        "Cart 1 1.0 MiB - - - -",
+        '"ann" 1.0 MiB',
+        "Mail 0 0 B 200000 75 s - 1",
+    ]

@@ -4,6 +4,7 @@ import {drawCharts} from "./charts.js"
 import {charts, crashes, entities, overview, totalCrashes} from "./cluster_views.js"
 import {empty, html, update} from "./dom.js"
 import {clock, compact} from "./format.js"
+import {banner} from "./health.js"
 import {order, processes, supervisors} from "./node_views.js"
 import {link, route, selectedNode, state, viewLink} from "./state.js"
 
@@ -115,6 +116,7 @@ function render() {
   update(document.querySelector("#alert"), connection === "disconnected" && html("p",
     html("b", "The dashboard cannot reach meshc observe. "), "Check that the command is still running. ",
     state.time > 0 && `The data below is from ${clock(state.time)}.`))
+  update(document.querySelector("#banner"), connection === "live" && banner(state.nodes))
   const diagramWidth = () => main.querySelector(".diagram")?.clientWidth
   const before = diagramWidth()
   const draw = () => update(main, html("div.stack", {"data-key": view}, content()))

@@ -4,6 +4,7 @@ import {chart} from "./charts.js"
 import {card, dot, empty, html, svg, table} from "./dom.js"
 import {FIGURES, latest, overall, programFigures, steadyGrowth, sum} from "./figures.js"
 import {bytes, clock, duration, number, plural, seconds} from "./format.js"
+import {isHealthy, status, unreadyReason} from "./health.js"
 import {link, route, state, viewLink} from "./state.js"
 import {connections, topology} from "./topology.js"
 
@@ -19,7 +20,8 @@ export const totalCrashes = () => sum(state.nodes.map(node =>
 
 export function overview() {
   const {nodes, time} = state
-  const up = nodes.filter(node => node.state === "up").length
+  const healthy = nodes.filter(isHealthy).length
+  const hasProblem = nodes.some(node => node.state !== "connecting" && !isHealthy(node))
   const web = hasData(FIGURES.requests)
   const tile = (title, value, classes = "") => html(`div.${classes}`, html("dt", title), html("dd", value))
   const figureTile = figure => tile(figure.title, figure.format(overall(figure, nodes)))
@@ -27,7 +29,7 @@ export function overview() {
   const width = document.querySelector(".diagram")?.clientWidth || 600
   return [
     html("dl.card.tiles",
-      tile("Nodes up", [`${up}`, html("small", ` of ${nodes.length}`)], nodes.some(node => node.state === "down") ? "bad" : ""),
+      tile("Healthy nodes", [`${healthy}`, html("small", ` of ${nodes.length}`)], hasProblem ? "bad" : ""),
       (web ? [FIGURES.requests, FIGURES.latency] : [FIGURES.cpu, FIGURES.lag]).map(figureTile),
       [FIGURES.processes, hasData(FIGURES.entities) ? FIGURES.entities : FIGURES.mailbox, FIGURES.memory].map(figureTile)),
     html("div.notices", notices()),
@@ -58,13 +60,18 @@ function notices() {
   ]
 }
 
+function statusBadge(node) {
+  const [text, tone] = status(node)
+  return html(`span.badge.${tone}`, {title: node.error || unreadyReason(node)}, text)
+}
+
 function nodeTable() {
   const column = (title, figure, classes = "") =>
     [title, node => figure.format(latest(figure, node)), `number.${classes}`]
   return table([
     ["Node", nodeName],
     ["Address", node => node.name.split("@").at(-1), "muted.wide"],
-    ["Status", node => html(`span.badge.${node.state}`, {title: node.error}, node.state)],
+    ["Status", statusBadge],
     ["Uptime", node => duration(node.state === "up" ? node.uptime : null), "number.wide"],
     column("CPU", FIGURES.cpu),
     column("Memory", FIGURES.memory),
@@ -108,18 +115,27 @@ export function entities() {
   if (!rows.length) return empty("No entities", "No running node has a service marked ", html("code", "@entity"), ".")
   const types = [...Map.groupBy(rows, row => row.type)].map(([type, owners]) => {
     const total = field => sum(owners.map(owner => owner[field]))
+    const backlog = owners.some(owner => owner.backlog !== null) ? `${number(total("backlog"))} in the backlog, ` : ""
     const bars = owners.map(({node, shards}, at) => svg(`rect.${node.color}`,
       {x: sum(owners.slice(0, at).map(owner => owner.shards)), width: Math.max(0, shards - 0.7), height: 1}))
-    return card(type.replace(/^Main\./, ""), `${number(total("active"))} active, ${total("shards")} of 256 shards owned`,
+    return card(type.replace(/^Main\./, ""),
+      `${number(total("active"))} active, ${backlog}${total("shards")} of 256 shards owned`,
       svg("svg.shards", {viewBox: "0 0 256 1", preserveAspectRatio: "none", "aria-hidden": "true"}, bars),
       table([
         ["Node", owner => nodeName(owner.node)],
         ["Shards", owner => number(owner.shards), "number"],
         ["Active", owner => number(owner.active), "number"],
+        ["Backlog", owner => number(owner.backlog), "number"],
+        ["Oldest", owner => duration(owner.backlog ? owner.backlog_age : null), "number"],
+        ["Failing", owner => number(owner.failing), "number"],
+        ["Set aside", owner => number(owner.set_aside), "number"],
       ], owners, owner => owner.node.name))
   })
-  return html("div.grid", types,
-    [FIGURES.entities, FIGURES.commits].filter(hasData).map(figure => chart(figure, state.nodes, state.time, 60)))
+  const figures = [FIGURES.entities, FIGURES.commits, FIGURES.backlog, FIGURES.backlogAge, FIGURES.commitAge, FIGURES.storeErrors]
+  return [
+    html("div.grid.entities", types),
+    html("div.grid", figures.filter(hasData).map(figure => chart(figure, state.nodes, state.time, 60))),
+  ]
 }
 
 export const shortPath = path => path.split("/").at(-1)

@@ -48,6 +48,10 @@ export const FIGURES = {
   latency: figure("HTTP latency, p95", seconds, percentile95(HTTP), max),
   entities: figure("Active entities", compact, gauge("mesh_entities_active")),
   commits: figure("Entity commit latency, p95", seconds, percentile95("mesh_entity_commit_duration_seconds"), max),
+  backlog: figure("Entity backlog", compact, gauge("mesh_entity_backlog_messages")),
+  backlogAge: figure("Age of the entity backlog", seconds, gauge("mesh_entity_backlog_age_seconds"), max),
+  commitAge: figure("Time since the last commit", seconds, gauge("mesh_store_last_commit_age_seconds"), max),
+  storeErrors: figure("Store errors", rate, counter("mesh_store_errors_total")),
   connections: figure("Database connections", compact, gauge("db_client_connections")),
   waiting: figure("Waiting for a database connection", compact, gauge("db_client_connection_pending_requests")),
 }

@@ -1,0 +1,69 @@
+// The health of the nodes and of their store, and the banner that every view shows about it.
+
+import {html} from "./dom.js"
+import {FIGURES, latest, overall, sum} from "./figures.js"
+import {duration, plural} from "./format.js"
+import {viewLink} from "./state.js"
+
+// A node commits several times a second, even while it is idle.
+const STORE_SILENCE_SECONDS = 3
+const OLD_BACKLOG_SECONDS = 60
+const MAX_NAMES = 5
+
+const CHECKS = new Map([
+  ["entity_store", "no access to the store"],
+  ["entity_peers", "unreachable from the other nodes"],
+])
+
+const lacksStore = node => latest(FIGURES.commitAge, node) >= STORE_SILENCE_SECONDS
+
+/** Return the reason why a running node is not ready, or "". */
+export function unreadyReason({state, readiness: {status, failing}}) {
+  if (state !== "up") return ""
+  if (status === "stopping") return "shutting down"
+  // A program whose `main` never returns is `starting` forever, so that status raises no alarm.
+  return list(failing.map(name => CHECKS.has(name) ? `${CHECKS.get(name)} (${name})` : `the check ${name} fails`))
+}
+
+export const isHealthy = node => node.state === "up" && !unreadyReason(node) && !lacksStore(node)
+
+/** Return the text and the CSS class of a node's status. */
+export function status(node) {
+  if (node.state !== "up") return [node.state, node.state]
+  if (unreadyReason(node)) return ["not ready", "down"]
+  if (lacksStore(node)) return ["no store", "down"]
+  return node.readiness.status === "starting" ? ["starting", ""] : ["up", "up"]
+}
+
+function list(names) {
+  const more = names.length - MAX_NAMES
+  return new Intl.ListFormat("en-GB").format(more > 1 ? [...names.slice(0, MAX_NAMES), `${more} more`] : names)
+}
+
+const labels = nodes => list(nodes.map(node => node.label))
+
+/** Return the notices of the banner, most serious first. */
+export function banner(nodes) {
+  const notice = (level, view, title, ...text) =>
+    html(`a.notice.${level}`, {href: viewLink(view)}, html("b", title), html("span", text))
+  const running = nodes.filter(node => node.state === "up"), silent = running.filter(lacksStore)
+  const entities = running.flatMap(node => node.entities)
+  const types = rows => list([...new Set(rows.map(({type}) => type.replace(/^Main\./, "")))])
+  const old = entities.filter(row => row.backlog_age >= OLD_BACKLOG_SECONDS)
+  const waiting = sum(entities.filter(row => old.some(({type}) => type === row.type)).map(row => row.backlog))
+  const aside = entities.filter(row => row.set_aside > 0), asideCount = sum(aside.map(row => row.set_aside))
+  const silence = duration(Math.min(...silent.map(node => latest(FIGURES.commitAge, node))))
+  // Only a node with entity types uses the store.
+  const isOutage = running.every(node => lacksStore(node) || !node.entities.length)
+  return [
+    silent.length > 0 && (isOutage
+      ? notice("bad", "entities", "The store is unavailable", `No node has committed for ${silence}.`)
+      : notice("bad", "entities", `The store is unavailable to ${labels(silent)}`, `No commit for ${silence}.`)),
+    [...Map.groupBy(running.filter(unreadyReason), unreadyReason)].map(([reason, group]) =>
+      notice("bad", "overview", `${labels(group)} ${group.length > 1 ? "are" : "is"} not ready`, `Reason: ${reason}.`)),
+    old.length > 0 && notice("warning", "entities", `Old backlog in ${types(old)}`,
+      `${plural(waiting, "message")} waiting, the oldest for ${duration(overall(FIGURES.backlogAge, nodes))}.`),
+    aside.length > 0 && notice("warning", "entities", `${plural(asideCount, "message")} set aside in ${types(aside)}`,
+      "Nodes crashed repeatedly during the handler. Use ", html("code", "meshc entities retry"), " or ", html("code", "discard"), "."),
+  ]
+}
