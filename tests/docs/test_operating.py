@@ -71,6 +71,45 @@ def test_promtool_accepts_the_configuration_and_the_rules(tmp_path: Path) -> Non
     promtool("check", "rules", tmp_path / "alerts.yml")
 
 
+# For each alert: a metric, its other labels, and its values at one-minute intervals on a node that
+# must raise the alert and on a node that must not.
+ALERTS = [
+    ("NodeNotReady", "mesh_ready", "", "1x5 0x5", "1x9 0"),
+    ("StoreUnavailable", "mesh_store_last_commit_age_seconds", "", "0x9 20", "0.2x9 4"),
+    ("StoreErrors", "mesh_store_errors_total", 'operation="commit"', "0+1x10", "0x7 3x2"),
+    ("StoreClockOffset", "mesh_store_clock_offset_seconds", "", "-30x10", "0.1x10"),
+    ("EntityNodeUnreachable", "mesh_entity_node_unreachable", "", "0x7 1x2", "0x9 1"),
+    ("EntityBacklogOld", "mesh_entity_backlog_age_seconds", 'entity="A"', "0+60x10", "1x9 90"),
+    ("EntityMessagesFailing", "mesh_entity_failing_messages", 'entity="A"', "1x10", "1x5 0x4"),
+    ("EntityMessagesFailing", "mesh_entity_failed_messages_total", 'entity="B"', "0x9 1", "3x10"),
+    ("EntityMessagesSetAside", "mesh_entity_set_aside_messages", 'entity="A"', "0x9 1", "1x9 0"),
+    ("EntityTurnsTimingOut", "mesh_entity_turn_timeouts_total", 'entity="A"', "0x9 1", "3x10"),
+]
+
+
+@pytest.mark.external
+def test_alerts_fire_for_a_fault_and_not_for_a_healthy_node(tmp_path: Path) -> None:
+    tests = [
+        {
+            "name": f"{alert}: {values}",
+            "interval": "1m",
+            "input_series": [{"series": f"{metric}{{{labels}}}", "values": values}],
+            "promql_expr_test": [
+                {
+                    "expr": 'count(ALERTS{alertstate="firing"}) by (alertname)',
+                    "eval_time": "10m",
+                    "exp_samples": [{"labels": f'{{alertname="{alert}"}}', "value": 1}] * fires,
+                }
+            ],
+        }
+        for alert, metric, labels, faulty, healthy in ALERTS
+        for values, fires in ((faulty, True), (healthy, False))
+    ]
+    (tmp_path / "alerts.yml").write_text(FILES["alerts.yml"])
+    (tmp_path / "tests.yml").write_text(json.dumps({"rule_files": ["alerts.yml"], "tests": tests}))
+    promtool("test", "rules", tmp_path / "tests.yml")
+
+
 def wait_for_query(port: int, query: str, expected: str) -> None:
     """Poll Prometheus until `query` has the single value `expected`."""
     deadline = time.monotonic() + 2 * TIMEOUT
