@@ -9,7 +9,6 @@ import pytest
 
 from meshrt.entities import owner, protocol, replies, writer
 from meshrt.entities.checksums import with_checksum
-from meshrt.entities.inbox import FETCH_LIMIT
 from meshrt.entities.protocol import OK, OVERLOADED, PANICKED, REFUSED, UNAVAILABLE, UNKNOWN
 from meshrt.entities.serialization import encode_term
 from meshrt.entities.settings import Settings
@@ -18,7 +17,6 @@ from meshrt.entities.store.interface import (
     REWRITE,
     Commit,
     Member,
-    Message,
     StoreFailure,
     StoreUnavailable,
     encode_key,

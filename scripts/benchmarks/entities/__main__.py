@@ -1,7 +1,8 @@
 """Benchmark of durable calls: ./scripts/bench entities [--quick] [--rounds N] [--store NAME]
 
-Each call changes a state of about 70 bytes, and returns once the change is on disk. There are two
-baselines: the store's own commit without Mesh, and a service that runs one transaction per call.
+Each call changes a state of about 70 bytes, and returns once the change is on disk. The baseline
+makes one transaction per call, with the same numbers of callers and keys: a plain `UPDATE` through
+asyncpg on PostgreSQL, and a Mesh service on SQLite. The store's own commit shows the upper bound.
 Each measurement has a new store in the temporary directory (`TMPDIR`), which must be on a real
 disk. PostgreSQL runs on the same machine with its default durability.
 
@@ -10,6 +11,7 @@ The CPU time is that of all OS processes, including the store's. Measuring it ne
 
 from __future__ import annotations
 
+import asyncio
 import os
 import subprocess
 import sys
@@ -48,36 +50,39 @@ class Task:
     """A workload.
 
     Attributes:
-        mode: A mode of `entities.mpl`, or "store" for commits without Mesh.
+        mode: A mode of `entities.mpl`, or "store" for commits without Mesh. On PostgreSQL, asyncpg
+            runs the mode "transaction".
         callers: The number of concurrent callers, or of rows in a commit.
-        baseline: The task that the rate is compared with.
-        ratios: The goals for that ratio, in the order of `STORES`.
-        cpu: The goal for the CPU time of a call, in microseconds.
+        goal: The goal on PostgreSQL for the ratio of its rate to that of its `baseline`.
     """
 
     title: str
     mode: str
     keys: int
-    callers: int = 256
-    baseline: Task | None = None
-    ratios: tuple[float, float] | None = None
-    cpu: int | None = None
+    callers: int
+    goal: float | None = None
+
+    @property
+    def baseline(self) -> Task | None:
+        """The same workload with one transaction per call, if this one calls entities."""
+        if self.mode not in ("local", "remote"):
+            return None
+        return Task("one transaction per call", "transaction", self.keys, self.callers)
 
 
-_ONE_ROW = Task("one transaction per call, 1 key", "transaction", 1)
-_MANY_ROWS = Task("one transaction per call, 1,000 keys", "transaction", 1000)
 TASKS = (
     Task("store alone, 1 row per commit", "store", 1000, 1),
-    Task("store alone, 256 rows per commit", "store", 1000),
-    _ONE_ROW,
-    _MANY_ROWS,
-    Task("1 entity", "local", 1, baseline=_ONE_ROW, ratios=(20, 20)),
-    Task("1,000 entities", "local", 1000, baseline=_MANY_ROWS, ratios=(8, 3.5), cpu=45),
-    Task("1,000 entities on another node", "remote", 1000, baseline=_MANY_ROWS, cpu=90),
-    Task("1 entity, 1 caller", "local", 1, 1, baseline=_ONE_ROW, ratios=(0.8, 0.8)),
+    Task("store alone, 256 rows per commit", "store", 1000, 256),
+    Task("1 caller, 1,000 entities", "local", 1000, 1, goal=0.7),
+    Task("64 callers, 1,000 entities", "local", 1000, 64, goal=2.5),
+    Task("256 callers, 1,000 entities", "local", 1000, 256),
+    Task("256 callers, 1,000 entities on another node", "remote", 1000, 256),
+    Task("256 callers, 1 entity", "local", 1, 256),
 )
-MEMORY = Task("idle entities", "memory", 90_000)
-MEMORY_GOAL = 800
+MEMORY = Task("idle entities", "memory", 90_000, 256)
+
+# The number of connections of the baseline on PostgreSQL.
+CONNECTIONS = 16
 
 
 class Store(NamedTuple):
@@ -151,6 +156,34 @@ async def _commit_rows(task: Task, place: Store, seconds: float) -> Result:
     return Result(seq * task.callers / taken, cpu * 1e6 / (seq * task.callers))
 
 
+async def _update_rows(task: Task, place: Store, seconds: float) -> Result:
+    import asyncpg
+
+    async def no_reset(_connection: object) -> None:
+        """Skip the statement that the pool would run after each use of a connection."""
+
+    async def call_repeatedly(index: int) -> int:
+        sql = "UPDATE tally SET count = count + 1 WHERE key = $1 RETURNING count"
+        calls = 0
+        while not calls or time.monotonic() < start + seconds:
+            await pool.fetchval(sql, f"k{(index * 131 + calls * 7) % task.keys}")
+            calls += 1
+        return calls
+
+    size = min(task.callers, CONNECTIONS)
+    async with asyncpg.create_pool(place.url, min_size=size, max_size=size, reset=no_reset) as pool:
+        await pool.execute(
+            f"""CREATE TABLE tally (key text PRIMARY KEY, count bigint, note text);
+            INSERT INTO tally SELECT 'k' || n, 0, 'a state of about seventy bytes'
+            FROM generate_series(0, {task.keys - 1}) AS n"""
+        )
+        start, cpu = time.monotonic(), time.process_time() + cpu_seconds(*place.pids)
+        calls = sum(await asyncio.gather(*map(call_repeatedly, range(task.callers))))
+        taken = time.monotonic() - start
+        cpu = time.process_time() + cpu_seconds(*place.pids) - cpu
+    return Result(calls / taken, cpu * 1e6 / calls)
+
+
 @contextmanager
 def _node(task: Task, url: str, seconds: float) -> Iterator[subprocess.Popen[str]]:
     """Start `entities.mpl`, and kill it afterwards."""
@@ -198,6 +231,8 @@ def measure(task: Task, store: Store, seconds: float) -> Result:
     """Run a task for about `seconds`. Raises `Failed` or `StoreError`."""
     if task.mode == "store":
         return trio.run(_commit_rows, task, store, seconds)
+    if task.mode == "transaction" and not store.url.startswith("sqlite:"):
+        return asyncio.run(_update_rows(task, store, seconds))
     calls, microseconds, cpu = _run_program(task, store, seconds)
     return Result(calls * 1e6 / microseconds, cpu * 1e6 / calls)
 
@@ -211,8 +246,8 @@ def idle_bytes(entities: int) -> float:
 
 def table(kind: str, rounds: list[dict[Task, Result]]) -> list[list[str]]:
     """Return a header and one row of medians per task. Each ratio is taken within a round."""
-    lines = [[STORES[kind], "calls/s", "÷ transaction per call", "goal", "CPU µs/call", "goal"]]
-    for task in rounds[0]:
+    lines = [[STORES[kind], "calls/s", "baseline", "÷ baseline", "goal", "CPU µs/call"]]
+    for task in (task for task in TASKS if task in rounds[0]):
         base = task.baseline
         ratio = median(r[task].rate / r[base].rate for r in rounds) if base else None
         cpu = median(r[task].cpu for r in rounds)
@@ -220,10 +255,10 @@ def table(kind: str, rounds: list[dict[Task, Result]]) -> list[list[str]]:
             [
                 task.title,
                 f"{median(r[task].rate for r in rounds):,.0f}",
+                f"{median(r[base].rate for r in rounds):,.0f}" if base else "",
                 "" if ratio is None else f"{ratio:.2f}",
-                "" if task.ratios is None else f"{task.ratios[list(STORES).index(kind)]:g}",
+                f"{task.goal:g}" if task.goal and kind == "postgres" else "",
                 f"{cpu:,.0f}" if sys.platform == "linux" else "",
-                "" if task.cpu is None else str(task.cpu),
             ]
         )
     return lines
@@ -249,15 +284,16 @@ def main(arguments: list[str]) -> int:
             rounds: list[dict[Task, Result]] = [{} for _ in range(options.rounds)]
             with _store_factory(kind) as empty_store:
                 for results in rounds:
-                    for task in TASKS:
-                        with empty_store() as store:
-                            results[task] = measure(task, store, SECONDS / divisor)
+                    for task in (each for task in TASKS for each in (task.baseline, task)):
+                        if task is not None and task not in results:
+                            with empty_store() as store:
+                                results[task] = measure(task, store, SECONDS / divisor)
             print(f"\n{(markdown if options.markdown else text)(table(kind, rounds))}", flush=True)
         size = idle_bytes(MEMORY.keys // divisor)
     except (Failed, StoreError, Missing, databases.Unavailable) as failure:
         print(f"bench: {failure}", file=sys.stderr)
         return 1
-    print(f"\nAn idle entity uses {size:,.0f} bytes (goal: {MEMORY_GOAL}).")
+    print(f"\nAn idle entity uses {size:,.0f} bytes.")
     return 0
 
 

@@ -22,7 +22,7 @@ end
   end
 end
 
-# The baseline: a service that commits its row before it replies.
+# The baseline on SQLite: a service that commits its row before it replies.
 service Row do
   fn init(save :: Fun(Int) -> Int) = (save, 0)
 
@@ -36,17 +36,11 @@ end
 fn rows(url :: String, keys :: List<String>) -> List<Pid<Row>> do
   let table = "CREATE TABLE tally (key text PRIMARY KEY, data text)"
   let sql = "INSERT INTO tally VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET data = excluded.data"
-  if url.starts_with("postgres") do
-    let pool = Pool.open(url, 16, 16, 60000).unwrap()
-    let _ = Pool.execute(pool, table, []).unwrap()
-    keys.map(fn key -> Row.start(fn n -> Pool.execute(pool, sql, [key, "${n}"]).unwrap() end) end)
-  else
-    let db = Sqlite.open(url.replace("sqlite:", "") ++ ".rows").unwrap()
-    let _ = Sqlite.query(db, "PRAGMA journal_mode = WAL", []).unwrap()
-    let _ = Sqlite.execute(db, "PRAGMA synchronous = FULL", []).unwrap()
-    let _ = Sqlite.execute(db, table, []).unwrap()
-    keys.map(fn key -> Row.start(fn n -> Sqlite.execute(db, sql, [key, "${n}"]).unwrap() end) end)
-  end
+  let db = Sqlite.open(url.replace("sqlite:", "") ++ ".rows").unwrap()
+  let _ = Sqlite.query(db, "PRAGMA journal_mode = WAL", []).unwrap()
+  let _ = Sqlite.execute(db, "PRAGMA synchronous = FULL", []).unwrap()
+  let _ = Sqlite.execute(db, table, []).unwrap()
+  keys.map(fn key -> Row.start(fn n -> Sqlite.execute(db, sql, [key, "${n}"]).unwrap() end) end)
 end
 
 fn concurrently<T>(count :: Int, body :: Fun(Int) -> T) -> List<T> do
