@@ -284,7 +284,7 @@ def main(arguments: list[str]) -> int:
             rounds: list[dict[Task, Result]] = [{} for _ in range(options.rounds)]
             with _store_factory(kind) as empty_store:
                 for results in rounds:
-                    for task in (each for task in TASKS for each in (task.baseline, task)):
+                    for task in (each for row in TASKS for each in (row.baseline, row)):
                         if task is not None and task not in results:
                             with empty_store() as store:
                                 results[task] = measure(task, store, SECONDS / divisor)
