@@ -19,7 +19,8 @@ def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, An
 
     The function runs in the calling process and stops at the first failed call. After
     `Panicked(text)`, `Refused(text)`, `Overloaded` or `Unavailable`, that call had no effect. After
-    `Unknown` it may have had one. Any other panic still crashes the caller.
+    `Unknown` it may have had one. `Panicked(text)` includes a handler that has exceeded
+    `MESH_TURN_TIMEOUT_MS`. Any other panic still crashes the caller.
 
     Example: Entity.attempt(fn -> 1 end) == Ok(1)
     """
