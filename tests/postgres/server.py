@@ -44,6 +44,7 @@ _SETTINGS = {
 # Members of these roles must authenticate with a password.
 _ACCESS = """
 local all all trust
+host replication all 127.0.0.1/32 trust
 host all from_file 127.0.0.1/32 scram-sha-256
 host all +with_scram 127.0.0.1/32 scram-sha-256
 host all +with_md5 127.0.0.1/32 md5
@@ -62,22 +63,27 @@ class Server:
 
     Args:
         folder: An empty folder that other users can reach.
+        primary: The URL of a server of which this one is a streaming replica, or None.
         settings: Values of server parameters, which replace the defaults for tests.
 
     Raises `Missing` if PostgreSQL cannot be installed or initialized.
     """
 
-    def __init__(self, folder: Path, **settings: str) -> None:
+    def __init__(self, folder: Path, primary: str | None = None, /, **settings: str) -> None:
         user = _user()
         programs = find(user, folder)
         if user is not None:
             shutil.chown(folder, user)
         data = folder / "data"
-        command = [programs / "initdb", "-D", data, "-U", "mesh", "-A", "trust", "-E", "UTF8"]
-        command += ["--locale=C", "--no-sync"]
+        if primary is None:
+            command = [programs / "initdb", "-U", "mesh", "-A", "trust", "-E", "UTF8", "--locale=C"]
+        else:
+            command = [programs / "pg_basebackup", "-d", primary, "--write-recovery-conf"]
+            command += ["--checkpoint=fast", "--no-manifest"]
+        command += ["-D", data, "--no-sync"]
         made = subprocess.run(command, user=user, cwd=folder, capture_output=True, text=True)
         if made.returncode != 0:
-            raise Missing(f"initdb failed: {made.stderr}")
+            raise Missing(f"{command[0]} failed: {made.stderr}")
         (data / "pg_hba.conf").write_text(_ACCESS)
         (port,) = free_ports(1)
         certificate, key = TestAuthority(folder / "certificates").files("localhost")
@@ -110,12 +116,12 @@ class Server:
 
 
 @contextmanager
-def temporary_server(**settings: str) -> Iterator[Server]:
+def temporary_server(primary: str | None = None, /, **settings: str) -> Iterator[Server]:
     """Run a `Server` in a temporary folder, and remove the folder afterwards."""
     folder = Path(tempfile.mkdtemp(prefix="mesh-postgres-"))
     folder.chmod(0o755)
     try:
-        with Server(folder, **settings) as server:
+        with Server(folder, primary, **settings) as server:
             yield server
     finally:
         shutil.rmtree(folder, ignore_errors=True)
