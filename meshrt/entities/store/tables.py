@@ -449,6 +449,8 @@ class SqlStore(Store, ABC):
             # A panic's message may contain characters that a text column rejects.
             retries = [each._replace(error=_storable(each.error)) for each in commit.retries]
             commit = commit._replace(retries=retries)
+        if commit.wants_ids and not commit.messages:
+            commit = commit._replace(wants_ids=False)
         return await self._apply(commit)
 
     async def resolve(self, member: int, seq: int) -> int | None:
@@ -465,6 +467,8 @@ class SqlStore(Store, ABC):
     async def load(
         self, entities: Sequence[Address], requests: Sequence[tuple[str, bytes, bytes]]
     ) -> Loaded:
+        if not (entities or requests):
+            return Loaded([], [], [])
         state_rows, request_rows = await self._find(entities, requests)
         skipped: list[Any] = []
         if _is_cut_off(state_rows):
@@ -517,7 +521,7 @@ class SqlStore(Store, ABC):
             skipped = keys[keys.index(messages[-1].key) :] if _is_cut_off(rows) else []
             return Fetched(messages, skipped)
 
-        casts, timers = await self._find_messages(type, entities, now, limit)
+        casts, timers = await self._find_messages(type, entities, now, limit) if keys else ([], [])
         return fetched(casts), fetched(timers)
 
     async def count_messages(self, after: int, now: int) -> Sequence[MessageCount]:
