@@ -254,8 +254,8 @@ class SqlStore(Store, ABC):
         self.on_migration: Callable[[], None] = lambda: None
         self._identifier = ""
         self._verified = False
-        # The last statement that has timed out, and the multiple of `timeout` that it gets now.
-        self._slow_statement: tuple[str, int] = ("", 1)
+        # The multiple of `timeout` for each statement whose last run has timed out.
+        self._patience: dict[str, int] = {}
         # The members of an old version, and the monotonic time since which they are unchanged.
         self._old_members: list[Row] = []
         self._silent_since = 0.0
@@ -315,14 +315,14 @@ class SqlStore(Store, ABC):
 
         A statement that is slow for a reason succeeds eventually, because its deadline grows.
         """
-        patience = self._slow_statement[1] if self._slow_statement[0] == sql else 1
+        patience = self._patience.get(sql, 1)
         seconds = self.timeout * patience + allowance
         with trio.move_on_after(seconds):
             result = await operation
             if patience > 1:
-                self._slow_statement = "", 1
+                del self._patience[sql]
             return result
-        self._slow_statement = sql, min(2 * patience, _MAX_PATIENCE)
+        self._patience[sql] = min(2 * patience, _MAX_PATIENCE)
         raise StoreUnavailable(f"{self.name} is unavailable: no answer within {seconds:.0f} s")
 
     # Opening.
