@@ -341,8 +341,8 @@ class Store(Protocol):
     async def view(self, version: object, member: int = 0, is_durable: bool = False) -> View:
         """Return the members, and the claims unless `version` is current. None is never current.
 
-        If `member` is the id of a member, a view with claims shows only durable writes. With
-        `is_durable`, so does a view without claims.
+        If `member` is the id of a present or former member, a view with claims shows only durable
+        writes. With `is_durable`, so does a view without claims.
         """
 
     async def evict(self, member: int, seq: int) -> None:
@@ -399,7 +399,7 @@ class Store(Protocol):
     ) -> Sequence[bytes]:
         """Return the first `limit` keys greater than `after`, in byte order, without tombstones.
 
-        If `member` is the id of a member, the result shows only durable writes.
+        If `member` is the id of a present or former member, the result shows only durable writes.
         """
 
     async def aclose(self) -> None:

@@ -213,8 +213,10 @@ class PostgresStore(SqlStore):
         # The update runs after the query, so a paused client that does not read holds no lock.
         touch = f"""
             UPDATE _mesh_store_members SET seq = seq
-            WHERE id = ${len(parameters) + 1} AND {_CONFIGURED}"""
-        statement = f"{self._with_settings()}, touched AS ({touch}) {sql}"
+            WHERE id = ${len(parameters) + 1} AND {_CONFIGURED} RETURNING 1"""
+        # An evicted member has no row, and a transaction that writes nothing does not wait.
+        spare = "UPDATE _mesh_store SET package = package WHERE NOT EXISTS (SELECT FROM touched)"
+        statement = f"{self._with_settings()}, touched AS ({touch}), spare AS ({spare}) {sql}"
         return await self.select(statement, *parameters, member)
 
     async def _query(self, sql: str, *parameters: Any) -> list[Row]:
