@@ -45,6 +45,10 @@ SELECT set_config('default_transaction_isolation', 'read committed', false),
     set_config('enable_hashjoin', 'off', false), set_config('enable_mergejoin', 'off', false)
 WHERE pg_backend_pid() = $1"""
 
+# Through a pooler, this precedes each statement in the same transaction. A statement cannot set its
+# own timeout for table locks, because it takes them before it runs.
+_LIMIT_LOCKS: Final = b"SELECT set_config('lock_timeout', '%d', true)"
+
 # Each combination of the parts of a commit is a statement. The rare ones are not worth keeping.
 _MAX_PREPARED: Final = 128
 
@@ -79,8 +83,7 @@ class Connection:
     """A connection that closes after a failure or a cancellation, and can be opened again.
 
     `name` is the store's name in messages. Unless `read_only` is true, a standby is rejected,
-    because its reads may be stale. On a direct connection, a statement waits for a lock for
-    `lock_timeout` milliseconds.
+    because its reads may be stale. A statement waits for a lock for `lock_timeout` milliseconds.
     """
 
     def __init__(self, url: str, name: str, read_only: bool, lock_timeout: int) -> None:
@@ -165,8 +168,14 @@ class Connection:
             connection.send_query(sql.encode())
             return await self._result(connection)
         types, values = [*zip(*map(_encode, parameters), strict=True)] or [(), ()]
-        name = None if prepared is None else prepared.get((sql, types))
-        if name is None and prepared is not None and len(prepared) < _MAX_PREPARED:
+        if prepared is None:
+            connection.enter_pipeline_mode()
+            connection.send_query_params(_LIMIT_LOCKS % self._lock_timeout, None)
+            connection.send_query_params(sql.encode(), values, types, [1] * len(types), 1)
+            connection.pipeline_sync()
+            return await self._result(connection)
+        name = prepared.get((sql, types))
+        if name is None and len(prepared) < _MAX_PREPARED:
             name = b"mesh_%d" % len(prepared)
             connection.send_prepare(name, sql.encode(), types)
             if (result := await self._result(connection)).status == pq.ExecStatus.FATAL_ERROR:
@@ -188,7 +197,15 @@ class Connection:
                 await wait_readable(connection.socket)
                 connection.consume_input()
             result = connection.get_result()
+            if result is not None and result.status == pq.ExecStatus.PIPELINE_SYNC:
+                connection.exit_pipeline_mode()
+                continue
             if result is None:
+                if connection.status != pq.ConnStatus.OK:
+                    raise OperationalError("connection lost")
+                # In a pipeline, this only separates the results of two statements.
+                if connection.pipeline_status:
+                    continue
                 assert last is not None
                 return last
             if result.status == pq.ExecStatus.FATAL_ERROR and not _is_lock_timeout(result):
