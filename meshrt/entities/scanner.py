@@ -10,7 +10,7 @@ proportion to that cost. Meanwhile, passes over timers cover only those that hav
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Sequence
 from typing import Final
 
 from meshrt.entities.store.interface import NEVER, Cursor, Queue, Scan
@@ -19,6 +19,11 @@ from meshrt.entities.store.interface import NEVER, Cursor, Queue, Scan
 # queue at about one percent of the store's time.
 _REST_PER_CAST: Final = 0.002
 _REST_PER_TIMER: Final = 0.0002
+
+# The longest rests, in seconds. A pass over casts reads only a few thousand messages in vain, and
+# the others lead to work.
+_MAX_CAST_REST: Final = 8.0
+_MAX_TIMER_REST: Final = 200.0
 
 
 class _Pass:
@@ -72,8 +77,11 @@ class Scanner:
         else:
             self._passes[queue] = _Pass()
 
-    def polled(self, queues: Iterable[Queue], now: float) -> None:
+    def polled(self, queues: Sequence[Queue], now: float) -> None:
         """Begin a pass over each of the `queues` that have a due message, unless it is resting."""
+        # The backlog that justified the rest of any other queue is gone.
+        rests = self._rests_until
+        self._rests_until = {queue: rests[queue] for queue in queues if queue in rests}
         for queue in queues:
             if self._is_stale:
                 self.rescan(queue)
@@ -105,8 +113,9 @@ class Scanner:
             return
         del self._passes[queue]
         self._reached[queue] = wall
-        if scan.is_complete:
-            rest = _REST_PER_TIMER if queue.is_timers else _REST_PER_CAST
-            self._rests_until[queue] = now + scan.rows * rest
+        if scan.is_complete and queue.is_timers:
+            self._rests_until[queue] = now + min(scan.rows * _REST_PER_TIMER, _MAX_TIMER_REST)
+        elif scan.is_complete:
+            self._rests_until[queue] = now + min(scan.rows * _REST_PER_CAST, _MAX_CAST_REST)
         if scan.repeats:
             self.rescan(queue)
