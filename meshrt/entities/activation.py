@@ -18,7 +18,7 @@ from meshrt.entities.protocol import OVERLOADED, REDIRECTED, REFUSED
 from meshrt.entities.quarantine import MAX_CRASHES, SET_ASIDE
 from meshrt.entities.replies import MAX_KEPT, Replies
 from meshrt.entities.request_digest import mismatch, request_digest
-from meshrt.entities.serialization import UnreadableState, decode_term
+from meshrt.entities.serialization import UnreadableState
 from meshrt.entities.store.interface import (
     DELETE,
     REWRITE,
@@ -34,7 +34,7 @@ from meshrt.values.panic import Panic
 _KEY_CLASSES: Final = {"String": str, "Int": int, None: type(None)}
 
 # The handler of the requests that the runtime serves itself.
-_IDENTITY: Final = Handler(lambda _me, state: state, "", False, True, False)
+_IDENTITY: Final = Handler(lambda _me, state, *_arguments: state, "", False, True, False)
 _DELETION: Final = _IDENTITY._replace(brief=False)
 
 _changes_row: Final = attrgetter("changes_row")
@@ -140,7 +140,7 @@ class Activation:
             turn.fail(f"{MAX_KEPT >> 20} MiB of its replies to this node are in flight", OVERLOADED)
             return False
         try:
-            turn.handler, turn.arguments = self._resolve(turn)
+            turn.handler = self._resolve(turn)
         except UnreadableState as error:
             turn.fail(str(error), REFUSED)
             return False
@@ -170,11 +170,12 @@ class Activation:
             turn.data = reply
         return reply is not None
 
-    def _resolve(self, turn: Turn) -> tuple[Handler, tuple[Any, ...]]:
-        """Return the handler and the arguments. Raises `UnreadableState` if they do not match."""
+    def _resolve(self, turn: Turn) -> Handler:
+        """Return the handler to run. Raises `UnreadableState` if this build has none."""
         request, behaviour = turn.request, self.behaviour
         if request.handler == REWRITE and not request.signature:
-            return _IDENTITY, ()
+            turn.arguments = ()
+            return _IDENTITY
         if turn.message is not None and not is_intact(turn.message):
             raise UnreadableState(f"the stored cast cannot be read: {MISMATCH}")
         handler = behaviour.handlers.get(request.handler)
@@ -182,17 +183,7 @@ class Activation:
             raise UnreadableState(
                 f"the owner's build has no handler {request.handler}{request.signature}"
             )
-        arguments = turn.arguments
-        if arguments is None:
-            try:
-                arguments = decode_term(request.data)
-            except UnreadableState as error:
-                raise UnreadableState(f"the owner cannot read the arguments: {error}") from None
-            # A handler's first two parameters are the process and the state.
-            count = handler.function.__code__.co_argcount - 2
-            if arguments.__class__ is not tuple or len(arguments) != count:
-                raise UnreadableState(f"{request.handler} takes {count} arguments")
-        return (handler, arguments) if request.delay is None else (_IDENTITY, ())
+        return handler if request.delay is None else _IDENTITY
 
     def apply(self, turn: Turn) -> None:
         """Continue from the result of a turn that has run without a panic."""

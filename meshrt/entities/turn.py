@@ -14,6 +14,7 @@ from meshrt.entities.serialization import (
     UnknownFields,
     UnreadableState,
     decode_state,
+    decode_term,
     encode_state,
     encode_term,
 )
@@ -29,8 +30,8 @@ _MAX_TEXT: Final = 4096
 # The memory that a request is assumed to take besides its arguments, in bytes.
 _OVERHEAD: Final = 64
 
-# The size of a stored state, in bytes, above which only a process may decode it.
-_BRIEF_STATE: Final = 1024
+# The bytes of a stored state and of arguments above which only a process may decode them.
+_BRIEF_BYTES: Final = 1024
 
 _NEEDS_ID: Final = (
     "it changes the entity, and was called from a handler without an `id:`. A handler can run more "
@@ -214,14 +215,15 @@ class Turn:
     def is_brief(self) -> bool:
         """Whether `run_brief` can run the turn. `init`, `upgrade` and decoding may take long."""
         state = self.before
-        if state.stored is not None and len(state.stored) > _BRIEF_STATE:
+        size = len(self.request.data) if self.arguments is None else 0
+        if size + len(state.stored or b"") > _BRIEF_BYTES:
             return False
         return self.handler.brief and state is not ABSENT and state.upgrade is None
 
     def run_brief(self) -> None:
         """Run a brief turn without a process. Raises the handler's exception."""
         state = self.before
-        if state.stored is not None and not self._decode(state):
+        if (state.stored is not None or self.arguments is None) and not self._decode(state):
             return
         try:
             self._complete(state, self.handler.function(None, state.value, *self.arguments or ()))
@@ -231,11 +233,28 @@ class Turn:
 
     @preemptible_passthrough
     def _decode(self, state: State) -> bool:
-        """Decode the stored state, and return whether the turn can run."""
-        state.decode()
-        if state.problem:
-            self.fail(state.problem, REFUSED)
-        return not state.problem
+        """Decode the stored state and the arguments, and return whether the turn can run."""
+        if state.stored is not None:
+            state.decode()
+        problem = state.problem or (self._decode_arguments() if self.arguments is None else "")
+        if problem:
+            self.fail(problem, REFUSED)
+        return not problem
+
+    @preemptible_passthrough
+    def _decode_arguments(self) -> str:
+        """Set `arguments`, or return the reason why they cannot be used."""
+        request = self.request
+        try:
+            arguments = decode_term(request.data)
+        except UnreadableState as error:
+            return f"the owner cannot read the arguments: {error}"
+        # A handler's first two parameters are the process and the state.
+        count = self.behaviour.handlers[request.handler].function.__code__.co_argcount - 2
+        if arguments.__class__ is not tuple or len(arguments) != count:
+            return f"{request.handler} takes {count} arguments"
+        self.arguments = arguments
+        return ""
 
     @preemptible_in_callback
     def run(self, me: Any) -> Generator[Any, Any, None]:
@@ -245,7 +264,7 @@ class Turn:
             # An operator's request needs neither the state nor any code of the program.
             self._complete(state, None)
             return
-        if state.stored is not None and not self._decode(state):
+        if (state.stored is not None or self.arguments is None) and not self._decode(state):
             return
         try:
             if state is ABSENT:
