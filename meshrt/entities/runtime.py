@@ -3,6 +3,7 @@
 The runtime starts with the first call or with the node, whichever comes first. A program that does
 neither starts it after a second, so that its timers fire. No stored message runs before the
 top-level `let`s are initialized. `Node.stop` stops the runtime, and a later call starts a new one.
+A program that is configured as a node joins the store only while its node runs.
 """
 
 from __future__ import annotations
@@ -151,7 +152,7 @@ def _reset_test() -> None:
 def _samples() -> Iterator[Sample | None]:
     if driver := running_driver():
         writer = driver.writer
-        silence = time.monotonic() - max(writer.confirmed_at, driver.started_at)
+        silence = time.monotonic() - max(writer.committed_at, driver.started_at)
         yield from store_samples(silence, writer.clock_offset)
         yield from driver.census.samples()
         yield from host_samples(driver.host)

@@ -101,6 +101,7 @@ class Writer:
     Attributes:
         life: The identifier of the cluster's life, or 0 until the member has joined.
         confirmed_at: The time at which the last successful commit began.
+        committed_at: The same time, except that it outlasts an eviction.
         error: The reason why the store is unusable since the last operation, or "".
         has_left: Whether the member has deleted its row after the host was closed.
         clock_offset: The seconds by which the wall clock was ahead of the store's at the last view.
@@ -113,7 +114,7 @@ class Writer:
         self._clock = clock
         self._new_id = new_id
         self.life = 0
-        self.confirmed_at = -inf
+        self.confirmed_at = self.committed_at = -inf
         self.error = ""
         self.has_left = False
         self.clock_offset = 0.0
@@ -334,7 +335,7 @@ class Writer:
         before, self._row, self._pending = self._row, row, None
         membership.me = membership.me._replace(seq=row.seq, age=row.age)
         if row.seq != before.seq:
-            self.confirmed_at = pending.started_at
+            self.confirmed_at = self.committed_at = pending.started_at
         now = self._clock.now()
         if batch.turns:
             record_commit(batch, now - pending.started_at)
