@@ -170,6 +170,7 @@ class PostgresStore(SqlStore):
     """
 
     NOW = _NOW
+    SCAN_TIMERS = tables.SCAN_TIMERS.format(hint="", same_due="due BETWEEN $2 AND $2")
 
     def __init__(self, url: str, *, read_only: bool = False) -> None:
         super().__init__("the PostgreSQL store")

@@ -104,6 +104,7 @@ class SqliteStore(SqlStore):
     """
 
     NOW = _NOW
+    SCAN_TIMERS = tables.SCAN_TIMERS.format(hint="INDEXED BY _mesh_store_due", same_due="due = $2")
 
     def __init__(
         self, path: str, *, read_only: bool = False, clock: Callable[[], int] | None = None

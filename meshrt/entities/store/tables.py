@@ -150,14 +150,16 @@ WITH RECURSIVE walk (step, shard, key) AS (
 SELECT step, shard, key FROM walk WHERE step > 0"""
 
 # Many timers can have the same due time, and SQLite does not seek to a pair that ends in a row id.
+# It seeks to the first lower bound in the text, so `due > 0` comes last. Each store fills in
+# `{hint}` and `{same_due}` with the forms that make it seek to the cursor in `_mesh_store_due`.
 _TIMERS_AFTER: Final = f"""
 SELECT * FROM (
-    SELECT due, id, key FROM _mesh_store_messages WHERE due > 0 AND type = $1 AND {{after}}
-    AND due <= $4 ORDER BY due, id LIMIT {_TIMERS_PER_SCAN}) AS part"""
-_SCAN_TIMERS: Final = f"""
+    SELECT due, id, key FROM _mesh_store_messages {{{{hint}}}} WHERE type = $1 AND {{after}}
+    AND due > 0 ORDER BY due, id LIMIT {_TIMERS_PER_SCAN}) AS part"""
+SCAN_TIMERS: Final = f"""
 WITH page AS (
-    {_TIMERS_AFTER.format(after="due BETWEEN $2 AND $2 AND id > $3")} UNION ALL
-    {_TIMERS_AFTER.format(after="due > $2")} ORDER BY due, id LIMIT {_TIMERS_PER_SCAN}
+    {_TIMERS_AFTER.format(after="{same_due} AND id > $3 AND $2 <= $4")} UNION ALL
+    {_TIMERS_AFTER.format(after="due > $2 AND due <= $4")} ORDER BY due, id LIMIT {_TIMERS_PER_SCAN}
 ), final AS (SELECT due, id FROM page ORDER BY due DESC, id DESC LIMIT 1)
 SELECT min(due) AS first_due, min(id) AS first_id, key, count(*) AS timers,
     (SELECT due FROM final) AS last_due, (SELECT id FROM final) AS last_id
@@ -243,6 +245,9 @@ class SqlStore(Store, ABC):
 
     NOW: str
     """The SQL expression for the store's clock."""
+
+    SCAN_TIMERS: str
+    """The store's form of the template `SCAN_TIMERS`."""
 
     def __init__(self, name: str) -> None:
         self.name = name
@@ -500,7 +505,7 @@ class SqlStore(Store, ABC):
     async def scan(self, member: int, queue: Queue, after: Cursor | None, now: int) -> Scan:
         if queue.is_timers:
             parameters = queue.type, *(after or (0, 0)), now
-            timers = sorted(await self._select_records(_TimerRow, _SCAN_TIMERS, *parameters))
+            timers = sorted(await self._select_records(_TimerRow, self.SCAN_TIMERS, *parameters))
             count = sum(row.timers for row in timers)
             last = (timers[0].last_due, timers[0].last_id) if count == _TIMERS_PER_SCAN else None
             return Scan([row.key for row in timers], count, last)
