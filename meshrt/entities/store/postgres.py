@@ -233,7 +233,9 @@ class PostgresStore(SqlStore):
 
     async def _migrate_tables(self) -> None:
         statements = schema.migration(int(time.time() * 1000))
-        await self._change_schema(statements, tables.MIGRATION_TIMEOUT)
+        # Two migrations would deadlock if each took a weaker lock on this table first.
+        lock = "LOCK TABLE _mesh_store_members"
+        await self._change_schema(f"{lock}; {statements}", tables.MIGRATION_TIMEOUT)
 
     async def _change_schema(self, statements: str, allowance: float) -> None:
         settings = _SETTINGS.format(lock_timeout=max(self.lock_timeout, _LONG_LOCK_TIMEOUT))
