@@ -348,7 +348,11 @@ def _message_changes(commit: Commit, parameters: _Parameters) -> dict[str, str]:
         parts["cancelled"] = f"{delete} (type, key, timer) IN (SELECT * FROM {timers})"
     if commit.cleared:
         keys = parameters.table(_ADDRESS, commit.cleared)
-        parts["cleared"] = f"{delete} timer IS NOT NULL AND (type, key) IN (SELECT * FROM {keys})"
+        # As in `tables.CASTS_OF`, this form keeps the planner on the index that has the key.
+        parts["cleared"] = f"""{delete} id = ANY(ARRAY(
+            SELECT id FROM {keys} AS wanted (type, key), LATERAL (
+                SELECT id FROM _mesh_store_messages WHERE timer IS NOT NULL AND type = wanted.type
+                AND key BETWEEN wanted.key AND wanted.key ORDER BY key, timer OFFSET 0) AS found))"""
     if commit.retries:
         parts["retries"] = f"""
             UPDATE _mesh_store_messages AS message
