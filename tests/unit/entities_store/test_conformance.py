@@ -12,13 +12,21 @@ import pytest
 import trio
 
 from meshrt.entities.store.interface import (
+    ID_LIFETIME,
+    NEVER,
+    READ_BYTES,
     Claim,
     Commit,
+    Fetched,
+    Loaded,
     Member,
     Message,
-    Purge,
+    MessageCount,
+    Queue,
+    Receipt,
     RequestRow,
     Retry,
+    Scan,
     StateRow,
     StoreFailure,
     encode_key,
@@ -27,8 +35,20 @@ from meshrt.entities.store.opening import memory_store
 from meshrt.entities.store.postgres import PostgresStore
 from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
 from meshrt.entities.store.tables import SqlStore
+from tests.postgres import databases
+from tests.postgres.pooler import pgbouncer
+from tests.unit.entities_store.rows import (
+    OTHER_SHARD,
+    SHARD,
+    Node,
+    message,
+    references,
+    request,
+    state,
+    together,
+)
 
-SHARD = "shard:Cart:1"
+CASTS, TIMERS = Queue("Cart", is_timers=False), Queue("Cart", is_timers=True)
 
 _schemas = count()
 
@@ -36,12 +56,16 @@ _schemas = count()
 @pytest.fixture(scope="module")
 def database(request: pytest.FixtureRequest) -> Iterator[tuple[Any, str]]:
     """Yield a connection to one database for all tests, and its URL."""
-    from tests.postgres import databases
-
     with databases.database(*request.getfixturevalue("postgres_server")) as url:
         connection = databases.connect(url)
         yield connection, url
         connection.finish()
+
+
+@pytest.fixture(scope="module")
+def pooler(database: tuple[Any, str]) -> Iterator[str]:
+    with pgbouncer(database[1], "transaction") as url:
+        yield url
 
 
 @pytest.fixture(
@@ -50,6 +74,7 @@ def database(request: pytest.FixtureRequest) -> Iterator[tuple[Any, str]]:
         "file",
         pytest.param("child", marks=pytest.mark.slow),
         pytest.param("postgres", marks=pytest.mark.external),
+        pytest.param("pgbouncer", marks=pytest.mark.external),
     ]
 )
 def connect(request: pytest.FixtureRequest, tmp_path: Path) -> Callable[[], SqlStore]:
@@ -58,36 +83,18 @@ def connect(request: pytest.FixtureRequest, tmp_path: Path) -> Callable[[], SqlS
         store = memory_store()
         return lambda: store
     if request.param == "postgres":
-        from tests.postgres.databases import run
-
         connection, url = request.getfixturevalue("database")
         schema = f"store_{next(_schemas)}"
-        run(connection, f"CREATE SCHEMA {schema}")
+        databases.run(connection, f"CREATE SCHEMA {schema}")
         separator = "&" if "?" in url else "?"
         return partial(PostgresStore, f"{url}{separator}options=-csearch_path%3D{schema}")
+    if request.param == "pgbouncer":
+        # PgBouncer rejects a search path in the URL.
+        connection, _ = request.getfixturevalue("database")
+        databases.run(connection, "DROP SCHEMA public CASCADE; CREATE SCHEMA public")
+        return partial(PostgresStore, request.getfixturevalue("pooler"))
     kind = SqliteStore if request.param == "file" else SqliteProcessStore
     return partial(kind, str(tmp_path / "a ?#%41 store.db"))
-
-
-class Node:
-    """A member with its own connection."""
-
-    def __init__(self, store: SqlStore, member: Member) -> None:
-        self.store = store
-        self.member = member
-
-    async def commit(self, **fields: Any) -> bool:
-        self.member = self.member._replace(seq=self.member.seq + 1)
-        return await self.store.commit(Commit(self.member, **fields))
-
-    async def claims(self) -> list[Claim]:
-        return sorted((await self.store.view(None)).claims or ())
-
-    async def due(self, now: int = 1000, limit: int = 1000, excluded: Any = ()) -> list[Message]:
-        return list(await self.store.due_messages(self.member.id, now, limit, excluded))
-
-    async def states(self, *keys: bytes) -> list[StateRow]:
-        return sorted((await self.store.load([("Cart", key) for key in keys], []))[0])
 
 
 class Nodes:
@@ -125,42 +132,59 @@ def conformance(test: Callable[[Nodes], Awaitable[None]]) -> Callable[..., None]
     return wrapper
 
 
-async def together(*calls: Callable[[], Awaitable[Any]]) -> list[Any]:
-    results: list[Any] = [None] * len(calls)
-
-    async def run(index: int) -> None:
-        results[index] = await calls[index]()
-
-    async with trio.open_nursery() as nursery:
-        for index in range(len(calls)):
-            nursery.start_soon(run, index)
-    return results
-
-
-def state(key: bytes, data: bytes | None = b"state", shard: str = SHARD) -> StateRow:
-    return StateRow("Cart", key, shard, "Int", data, b"")
-
-
-def message(
-    arguments: bytes, due: int = 0, timer: bytes | None = None, key: bytes = b"k"
-) -> Message:
-    return Message("Cart", key, SHARD, due, timer, "add", "(Int)", arguments, checksum=7)
-
-
-def request(id: bytes, expiry: int = 100) -> RequestRow:
-    return RequestRow("Cart", b"k", id, b"digest", b"\0reply", expiry)
-
-
 def arguments(messages: list[Message]) -> list[bytes]:
     return [each.arguments for each in messages]
+
+
+async def pages(node: Node, queue: Queue, now: int = 1000) -> list[Scan]:
+    found = [await node.store.scan(node.member.id, queue, None, now)]
+    while found[-1].cursor is not None:
+        assert len(found) < 10
+        found.append(await node.store.scan(node.member.id, queue, found[-1].cursor, now))
+    return found
+
+
+async def expire(store: SqlStore, *ids: bytes) -> None:
+    for id in ids:
+        await store.write(
+            "UPDATE _mesh_store_requests SET expiry = 1 WHERE id = $1 AND {guard}", id
+        )
 
 
 @conformance
 async def test_concurrent_first_use_creates_one_store_and_one_life(nodes: Nodes) -> None:
     stores = [nodes.connect() for _ in range(3)]
+    created: list[None] = []
+    for store in stores:
+        store.on_created = partial(created.append, None)
     assert len(set(await together(*(store.open for store in stores)))) == 1
     joins = [partial(store.join, Member(id, f"n{id}", ())) for id, store in enumerate(stores, 1)]
     assert set(await together(*joins)) in ({1}, {2}, {3})
+    assert len(created) == 1
+
+
+@conformance
+async def test_store_belongs_to_the_first_package(nodes: Nodes) -> None:
+    store = nodes.connect()
+    for store.package in ("", "shop", "", "shop"):
+        await store.open()
+    store.package = "blog"
+    with pytest.raises(StoreFailure, match="package 'shop', but this program is 'blog'"):
+        await store.join(Member(1, "a", ()))
+    store.package = "shop"
+    assert (await store.view(None)).members == []
+
+
+@conformance
+async def test_node_names_are_unique(nodes: Nodes) -> None:
+    first, second = nodes.connect(), nodes.connect()
+    await together(first.open, second.open)
+    for id in range(1, 10, 2):
+        twins = Member(id, "n", ()), Member(id + 1, "n", ())
+        lives = await together(partial(first.join, twins[0]), partial(second.join, twins[1]))
+        assert lives in ([id, None], [None, id + 1])
+        assert [await first.join(twins[0]), await second.join(twins[1])] == lives
+        await first.evict(lives[0] or lives[1], 0)
 
 
 @conformance
@@ -191,80 +215,222 @@ async def test_program_that_is_not_a_node_is_the_only_member(nodes: Nodes) -> No
 @conformance
 async def test_commit_stores_every_field(nodes: Nodes) -> None:
     node = await nodes.join(1)
-    node.member = node.member._replace(leaving=True, types=("Other",))
+    node.member = node.member._replace(
+        leaving=True, types=("Other",), age=5, unreachable=(2, 2**63 - 1), pins=(0, -7)
+    )
     rows = [state(b"", b""), state(b"a\0b", bytes(range(256)) * 4096), state(b"gone", None)]
-    sent = message(b"\0\xff", 5, b"\0name")._replace(attempts=2)
+    sent = message(b"\0\xff", 5, b"\0name")._replace(attempts=2, sent=3, crashes=4)
     assert await node.commit(states=rows, requests=[request(b"\0")], messages=[sent], claim=[SHARD])
     other = nodes.connect()
     assert (await other.view(None)).members == [node.member]
     assert await node.states(b"", b"a", b"a\0b", b"gone") == rows
     wanted = [("Cart", b"k", b"\0"), ("Cart", b"k", b""), ("Other", b"k", b"\0")]
-    assert await other.load([("Other", b"")], wanted) == ([], [request(b"\0")])
-    assert await other.load([], wanted) == ([], [request(b"\0")])
-    assert await other.load([], []) == ([], [])
+    for entities in [("Other", b"")], []:
+        states, (found,), skipped = await other.load(entities, wanted)
+        assert (states, found._replace(expiry=0), skipped) == ([], request(b"\0"), [])
     assert [each._replace(id=0) for each in await node.due()] == [sent]
-    replaced = StateRow("Cart", b"", "shard:Cart:2", "String", b"new", b"replies", 2**32 - 1)
-    newer = RequestRow("Cart", b"k", b"\0", b"other", b"new", 200, 2**32 - 1)
+    replaced = StateRow("Cart", b"", OTHER_SHARD, "String", b"new", b"replies", 2**32 - 1)
+    newer = RequestRow("Cart", b"k", b"\0", b"other", b"new", 2**32 - 1)
+    node.member = node.member._replace(unreachable=(), pins=())
     assert await node.commit(states=[replaced], requests=[newer])
-    assert await other.load([("Cart", b"")], wanted) == ([replaced], [newer])
+    states, (found,), _ = await other.load([("Cart", b"")], wanted)
+    assert (states, found._replace(expiry=0)) == ([replaced], newer)
+    assert (await other.view(None)).members == [node.member]
 
 
 @conformance
-async def test_repeated_commit_succeeds_and_writes_once(nodes: Nodes) -> None:
+async def test_operations_accept_empty_arguments(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    await node.commit(messages=[message(b"a"), message(b"b")])
+    assert await node.store.load([], []) == Loaded([], [], [])
+    assert await node.store.fetch("Cart", [], 1, 1) == (Fetched([], []), Fetched([], []))
+    assert await node.store.missing_messages([]) == []
+    assert await node.commit(states=[state(b"k")], wants_ids=True) == Receipt([])
+
+
+@conformance
+async def test_durable_reads_change_nothing(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    node.member = node.member._replace(pins=(1,))
+    await node.commit(states=[state(b"k")], claim=[SHARD])
+    plain = await node.store.view(None)
+    assert (await node.store.view(None, 1))[:3] == plain[:3]
+    assert (await node.store.view(plain.version, 1, True))[:3] == (*plain[:2], None)
+    assert await node.store.keys("Cart", None, 9, 1) == [b"k"]
+    assert await node.commit()
+
+
+@conformance
+async def test_commit_that_arrives_twice_is_applied_once(nodes: Nodes) -> None:
     node = await nodes.join(1)
     other = nodes.connect()
-    await node.commit(claim=[SHARD])
-    for seq in range(2, 12):
+    for seq in range(1, 11):
         commit = Commit(node.member._replace(seq=seq), messages=[message(bytes([seq]))])
-        repetitions = partial(node.store.commit, commit), partial(other.commit, commit)
-        assert await together(*repetitions) == [True, True]
-    assert arguments(await node.due()) == [bytes([seq]) for seq in range(2, 12)]
+        receipts = await together(partial(node.store.commit, commit), partial(other.commit, commit))
+        assert receipts.count(None) == 1
+    assert arguments(await node.due()) == [bytes([seq]) for seq in range(1, 11)]
 
 
 @conformance
-async def test_fenced_commit_writes_nothing(nodes: Nodes) -> None:
+async def test_resolve_finds_an_applied_commit(nodes: Nodes) -> None:
     node = await nodes.join(1)
-    timers = [message(b"%d" % n, 1, b"%d" % n, b"%d" % n) for n in range(4)]
+    await node.commit(states=[state(b"k")])
+    assert [await node.store.resolve(1, 1) for _ in range(3)] == [3, 3, 3]
+    # An eviction that has seen the earlier number comes too late.
+    await node.store.evict(1, 1)
+    node.member = node.member._replace(seq=3)
+    assert await node.commit() and await node.states(b"k") == [state(b"k")]
+
+
+@conformance
+async def test_resolve_stops_a_commit_that_arrives_late(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    late = node.next_commit(states=[state(b"late")])
+    for _ in range(2):
+        assert await node.store.resolve(1, 1) == 2
+        assert await node.store.commit(late) is None
+    node.member = node.member._replace(seq=2)
+    assert await node.commit() and await node.store.commit(late) is None
+    # A late resolution must not disturb the commits after it either.
+    assert await node.store.resolve(1, 1) == 3 and await node.commit()
+    assert await node.states(b"late") == []
+
+
+@conformance
+async def test_resolve_agrees_with_a_concurrent_commit(nodes: Nodes) -> None:
+    node, other = await nodes.join(1), nodes.connect()
+    await other.open()
+    for round in range(10):
+        commit = node.next_commit(states=[state(key := bytes([round]))])
+        seq = commit.member.seq
+        receipt, resolved = await together(
+            partial(node.store.commit, commit), partial(other.resolve, 1, seq)
+        )
+        expected = (seq + 2, [state(key)]) if receipt else (seq + 1, [])
+        assert (resolved, await node.states(key)) == expected
+        node.member = node.member._replace(seq=resolved)
+
+
+@conformance
+async def test_resolve_reports_a_fenced_member(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    # A restored backup has an earlier commit number.
+    assert await node.store.resolve(1, 5) == 0
+    await node.store.evict(1, 0)
+    assert await node.store.resolve(1, 1) is None
+
+
+@conformance
+async def test_rejected_commit_writes_nothing(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    keys = [b"%d" % n for n in range(5)]
     await node.commit(
-        claim=[SHARD], messages=timers, states=[state(b"gone", None)], requests=[request(b"old")]
+        claim=[SHARD],
+        messages=[message(key, 1, key, key) for key in keys],
+        states=[state(b"gone", None)],
+        requests=[request(b"old")],
     )
     await node.commit()
-    stored = await node.due()
+    await expire(node.store, b"old")
+    stored = await node.due(*keys)
 
     async def contents() -> list[Any]:
-        requests = [("Cart", b"k", b"old"), ("Cart", b"k", b"new")]
-        rows = await node.store.load([("Cart", b"gone"), ("Cart", b"new")], requests)
-        return [rows, await node.store.view(None), await node.due()]
+        names = "", "_members", "_claims", "_states", "_messages", "_requests"
+        return [await node.store.select(f"SELECT * FROM _mesh_store{name}") for name in names]
 
     before = await contents()
-    for id, seq in ((1, 1), (1, 4), (2, 1)):
+    fenced = [(1, 1, []), (1, 2, []), (1, 4, []), (2, 1, [])]
+    for id, seq, missing in (*fenced, (1, 3, [(stored[-1].id + 100, 7)])):
         commit = Commit(
             Member(id, "n", (), seq=seq),
             states=[state(b"new")],
             requests=[request(b"new")],
             messages=[message(b"new")],
-            consumed=[stored[0].id],
+            consumed=references(stored[:1]) + missing,
             retries=[Retry(stored[1].id, 9, 1, "")],
+            crashes=[(stored[4].id, 1)],
             cancelled=[("Cart", b"2", b"2")],
             cleared=[("Cart", b"3")],
             claim=["lease:new"],
             release=[SHARD],
-            purge=Purge(1000, [SHARD], 9),
+            purge=9,
+            wants_ids=seq != 1,
         )
-        assert not await node.store.commit(commit)
-        assert not await node.store.is_current(id, seq)
+        assert await node.store.commit(commit) is None
+        assert await node.store.is_current(id, seq) == ((id, seq) == (1, 2))
         assert await contents() == before
 
 
 @conformance
-async def test_failed_commit_writes_nothing_and_can_be_repeated(nodes: Nodes) -> None:
+async def test_commit_needs_each_consumed_message_with_its_checksum(nodes: Nodes) -> None:
     node = await nodes.join(1)
-    invalid = message(None)  # type: ignore[arg-type]
+    await node.commit(messages=[message(b"")._replace(checksum=2**32 - n) for n in (1, 2, 3)])
+    kept, discarded, replaced = references(await node.due())
+    await node.store.write(
+        "DELETE FROM _mesh_store_messages WHERE id = $1 AND {guard}", discarded[0]
+    )
+    # After a failover, another message can have the id of one that the replica lacked.
+    lost = replaced[0], 7
+    assert await node.commit(consumed=[kept, discarded]) is None
+    assert await node.commit(consumed=[lost, kept]) is None
+    assert await node.store.missing_messages([lost, kept, discarded]) == [lost[0], discarded[0]]
+    assert await node.commit(consumed=[kept, replaced]) and await node.due() == []
+
+
+@conformance
+async def test_receipt_has_the_ids_of_messages_without_an_earlier_cast(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    old = [message(b"", key=b"busy"), message(b"", key=b"done"), message(b"", 5, key=b"timer")]
+    assert await node.commit(messages=old) == Receipt([])
+    keys = [b"busy", b"done", b"timer", b"", b"", b"busy"]
+    receipt = await node.commit(
+        states=[state(b"k")],
+        requests=[request(b"id")],
+        consumed=references(await node.due(b"done")),
+        messages=[message(b"new", key=key) for key in keys],
+        claim=[SHARD],
+        wants_ids=True,
+    )
+    ids = [each.id for each in await node.due(b"done", b"timer", b"", now=0)]
+    assert len(ids) == 4 and receipt == Receipt([0, *ids, 0])
+
+
+@conformance
+async def test_failed_commit_writes_nothing(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    invalid = message(b"")._replace(key=None)
     with pytest.raises(StoreFailure):
         await node.commit(states=[state(b"k")], messages=[invalid])
-    assert await node.states(b"k") == []
-    assert await node.store.commit(Commit(node.member, states=[state(b"k")]))
-    assert await node.states(b"k") == [state(b"k")]
+    assert await node.states(b"k") == [] and await node.store.resolve(1, 1) == 2
+
+
+@conformance
+async def test_load_leaves_rows_beyond_the_byte_limit_for_the_next_load(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    half = bytes(READ_BYTES // 2)
+    states = [state(b"c", half), state(b"b", None)._replace(replies=half), state(b"a")]
+    requests = [request(b"c", half * 3), request(b"b")]
+    await node.commit(states=states, requests=requests)
+    entities = [("Cart", key) for key in (b"c", b"none", b"b", b"a", b"unknown")]
+    ids = [row[:3] for row in requests]
+    first = await node.store.load(entities, ids)
+    assert first.states == states[:2] and [row.id for row in first.requests] == [b"c"]
+    assert first.skipped == [*entities[3:], ids[1]]
+    second = await node.store.load(entities[3:], ids[1:])
+    assert (second.states, len(second.requests), second.skipped) == (states[2:], 1, [])
+
+
+@conformance
+async def test_requests_expire_by_the_clock_of_the_store(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    wanted = [("Cart", b"k", b"id")]
+    for _ in range(2):
+        before = (await node.store.view(None)).time
+        await node.commit(requests=[request(b"id")._replace(expiry=5)])
+        (found,) = (await node.store.load([], wanted)).requests
+        assert 0 < before <= found.expiry - ID_LIFETIME <= (await node.store.view(None)).time
+        await expire(node.store, b"id")
+        assert (await node.store.load([], wanted)).requests == []
 
 
 @conformance
@@ -297,11 +463,12 @@ async def test_claims_change_owner_only_through_release_or_eviction(nodes: Nodes
 async def test_either_a_commit_or_a_concurrent_eviction_takes_effect(nodes: Nodes) -> None:
     node, rival = await nodes.join(1), await nodes.join(2)
     for id in range(10, 20):
-        node.member = Member(id, "n", ())
+        node.member = Member(id, f"n{id}", ())
         await node.store.join(node.member)
-        committed, _ = await together(
+        receipt, _ = await together(
             partial(node.commit, claim=[str(id)]), partial(rival.store.evict, id, 0)
         )
+        committed = receipt is not None
         view = await rival.store.view(None)
         assert (id in [member.id for member in view.members]) == committed
         assert (Claim(str(id), id, 1, False) in (view.claims or ())) == committed
@@ -316,18 +483,102 @@ async def test_concurrent_claims_have_one_winner(nodes: Nodes) -> None:
 
 
 @conformance
-async def test_due_messages_are_ordered_and_limited_for_each_kind(nodes: Nodes) -> None:
-    node, other = await nodes.join(1), await nodes.join(2)
-    casts = [message(b"%d" % n, key=b"%d" % (n % 2)) for n in range(300)]
+async def test_fetch_orders_and_limits_each_kind_for_each_entity(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    casts = [message(b"%d" % n, key=(b"k", b"")[n % 2]) for n in range(300)]
     timers = [message(b"late", 1001), message(b"b", 1000), message(b"c", 1000), message(b"a", 9)]
-    elsewhere = message(b"elsewhere")._replace(shard="shard:Cart:2")
-    await other.commit(messages=[elsewhere, *casts, *timers], claim=["shard:Cart:2"])
-    assert await node.due() == []
-    await node.commit(claim=[SHARD])
-    assert arguments(await node.due()) == [b"a", b"b", b"c", *arguments(casts)]
-    assert arguments(await node.due(limit=2)) == [b"a", b"b", b"0", b"1"]
-    excluded = [("Cart", b"0"), ("Cart", b"k"), ("Other", b"1")]
-    assert arguments(await node.due(limit=2, excluded=excluded)) == [b"1", b"3"]
+    others = [message(b"other", due)._replace(type="Other") for due in (0, 1)]
+    await node.commit(messages=[*others, *casts, *timers, message(b"longer", key=b"k\0")])
+    assert arguments(await node.due()) == [*arguments(casts[::2]), b"a", b"b", b"c"]
+    assert arguments(await node.due(b"k", b"x", b"", limit=2)) == b"0 2 1 3 a b".split()
+
+
+@conformance
+async def test_fetch_names_the_entities_that_the_byte_limit_has_cut_off(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    half, keys = bytes(READ_BYTES // 2), [b"c", b"b", b"a"]
+    casts = [message(half, key=key) for key in (b"c", b"b", b"b", b"a")]
+    # Timers that are not due do not count, and large casts do not crowd out the others.
+    timers = [message(half * 2, 1001, key=b"c"), message(b"timer", 1, key=b"a")]
+    await node.commit(messages=casts + timers)
+    found = await node.store.fetch("Cart", [(SHARD, key) for key in keys], 1000, 10)
+    assert [([each.key for each in kind.messages], kind.skipped) for kind in found] == [
+        ([b"c", b"b"], [b"b", b"a"]),
+        ([b"a"], []),
+    ]
+
+
+@conformance
+async def test_due_queues_are_those_with_a_due_message(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    assert await node.store.due_queues(1000) == []
+    dues = {"A": (0, 0), "Café": (0, 1000, 2000), "a": (1001,), "b": (5,), "c": (NEVER,)}
+    await node.commit(
+        messages=[message(b"", due)._replace(type=type) for type in dues for due in dues[type]]
+    )
+    expected = [("A", False), ("Café", False), ("Café", True), ("b", True)]
+    assert await node.store.due_queues(1000) == expected
+
+
+@conformance
+async def test_scan_of_casts_finds_each_entity_of_the_member_once(nodes: Nodes) -> None:
+    node, other = await nodes.join(1), await nodes.join(2)
+    assert await pages(node, CASTS) == [Scan([], 0, None)]
+    # The first page stops at the empty key, and the second in the shard of the other member.
+    sizes = {"a": 255, "b": 256, "foreign": 300, "free": 300, "z": 2}
+    keys = {shard: [f"{shard}{n:03}".encode() for n in range(sizes[shard])] for shard in sizes}
+    keys["b"][0] = b""
+    casts = [message(b"", key=key)._replace(shard=shard) for shard in keys for key in keys[shard]]
+    unrelated = [message(b"", 1)._replace(shard="a"), message(b"")._replace(type="D", shard="a")]
+    await node.commit(claim=["a", "b", "z"], messages=[*casts, *casts[::-1], *unrelated])
+    await other.commit(claim=["foreign"])
+    found = await pages(node, CASTS)
+    expected = [*keys["a"], *keys["b"], b"foreign000", b"free000", *keys["z"]]
+    assert [key for page in found for key in page.keys] == expected
+    assert [page.rows for page in found] == [256, 256, 3]
+
+
+@conformance
+async def test_scan_of_timers_pages_through_equal_due_times(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    assert await pages(node, TIMERS) == [Scan([], 0, None)]
+    keys = [b"%d" % n for n in range(2100)]
+    timers = [message(b"", 7, key=key) for key in keys]
+    timers += [message(b"", due, key=key) for due, key in ((1000, b"last"), (3, b""), (4, b""))]
+    unrelated = [message(b"", 1001), message(b""), message(b"", 1)._replace(type="D")]
+    await node.commit(claim=[SHARD], messages=timers + unrelated)
+    found = await pages(node, TIMERS)
+    assert [key for page in found for key in page.keys] == [b"", *keys, b"last"]
+    assert [page.rows for page in found] == [1024, 1024, 55]
+    assert await node.store.scan(1, TIMERS, (7, NEVER), 1000) == Scan([b"last"], 1, None)
+
+
+@conformance
+async def test_messages_are_counted_for_each_shard(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    assert await node.store.count_messages(0, 1000) == []
+    kinds = [(0, 50, 0), (40, 10, 0), (900, 5, 1), (1001, 1, 0), (2000, 1, 2), (NEVER, 1, 9)]
+    messages = [message(b"", due)._replace(sent=at, attempts=tries) for due, at, tries in kinds]
+    messages.append(message(b"", NEVER)._replace(shard=OTHER_SHARD))
+    receipt = await node.commit(messages=messages, wants_ids=True)
+    assert receipt is not None
+    ids = receipt.ids
+    distant = MessageCount("Cart", OTHER_SHARD, 0, None, 0, 0, ids[6])
+    counts = await node.store.count_messages(0, 1000)
+    assert sorted(counts) == [MessageCount("Cart", SHARD, 3, 40, 2, 1, ids[5]), distant]
+    assert await node.store.count_messages(ids[5], 1000) == [distant]
+    assert await node.store.count_messages(ids[6], 1000) == []
+
+
+@conformance
+async def test_crashes_are_recorded_without_moving_the_message(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    await node.commit(messages=[message(b"a"), message(b"b"), message(b"c", 5)])
+    first, second, timer = await node.due()
+    assert await node.commit(crashes=[(first.id, 2), (timer.id, 1), (timer.id + 1, 1)])
+    assert await node.due() == [first._replace(crashes=2), second, timer._replace(crashes=1)]
+    assert await node.commit(crashes=[(first.id, 0)], retries=[Retry(timer.id, 6, 1, "", 3)])
+    assert await node.due() == [first, second, timer._replace(due=6, attempts=1, crashes=3)]
 
 
 @conformance
@@ -335,7 +586,7 @@ async def test_message_ids_are_not_reused(nodes: Nodes) -> None:
     node = await nodes.join(1)
     await node.commit(claim=[SHARD], messages=[message(b"first")])
     (first,) = await node.due()
-    await node.commit(consumed=[first.id], messages=[message(b"second")])
+    await node.commit(consumed=references([first]), messages=[message(b"second")])
     (second,) = await node.due()
     assert second.arguments == b"second" and second.id > first.id
 
@@ -347,14 +598,14 @@ async def test_cancellation_affects_only_timers_of_earlier_commits(nodes: Nodes)
     old += [message(b"cleared", 1, b"replaced", b"x"), message(b"unnamed", 1, None, b"x")]
     await node.commit(claim=[SHARD], messages=old)
     await node.commit(
-        consumed=[(await node.due())[0].id],
+        consumed=references((await node.due())[:1]),
         cancelled=[("Cart", b"k", b"replaced")],
         cleared=[("Cart", b"x")],
         messages=[message(b"new", 1, b"replaced"), message(b"new x", 1, b"t", b"x")],
     )
-    assert arguments(await node.due()) == [b"kept", b"unnamed", b"new", b"new x"]
+    assert arguments(await node.due(b"k", b"x")) == [b"kept", b"new", b"unnamed", b"new x"]
     await node.commit(cancelled=[("Cart", b"k", b"replaced")])
-    assert arguments(await node.due()) == [b"kept", b"unnamed", b"new x"]
+    assert arguments(await node.due(b"k", b"x")) == [b"kept", b"unnamed", b"new x"]
 
 
 @conformance
@@ -364,7 +615,7 @@ async def test_retry_postpones_a_message_and_accepts_any_error_text(nodes: Nodes
     (stored,) = await node.due()
     assert await node.commit(retries=[Retry(stored.id, 2000, 1, "a\0b \udc80 é")])
     assert await node.due() == []
-    assert await node.due(2000) == [stored._replace(due=2000, attempts=1)]
+    assert await node.due(now=2000) == [stored._replace(due=2000, attempts=1)]
     errors = await node.store.select("SELECT error FROM _mesh_store_messages")
     assert errors == [("a\\0b \\udc80 é",)]
 
@@ -374,23 +625,26 @@ async def test_purge_deletes_only_expired_requests_and_old_tombstones(nodes: Nod
     node, other = await nodes.join(1), await nodes.join(2)
     other.member = other.member._replace(age=9)
     await other.commit(
-        states=[state(b"foreign", None), state(b"other shard", None, "shard:Cart:2")]
+        states=[state(b"foreign", None), state(b"other shard", None, OTHER_SHARD)],
+        claim=[OTHER_SHARD],
     )
     old = [state(b"old", None), state(b"rewritten", None), state(b"live")]
-    requests = [request(b"expired", 99), request(b"renewed", 99), request(b"valid", 100)]
-    await node.commit(states=old, requests=requests)
+    requests = [request(b"expired"), request(b"renewed"), request(b"valid")]
+    await node.commit(states=[*old, state(b"revived", None)], requests=requests, claim=[SHARD])
+    await node.commit(states=[state(b"revived")])
+    await expire(node.store, b"expired", b"renewed")
     node.member = node.member._replace(age=10)
     await node.commit(states=[state(b"recent", None)])
     assert [member.age for member in (await node.store.view(None)).members] == [10, 9]
     await node.commit(
         states=[state(b"rewritten", None)],
-        requests=[request(b"renewed", 98)],
-        purge=Purge(100, [SHARD], 10),
+        requests=[request(b"renewed")],
+        purge=10,
     )
-    kept = [b"live", b"other shard", b"recent", b"rewritten"]
+    kept = [b"live", b"other shard", b"recent", b"revived", b"rewritten"]
     assert [row.key for row in await node.states(b"foreign", b"old", *kept)] == kept
-    _, found = await node.store.load([], [row[:3] for row in requests])
-    assert sorted(row.id for row in found) == [b"renewed", b"valid"]
+    found = await node.store.select("SELECT id FROM _mesh_store_requests ORDER BY id")
+    assert found == [(b"renewed",), (b"valid",)]
 
 
 @conformance
@@ -400,8 +654,8 @@ async def test_purge_deletes_the_tombstones_of_an_earlier_life(nodes: Nodes) -> 
     await former.commit(states=[state(b"earlier", None), state(b"live")])
     await former.store.evict(1, 1)
     node = await nodes.join(2)
-    await node.commit(states=[state(b"recent", None)])
-    await node.commit(purge=Purge(0, [SHARD], 0))
+    await node.commit(states=[state(b"recent", None)], claim=[SHARD])
+    await node.commit(purge=0)
     assert [row.key for row in await node.states(b"earlier", b"live", b"recent")] == [
         b"live",
         b"recent",

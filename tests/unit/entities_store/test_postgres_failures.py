@@ -15,6 +15,7 @@ from meshrt.entities.store.interface import (
     Claim,
     Commit,
     Member,
+    Receipt,
     StateRow,
     StoreFailure,
     StoreUnavailable,
@@ -22,8 +23,11 @@ from meshrt.entities.store.interface import (
 from meshrt.entities.store.postgres import PostgresStore
 from tests.postgres import databases
 from tests.postgres.databases import run
+from tests.postgres.gate import Gate
 from tests.postgres.pooler import pgbouncer
+from tests.postgres.replication import wait_for
 from tests.support.free_ports import free_ports
+from tests.unit.entities_store.rows import Node, message, references, request, state
 
 pytestmark = pytest.mark.external
 
@@ -85,17 +89,19 @@ def test_statements_that_wait_for_each_other(admin: Any, connect: Any, isolation
         admin, f"ALTER DATABASE {admin.db.decode()} SET default_transaction_isolation='{isolation}'"
     )
     a, b, c = connect(), connect(), connect()
+    for store in (a, b, c):
+        store.timeout, store.lock_timeout = 60, 60_000
     trio.run(a.open)
     # A program that is not a node sees a member that joined after its first snapshot.
     assert race(admin, partial(a.join, MEMBER), partial(b.join, Member(2, "", ()))) == [1, None]
-    # A repetition succeeds, and an eviction does not.
+    # Neither a repetition nor an eviction succeeds.
     calls = partial(a.commit, COMMIT), partial(b.commit, COMMIT), partial(c.evict, 1, 0)
-    assert race(admin, *calls) == [True, True, None]
+    assert race(admin, *calls) == [Receipt([]), None, None]
     assert trio.run(a.view, None).claims == [Claim("s", 1, 1, False)]
     # A claim that waits for an eviction is fenced, and such a join begins a new life.
     late = Commit(MEMBER._replace(seq=2), claim=["late"])
     calls = partial(c.evict, 1, 1), partial(a.commit, late), partial(b.join, Member(3, "b", ()))
-    assert race(admin, *calls) == [None, False, 3]
+    assert race(admin, *calls) == [None, None, 3]
     assert trio.run(a.view, None).claims == [Claim("s", None, 1, False)]
 
 
@@ -116,8 +122,10 @@ def test_commits_are_synchronous_although_the_server_is_not(
     )
     trio.run(store.join, MEMBER)
     trio.run(store.commit, COMMIT)
-    trio.run(store.evict, 1, 1)
-    assert value(admin, "SELECT string_agg(setting, ' ') FROM seen") == "on on on"
+    trio.run(store.resolve, 1, 1)
+    trio.run(store.keys, "Cart", None, 1, 1)
+    trio.run(store.evict, 1, 3)
+    assert value(admin, "SELECT string_agg(setting, ' ') FROM seen") == "on on on on on"
     assert trio.run(store.select, "SHOW synchronous_commit") == [("off",)]
 
 
@@ -127,7 +135,8 @@ def test_polls_are_not_jit_compiled(admin: Any, connect: Any) -> None:
     trio.run(store.open)
     assert trio.run(store.select, "SHOW jit") == [("off",)]
     # Through a pooler the setting is skipped, so the estimate must stay low as well.
-    (plan,) = json.loads(value(admin, f"EXPLAIN (FORMAT JSON) {tables._MEMBERS}"))
+    poll = tables.MEMBERS.format(now=store.NOW)
+    (plan,) = json.loads(value(admin, f"EXPLAIN (FORMAT JSON) {poll}"))
     assert plan["Plan"]["Total Cost"] < float(value(admin, "SHOW jit_above_cost"))
 
 
@@ -160,7 +169,7 @@ def test_store_reconnects_and_checks_its_identity(admin: Any, connect: Any) -> N
     disconnect()
     assert trio.run(store.commit, COMMIT)
     disconnect()
-    for change, text in ("identifier = 'new'", "was replaced"), ("schema_version = 2", "newer"):
+    for change, text in ("identifier = 'new'", "was replaced"), ("schema_version = 3", "newer"):
         run(admin, f"UPDATE _mesh_store SET {change}")
         with pytest.raises(StoreFailure, match=text):
             trio.run(store.commit, COMMIT)
@@ -212,4 +221,123 @@ def test_large_commit_through_a_pooler_in_transaction_mode(connect: Any, postgre
         store = connect(url)
         assert trio.run(store.join, MEMBER) == 1
         assert trio.run(store.commit, COMMIT._replace(states=rows))
-        assert sorted(trio.run(store.load, [row[:2] for row in rows], [])[0]) == rows
+        assert trio.run(store.load, [row[:2] for row in rows[-2:]], []).states == rows[-2:]
+
+
+@pytest.mark.parametrize("arrives", [False, True])
+def test_commit_on_a_silent_connection_misses_its_deadline_and_is_resolved(
+    connect: Any, postgres: str, arrives: bool
+) -> None:
+    with Gate.before(postgres) as gate:
+        store = connect(gate.route(postgres))
+        trio.run(store.join, MEMBER)
+        # The second commit of this form is prepared, so the server runs it without a round trip.
+        assert trio.run(store.commit, COMMIT)
+        gate.swallow(requests=not arrives)
+        store.timeout = 0.05
+        with pytest.raises(StoreUnavailable, match="no answer within"):
+            trio.run(store.commit, COMMIT._replace(member=MEMBER._replace(seq=2)))
+        if arrives:
+            wait_for(postgres, "SELECT FROM _mesh_store_members WHERE seq = 2")
+        store.timeout = 60
+        assert trio.run(store.resolve, 1, 2) == (4 if arrives else 3)
+
+
+@pytest.mark.parametrize("stage", ["handshake", "settings"])
+def test_silence_during_connection_setup_has_a_deadline(
+    connect: Any, postgres: str, stage: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    from meshrt.entities.store import postgres_connection
+
+    shake_hands = postgres_connection.connect
+
+    async def connect_to_silence(*arguments: Any) -> Any:
+        if stage == "handshake":
+            gate.cut()
+        connection = await shake_hands(*arguments)
+        gate.cut()
+        return connection
+
+    with Gate.before(postgres) as gate:
+        store = connect(gate.route(postgres))
+        with monkeypatch.context() as patch, pytest.raises(StoreUnavailable, match="timed out"):
+            patch.setattr(postgres_connection, "connect", connect_to_silence)
+            patch.setattr(postgres_connection, "_CONNECT_TIMEOUT", 0.3)
+            trio.run(store.open)
+        gate.restore()
+        assert trio.run(store.join, MEMBER) == 1
+
+
+@pytest.fixture(params=["direct", "pgbouncer"])
+def url(request: pytest.FixtureRequest, postgres: str) -> Iterator[str]:
+    if request.param == "direct":
+        yield postgres
+    else:
+        with pgbouncer(postgres, "transaction") as pooled:
+            yield pooled
+
+
+def test_locked_row_fails_only_the_operations_that_write_it(
+    admin: Any, connect: Any, url: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("meshrt.entities.store.postgres._LONG_LOCK_TIMEOUT", 10)
+    store = connect(url)
+    store.timeout, store.lock_timeout = 60, 10
+    node = Node(store, MEMBER)
+    trio.run(store.join, MEMBER)
+    rows = {"states": [state(b"k")], "requests": [request(b"id")], "claim": ["s"]}
+    trio.run(partial(node.commit, **rows, messages=[message(b"", 1, b"t")]))
+    (timer,) = trio.run(node.due)
+    blocked = {
+        "_states": [partial(node.commit, states=rows["states"])],
+        "_requests": [partial(node.commit, requests=rows["requests"])],
+        "_messages": [
+            partial(node.commit, consumed=references([timer])),
+            partial(node.commit, cancelled=[("Cart", b"k", b"t")]),
+            partial(node.commit, crashes=[(timer.id, 1)]),
+        ],
+        "_claims": [partial(node.commit, release=["s"])],
+        "": [partial(node.commit, claim=["t"]), partial(store.join, Member(2, "b", ()))],
+    }
+    for table, operations in blocked.items():
+        run(admin, f"BEGIN; SELECT FROM _mesh_store{table} FOR UPDATE")
+        for operation in operations:
+            with pytest.raises(StoreUnavailable, match="lock timeout"):
+                trio.run(operation)
+        assert trio.run(partial(node.commit, states=[state(b"other" + table.encode())], purge=0))
+        assert trio.run(node.states, b"k") == [state(b"k")] and trio.run(node.due) == [timer]
+        run(admin, "ROLLBACK")
+    run(admin, "BEGIN; SELECT FROM _mesh_store_members FOR UPDATE")
+    for operation in (
+        node.commit,
+        partial(store.resolve, 1, node.member.seq + 1),
+        partial(store.evict, 1, node.member.seq),
+        partial(store.view, None, 1),
+        partial(store.keys, "Cart", None, 1, 1),
+    ):
+        with pytest.raises(StoreUnavailable, match="lock timeout"):
+            trio.run(operation)
+    run(admin, "ROLLBACK")
+    assert trio.run(node.commit)
+
+
+def test_locked_table_fails_only_the_operations_that_use_it(
+    admin: Any, connect: Any, url: str
+) -> None:
+    store = connect(url)
+    store.timeout, store.lock_timeout = 60, 10
+    node = Node(store, MEMBER)
+    trio.run(store.join, MEMBER)
+    # The first of the statements is prepared before the table is locked.
+    trio.run(node.due)
+    run(admin, "BEGIN; LOCK _mesh_store_messages")
+    for operation in (
+        node.due,
+        partial(store.due_queues, 0),
+        partial(node.commit, messages=[message(b"")]),
+    ):
+        with pytest.raises(StoreUnavailable, match="lock timeout"):
+            trio.run(operation)
+        assert trio.run(partial(node.commit, states=[state(b"k")]))
+    run(admin, "ROLLBACK")
+    assert trio.run(store.due_queues, 0) == []

@@ -11,12 +11,14 @@ import tempfile
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
+from typing import Any
 
 import pytest
 import trio
 import trio.testing
 
-from meshrt.entities.store import sqlite_database
+from meshrt import log
+from meshrt.entities.store import sqlite, sqlite_database
 from meshrt.entities.store.interface import (
     Commit,
     Member,
@@ -41,7 +43,7 @@ def directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def write(store: SqlStore, seq: int) -> bool:
-    return trio.run(store.commit, commit(seq))
+    return trio.run(store.commit, commit(seq)) is not None
 
 
 def commit(seq: int) -> Commit:
@@ -132,6 +134,20 @@ def test_default_path_is_not_followed_through_a_link(link: str) -> None:
     assert os.listdir("outside") == []
 
 
+@pytest.mark.parametrize("setting", [None, "sqlite:store.db"])
+def test_creation_is_logged_only_under_an_explicit_setting(
+    setting: str | None, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    lines: list[str] = []
+    monkeypatch.setattr(log, "write", lambda _level, text, **_: lines.append(text))
+    if setting:
+        monkeypatch.setenv("MESH_STORE", setting)
+    with joined(store := configured_store()):
+        trio.run(store.open)
+    text = f"created the store {os.getcwd()}/store.db. If it should have data, check MESH_STORE"
+    assert lines == ([f"entities: {text}"] if setting else [])
+
+
 def test_commits_are_flushed_to_disk() -> None:
     store = SqliteStore("store.db")
     with joined(store):
@@ -145,11 +161,11 @@ def test_store_shares_a_file_with_application_tables() -> None:
 
 
 def test_store_from_a_newer_version_is_rejected_and_unchanged(stored: Path) -> None:
-    edit("UPDATE _mesh_store SET schema_version = 2; DROP TABLE _mesh_store_claims")
+    edit("UPDATE _mesh_store SET schema_version = 3; DROP TABLE _mesh_store_claims")
     before = stored.read_bytes()
     assert failure(SqliteStore("store.db")) == (
-        "the store store.db was written by a newer version of Mesh (schema 2; this version "
-        "supports 1). Upgrade Mesh"
+        "the store store.db was written by a newer version of Mesh (schema 3; this version "
+        "supports 2). Upgrade Mesh"
     )
     assert stored.read_bytes() == before
 
@@ -171,6 +187,8 @@ def test_corrupt_file_is_rejected_and_unchanged(stored: Path, kept: int) -> None
         "DROP TABLE _mesh_store_states",
         "UPDATE _mesh_store SET schema_version = 'one'",
         "UPDATE _mesh_store_members SET types = '[1]'",
+        "UPDATE _mesh_store_members SET pins = '{'",
+        "UPDATE _mesh_store_members SET unreachable = '[null]'",
         "UPDATE _mesh_store_members SET life = 'x'",
         "UPDATE _mesh_store_members SET node = CAST(x'ff' AS text)",
     ],
@@ -266,7 +284,7 @@ def test_child_has_its_own_group_ignores_sigterm_and_is_restarted() -> None:
 def test_child_holds_no_lock_for_a_partial_request_and_exits_when_its_input_closes() -> None:
     with joined(store := SqliteProcessStore("store.db")):
         assert store._socket is not None and store.child is not None
-        request = frame((True, [("DELETE FROM _mesh_store_states", [()])]))
+        request = frame((True, [("DELETE FROM _mesh_store_states", [()])], 0))
         store._socket.sendall(request[:-1])
         other = SqliteStore("store.db")
         assert write(other, 2)
@@ -279,7 +297,7 @@ def test_request_and_reply_may_exceed_the_socket_buffer() -> None:
     row = StateRow("Cart", b"large", "shard", "Int", bytes(range(256)) * 4096, b"")
     with joined(store := SqliteProcessStore("store.db")):
         assert trio.run(store.commit, Commit(MEMBER._replace(seq=2), states=[row]))
-        assert trio.run(store.load, [row[:2]], []) == ([row], [])
+        assert trio.run(store.load, [row[:2]], []) == ([row], [], [])
 
 
 def test_reply_to_a_cancelled_operation_is_discarded() -> None:
@@ -295,4 +313,61 @@ def test_reply_to_a_cancelled_operation_is_discarded() -> None:
         os.waitpid(store.child.pid, os.WUNTRACED)
         trio.run(cancel_commit)
         store.child.send_signal(signal.SIGCONT)
-        assert write(store, 2) and written(store) == [1, 2]
+        assert trio.run(store.resolve, 1, 2) == 4 and written(store) == [1, 2]
+
+
+def test_stopped_child_misses_the_deadline_and_is_replaced(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(sqlite, "_EXIT_TIMEOUT", 0.0)
+    with joined(store := SqliteProcessStore("store.db")):
+        child = store.child
+        assert child is not None
+        child.send_signal(signal.SIGSTOP)
+        os.waitpid(child.pid, os.WUNTRACED)
+        store.timeout = 0.01
+        with pytest.raises(StoreUnavailable, match="no answer within"):
+            write(store, 2)
+        store.timeout = 60
+        assert trio.run(store.resolve, 1, 2) == 3 and written(store) == [1]
+        assert child.returncode == -signal.SIGKILL
+
+
+class SlowStore(SqliteProcessStore):
+    """A store whose transactions take `seconds` on Trio's clock, and run in this process."""
+
+    seconds = 0.0
+
+    async def _exchange(self, request: Any) -> Any:
+        # The queries that verify a new connection are fast.
+        if "schema_version" not in request[1][0][0] and "sqlite_master" not in request[1][0][0]:
+            await trio.sleep(self.seconds)
+        return self._database.run(*request)
+
+    def deadline(self, operation: Any, *arguments: Any) -> int | None:
+        """Return the seconds after which an operation fails, or None if it succeeds."""
+        try:
+            trio.run(operation, *arguments, clock=trio.testing.MockClock(autojump_threshold=0))
+        except StoreUnavailable as error:
+            return int(str(error).split()[-2])
+        return None
+
+
+def test_deadline_of_a_slow_statement_grows_up_to_a_limit() -> None:
+    with joined(store := SlowStore("store.db")):
+        store.seconds = 100
+        assert [store.deadline(store.due_queues, 0) for _ in range(5)] == [4, 8, 16, 32, 32]
+        store.seconds = 30
+        assert [store.deadline(store.due_queues, 0) for _ in range(2)] == [None, 4]
+
+
+def test_deadlines_of_alternating_slow_statements_grow() -> None:
+    with joined(store := SlowStore("store.db")):
+        store.seconds = 10
+        operations = [(store.due_queues, 0), (store.is_current, 1, 1)] * 3
+        assert [store.deadline(*each) for each in operations] == [4, 4, 8, 8, None, None]
+
+
+def test_large_commit_has_a_later_deadline() -> None:
+    large = commit(2)._replace(states=[StateRow("Cart", b"k", "s", "Int", bytes(3 << 20), b"")])
+    with joined(store := SlowStore("store.db")):
+        store.seconds = 100
+        assert store.deadline(store.commit, large) == 7

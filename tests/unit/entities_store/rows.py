@@ -1,0 +1,84 @@
+"""Rows and members for the tests of the stores."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Iterable
+from typing import Any
+
+import trio
+
+from meshrt.entities.store.interface import (
+    Claim,
+    Commit,
+    Member,
+    Message,
+    Receipt,
+    RequestRow,
+    StateRow,
+)
+from meshrt.entities.store.tables import SqlStore
+
+SHARD = "shard:Cart:1"
+OTHER_SHARD = "shard:Cart:2"
+
+
+class Node:
+    """A member with its own connection."""
+
+    def __init__(self, store: SqlStore, member: Member) -> None:
+        self.store = store
+        self.member = member
+
+    def next_commit(self, **fields: Any) -> Commit:
+        return Commit(self.member._replace(seq=self.member.seq + 1), **fields)
+
+    async def commit(self, **fields: Any) -> Receipt | None:
+        commit = self.next_commit(**fields)
+        receipt = await self.store.commit(commit)
+        if receipt is not None:
+            self.member = commit.member
+        return receipt
+
+    async def claims(self) -> list[Claim]:
+        return sorted((await self.store.view(None)).claims or ())
+
+    async def due(self, *keys: bytes, now: int = 1000, limit: int = 1000) -> list[Message]:
+        """Return the casts and then the due timers of some carts in `SHARD`."""
+        entities = [(SHARD, key) for key in keys or [b"k"]]
+        casts, timers = await self.store.fetch("Cart", entities, now, limit)
+        return [*casts.messages, *timers.messages]
+
+    async def states(self, *keys: bytes) -> list[StateRow]:
+        return sorted((await self.store.load([("Cart", key) for key in keys], [])).states)
+
+
+async def together(*calls: Callable[[], Awaitable[Any]]) -> list[Any]:
+    """Run the calls concurrently, and return their results."""
+    results: list[Any] = [None] * len(calls)
+
+    async def run(index: int) -> None:
+        results[index] = await calls[index]()
+
+    async with trio.open_nursery() as nursery:
+        for index in range(len(calls)):
+            nursery.start_soon(run, index)
+    return results
+
+
+def state(key: bytes, data: bytes | None = b"state", shard: str = SHARD) -> StateRow:
+    return StateRow("Cart", key, shard, "Int", data, b"")
+
+
+def message(
+    arguments: bytes, due: int = 0, timer: bytes | None = None, key: bytes = b"k"
+) -> Message:
+    return Message("Cart", key, SHARD, due, timer, "add", "(Int)", arguments, checksum=7)
+
+
+def request(id: bytes, reply: bytes = b"\0reply") -> RequestRow:
+    return RequestRow("Cart", b"k", id, b"digest", reply)
+
+
+def references(messages: Iterable[Message]) -> list[tuple[int, int]]:
+    """Return the messages in the form of `Commit.consumed`."""
+    return [(each.id, each.checksum) for each in messages]

@@ -1,0 +1,225 @@
+"""The work of the stores' operations, as counts that do not depend on the machine's speed."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
+from contextlib import asynccontextmanager
+from functools import partial
+from typing import Any
+
+import pytest
+import trio
+
+from meshrt.entities.store.interface import NEVER, Member, Queue, Retry
+from meshrt.entities.store.opening import memory_store
+from meshrt.entities.store.postgres import PostgresStore
+from meshrt.entities.store.sqlite import SqliteStore
+from meshrt.entities.store.tables import SqlStore
+from tests.postgres.pooler import pgbouncer
+from tests.unit.entities_store.rows import (
+    OTHER_SHARD,
+    SHARD,
+    Node,
+    message,
+    references,
+    request,
+    state,
+)
+
+MEMBER = Member(1, "a", ("Cart",))
+
+# The key, shard, due time and timer name of message number `n`. `{n}` is `n` as bytes.
+BACKLOGS = {
+    "casts of one entity": ("$3", SHARD, "0", "NULL"),
+    "casts of many entities": ("{n}", SHARD, "0", "NULL"),
+    "casts of another member": ("{n}", OTHER_SHARD, "0", "NULL"),
+    "timers of one entity": ("$3", SHARD, "1 + n % 900", "{n}"),
+    "timers of many entities": ("{n}", SHARD, "5", "$3"),
+    "timers of another member": ("{n}", OTHER_SHARD, "5", "$3"),
+    "distant timers": ("{n}", SHARD, "2000 + n", "$3"),
+}
+
+# The numbers of buffers and of tuples that the session has read from the store's relations.
+_READ = """
+SELECT sum(pg_stat_get_xact_blocks_fetched(oid))::bigint,
+    sum(pg_stat_get_xact_tuples_returned(oid))::bigint
+FROM pg_class WHERE relname ~ '^_mesh_store_(mes|sta|req|cas|due|tim|tom|exp)'"""
+
+
+@pytest.fixture(
+    params=[
+        "sqlite",
+        pytest.param("postgres", marks=pytest.mark.external),
+        pytest.param("pgbouncer", marks=pytest.mark.external),
+    ]
+)
+def store(request: pytest.FixtureRequest) -> Iterator[SqlStore]:
+    if request.param == "sqlite":
+        yield (store := memory_store())
+    elif request.param == "postgres":
+        yield (store := PostgresStore(request.getfixturevalue("postgres")))
+    else:
+        with pgbouncer(request.getfixturevalue("postgres"), "transaction") as url:
+            yield (store := PostgresStore(url))
+    trio.run(store.aclose)
+
+
+@asynccontextmanager
+async def counting(store: SqlStore) -> AsyncIterator[list[int]]:
+    """Count SQLite's instructions in tens, or PostgreSQL's buffers and tuples."""
+    counts = [0]
+    if isinstance(store, SqliteStore):
+
+        def count() -> None:
+            counts[0] += 1
+
+        connection = store._database._connection
+        assert connection is not None
+        connection.set_progress_handler(count, 10)
+        yield counts
+        connection.set_progress_handler(None, 0)
+    else:
+        # The server resets its counters only between transactions.
+        await store.select("BEGIN")
+        (before,) = await store.select(_READ)
+        yield counts
+        (after,) = await store.select(_READ)
+        counts[:] = [end - start for start, end in zip(before, after, strict=True)]
+        await store.select("COMMIT")
+
+
+async def add_backlog(store: SqlStore, kind: str, first: int, last: int) -> None:
+    """Add messages, and as many states and requests."""
+    as_bytes = "CAST(n AS blob)" if isinstance(store, SqliteStore) else "n::text::bytea"
+    key, shard, due, timer = (each.format(n=as_bytes) for each in BACKLOGS[kind])
+    numbers = """
+        WITH RECURSIVE numbers (n) AS (SELECT $1 UNION ALL SELECT n + 1 FROM numbers WHERE n < $2)
+        SELECT {} FROM numbers WHERE {{guard}}"""
+    for table, values in {
+        "messages (type, key, shard, due, timer, handler, signature, arguments, attempts, checksum)": (
+            f"'Cart', {key}, '{shard}', {due}, {timer}, '', '', $3, 0, 0"
+        ),
+        "states": f"'Cart', {as_bytes}, '{shard}', '', $3, $3, 0, 1, 0, 0",
+        "requests": f"'Cart', $3, {as_bytes}, $3, $3, {NEVER}, 0",
+    }.items():
+        await store.write(
+            f"INSERT INTO _mesh_store_{table} {numbers.format(values)}", first, last, b"k"
+        )
+
+
+async def costs(node: Node) -> dict[str, list[int]]:
+    """Return the work of each operation. The entity `k` may have a backlog, and `z` has none."""
+    store, found = node.store, {}
+
+    async def measure(name: str, operation: Callable[..., Awaitable[Any]], **fields: Any) -> None:
+        async with counting(store) as found[name]:
+            assert await operation(**fields) is not None
+
+    for key in b"k", b"z":
+        sent = [message(b"", key=key), message(b"", 950, b"t", key), message(b"", 950, None, key)]
+        receipt = await node.commit(messages=sent)
+        assert receipt is not None
+        rows = await store.select("SELECT max(id) FROM _mesh_store_messages")
+        cast, _, timer = [each._replace(id=rows[0][0] - 2 + n) for n, each in enumerate(sent)]
+        for name, operation in {
+            "fetch": partial(node.due, key, limit=1),
+            "load": partial(store.load, [("Cart", key)], [("Cart", key, b"id")]),
+            "missing": partial(store.missing_messages, references([cast])),
+            "write": partial(node.commit, states=[state(key)], requests=[request(key)]),
+            "crashes": partial(node.commit, crashes=[(cast.id, 1)]),
+            "retries": partial(node.commit, retries=[Retry(timer.id, 951, 1, "")]),
+            "cancelled": partial(node.commit, cancelled=[("Cart", key, b"t")]),
+            "ids": partial(node.commit, messages=sent[:1], wants_ids=True),
+            "chain": partial(
+                node.commit, consumed=references([cast, timer]), messages=sent[:1], wants_ids=True
+            ),
+        }.items():
+            await measure(f"{name} {key.decode()}", operation)
+    await measure("cleared", node.commit, cleared=[("Cart", b"z")])
+    await measure("purge", node.commit, purge=5)
+    await measure("due_queues", partial(store.due_queues, 1000))
+    await measure("scan casts", partial(store.scan, 1, Queue("Cart", False), None, 1000))
+    for cursor in None, (5, 1), (5, NEVER), (900, NEVER):
+        scan = partial(store.scan, 1, Queue("Cart", True), cursor, 1000)
+        await measure(f"scan timers after {cursor}", scan)
+    return found
+
+
+@pytest.mark.parametrize("statistics", ["none", "of empty tables", "current"])
+@pytest.mark.parametrize("backlog", BACKLOGS)
+def test_work_does_not_grow_with_the_backlog(
+    store: SqlStore, backlog: str, statistics: str
+) -> None:
+    # Even the smaller backlog fills a page of a scan.
+    sizes = (1100, 3300) if isinstance(store, SqliteStore) else (2000, 12_000)
+
+    async def main() -> list[dict[str, list[int]]]:
+        node, other = Node(store, MEMBER), Node(store, Member(2, "b", ("Cart",)))
+        store.timeout = 60
+        for each, shard in (node, SHARD), (other, OTHER_SHARD):
+            await store.join(each.member)
+            await each.commit(claim=[shard])
+        if isinstance(store, PostgresStore):
+            for table in "messages", "states", "requests":
+                await store.select(
+                    f"ALTER TABLE _mesh_store_{table} SET (autovacuum_enabled = off)"
+                )
+        analyze = (
+            "ANALYZE _mesh_store_messages",
+            "ANALYZE _mesh_store_states",
+            "ANALYZE _mesh_store_requests",
+        )
+        found = []
+        for first, last in zip((0, 0, sizes[0]), (0, *sizes), strict=True):
+            if last:
+                await add_backlog(store, backlog, first + 1, last)
+            if statistics == ("current" if last else "of empty tables"):
+                for statement in analyze:
+                    await store.select(statement)
+            found.append(await costs(node))
+        return found
+
+    _, small, large = trio.run(main)
+    grown = {
+        name: (small[name], large[name])
+        for name in small
+        if any(more > 1.5 * less + 20 for less, more in zip(small[name], large[name], strict=True))
+    }
+    assert not grown, grown
+
+
+def test_statements_are_planned_once(postgres: str) -> None:
+    async def main() -> None:
+        node = Node(store := PostgresStore(postgres), MEMBER)
+        await store.join(MEMBER)
+        plans = "SELECT count(*), sum(custom_plans)::bigint FROM pg_prepared_statements"
+        await costs(node)
+        first = await store.select(plans)
+        await costs(node)
+        ((count, _),) = first
+        assert count > 15 and await store.select(plans) == first
+        custom = "SELECT statement FROM pg_prepared_statements WHERE custom_plans > 0"
+        assert await store.select(custom) == []
+        await store.aclose()
+
+    trio.run(main)
+
+
+def test_most_updates_of_states_are_heap_only(postgres: str) -> None:
+    updates = """
+        SELECT pg_stat_get_xact_tuples_updated(oid), pg_stat_get_xact_tuples_hot_updated(oid)
+        FROM pg_class WHERE relname = '_mesh_store_states'"""
+
+    async def main() -> None:
+        node = Node(store := PostgresStore(postgres), MEMBER)
+        await store.join(MEMBER)
+        keys = [b"%d" % n for n in range(1000)]
+        await node.commit(states=[state(key, bytes(100)) for key in keys])
+        # In one transaction the server cannot reuse the space of old versions, and keeps counting.
+        await store.select("BEGIN")
+        await node.commit(states=[state(key, b"x" * 100) for key in keys[::4]])
+        ((updated, heap_only),) = await store.select(updates)
+        assert updated == 250 and heap_only > 0.9 * updated
+        await store.aclose()
+
+    trio.run(main)

@@ -1,0 +1,360 @@
+"""The migration of a store with schema 1.
+
+`schema_1/store.sql` is a dump of a store that `schema_1/ledger.mpl` wrote with Mesh at commit
+0f6f0642, without the claims of unused shards. The program ran with `STEP` set to `ids`, `fail` and
+`send`, and the last run was killed. The clock of the first run was 100 years ahead, so that its ids
+do not expire.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import signal
+import sqlite3
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import closing
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import pytest
+import trio
+
+from meshrt.entities.checksums import is_intact
+from meshrt.entities.store import schema, tables
+from meshrt.entities.store.interface import (
+    Member,
+    Queue,
+    StoreError,
+    StoreFailure,
+    StoreUnavailable,
+    encode_key,
+)
+from meshrt.entities.store.opening import existing_store
+from meshrt.entities.store.postgres import PostgresStore
+from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
+from meshrt.entities.store.tables import SqlStore
+from tests.postgres import databases
+from tests.postgres.pooler import pgbouncer
+from tests.postgres.replication import wait_for
+from tests.support import forking
+from tests.unit.entities_store.rows import Node, together
+
+FIXTURES = Path(__file__).with_name("schema_1")
+DUMP = (FIXTURES / "store.sql").read_text()
+LEDGER = "Main.Ledger"
+
+# The columns of schema 1 that hold an application's data.
+CONTENTS = {
+    "": "identifier",
+    "_states": "type, key, shard, state_type, state, replies, checksum, life, age",
+    "_messages": "id, type, key, shard, due, timer, handler, signature, arguments, attempts, "
+    "checksum, error",
+    "_requests": "type, key, id, digest, reply, expiry, checksum",
+    "_claims": "name, epoch, released",
+}
+
+# The migration gives old messages its own time as the default of `sent`. No insertion uses it.
+SQLITE_SCHEMA = """
+SELECT entry.name, cid, info.name, info.type, "notnull", iif(info.name = 'sent', 0, dflt_value), pk
+FROM sqlite_master AS entry, pragma_table_info(entry.name) AS info UNION ALL
+SELECT name, 0, sql, '', 0, '', 0 FROM sqlite_master WHERE type = 'index' ORDER BY 1, 2"""
+POSTGRES_SCHEMA = """
+SELECT concat_ws(' ', relname, reloptions, attnum, attname, atttypid, attnotnull, attidentity,
+    to_jsonb(field) ->> 'attcompression',
+    CASE WHEN attname <> 'sent' THEN pg_get_expr(adbin, adrelid) END)
+FROM pg_class JOIN pg_attribute AS field ON attrelid = pg_class.oid
+LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum) WHERE relname ~ '^_mesh_store'
+UNION ALL SELECT indexdef FROM pg_indexes WHERE tablename ~ '^_mesh_store'
+UNION ALL SELECT conname || pg_get_constraintdef(oid) FROM pg_constraint
+WHERE conname ~ '^_mesh_store' ORDER BY 1"""
+
+# An OS process that kills itself before statement number `argv[2]` of the migration's transaction.
+KILLED_MIGRATION = """
+import os, sys
+from meshrt.entities.store import schema
+from meshrt.entities.store.sqlite_database import Database
+
+database, started = Database(sys.argv[1], read_only=False), []
+
+def trace(sql):
+    started.append(sql)
+    if len(started) > int(sys.argv[2]) or sql == "COMMIT":
+        os.kill(os.getpid(), 9)
+
+connection = database._connect()
+connection.execute("PRAGMA cache_size = 0")
+connection.set_trace_callback(trace)
+database.run(True, [(sql, [()]) for sql in ["SELECT 1", *schema.migration(0).split(";")]])
+"""
+
+
+class OldStore:
+    """A store with the contents of the dump. `setting` is its `MESH_STORE`."""
+
+    def __init__(self, setting: str) -> None:
+        self.setting = setting
+        self.is_sqlite = setting.startswith("sqlite:")
+        self.path = setting.removeprefix("sqlite:")
+        self.stores: list[SqlStore] = []
+        self.execute(DUMP if self.is_sqlite else _for_postgres(DUMP))
+
+    def execute(self, script: str) -> None:
+        if self.is_sqlite:
+            with closing(sqlite3.connect(self.path)) as connection:
+                connection.executescript(f"PRAGMA synchronous = OFF; {script}")
+        else:
+            connection = databases.connect(self.setting)
+            databases.run(connection, script)
+            connection.finish()
+
+    def connect(self, kind: Any = SqliteStore) -> SqlStore:
+        self.stores.append(kind(self.path) if self.is_sqlite else PostgresStore(self.setting))
+        self.stores[-1].timeout = 60
+        return self.stores[-1]
+
+    def read(self, *queries: str) -> list[Any]:
+        """Run queries as `meshc entities` does, without migrating the store."""
+
+        async def main() -> list[Any]:
+            store = await existing_store(self.setting, read_only=True)
+            self.stores.append(store)
+            return [await store.select(query) for query in queries]
+
+        return trio.run(main)
+
+    def version(self) -> int:
+        return int(self.read("SELECT schema_version FROM _mesh_store")[0][0][0])
+
+    def schema(self) -> list[Any]:
+        return self.read(SQLITE_SCHEMA if self.is_sqlite else POSTGRES_SCHEMA)
+
+    def contents(self) -> list[Any]:
+        select = "SELECT {1} FROM _mesh_store{0} ORDER BY {1}"
+        return self.read(*(select.format(*each) for each in CONTENTS.items()))
+
+
+def _for_postgres(dump: str) -> str:
+    """Translate the dump. Schema 1 differed between the databases only in two column types."""
+    dump = dump.replace(
+        "integer PRIMARY KEY AUTOINCREMENT", "bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY"
+    )
+    dump = re.sub(r'(_messages" VALUES\()\d+', r"\1DEFAULT", dump)
+    return dump.replace(" blob", " bytea").replace("X'", r"'\x")
+
+
+@pytest.fixture(params=["sqlite", pytest.param("postgres", marks=pytest.mark.external)])
+def old(
+    request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> Iterator[OldStore]:
+    monkeypatch.setattr(tables, "_MIGRATION_SILENCE", 0.0)
+    is_sqlite = request.param == "sqlite"
+    old = OldStore(
+        f"sqlite:{tmp_path}/store.db" if is_sqlite else request.getfixturevalue("postgres")
+    )
+    yield old
+    for store in old.stores:
+        trio.run(store.aclose)
+
+
+only_sqlite = pytest.mark.parametrize("old", ["sqlite"], indirect=True)
+only_postgres = pytest.mark.parametrize(
+    "old", [pytest.param("postgres", marks=pytest.mark.external)], indirect=True
+)
+
+
+def test_migration_keeps_every_row_usable(old: OldStore) -> None:
+    before, store, migrations = old.contents(), old.connect(), []
+    store.on_migration = partial(migrations.append, None)
+    trio.run(store.open)
+    assert (old.version(), old.contents(), len(migrations)) == (2, before, 1)
+
+    async def main() -> None:
+        view = await store.view(None)
+        assert view.members == [] and {claim.owner for claim in view.claims or ()} == {None}
+        node = Node(store, Member(1, "", (LEDGER,)))
+        assert await store.join(node.member) == 1 and len(migrations) == 1
+        await node.commit(claim=[claim.name for claim in view.claims or ()])
+        keys = [encode_key(name) for name in ("ann", "cy", "gone")]
+        ids = [(LEDGER, keys[0], id) for id in (b"1", b"2")]
+        states, requests, _ = await store.load([(LEDGER, key) for key in keys], ids)
+        entities = list(dict.fromkeys((row[3], row[2]) for row in before[2]))
+        casts, timers = await store.fetch(LEDGER, entities, 2**62, 10)
+        rows = [*states, *requests, *casts.messages, *timers.messages]
+        assert len(rows) == 10 and all(map(is_intact, rows))
+        assert all(each.sent > 0 for each in casts.messages)
+        assert await store.due_queues(2**62) == [Queue(LEDGER, False), Queue(LEDGER, True)]
+        receipt = await node.commit(messages=timers.messages[:1], purge=0, wants_ids=True)
+        assert receipt is not None and receipt.ids == [6]
+        # The purge has found the old tombstone.
+        assert (await store.load([(LEDGER, key) for key in keys], [])).states == states[:2]
+
+    trio.run(main)
+
+
+def test_migrated_schema_equals_a_new_one(old: OldStore) -> None:
+    trio.run(old.connect().open)
+    migrated = old.schema()
+    names = "_claims", "_members", "_states", "_messages", "_requests", ""
+    old.execute("".join(f"DROP TABLE _mesh_store{name};" for name in names))
+    trio.run(old.connect().open)
+    assert old.schema() == migrated
+
+
+def test_migration_waits_while_an_old_program_commits(
+    old: OldStore, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(tables, "_MIGRATION_SILENCE", 1000.0)
+    store = old.connect()
+    for _ in range(2):
+        old.execute("UPDATE _mesh_store_members SET seq = seq + 1")
+        with pytest.raises(StoreUnavailable, match="older version of Mesh uses it. Stop all"):
+            trio.run(store.open)
+        assert old.version() == 1
+        store._silent_since -= 1000
+    trio.run(store.open)
+    assert old.version() == 2
+
+
+def test_old_program_cannot_join_after_the_migration(old: OldStore) -> None:
+    trio.run((store := old.connect()).open)
+    # The old program has checked the version just before the migration.
+    join = "INSERT INTO _mesh_store_members SELECT 1, '', '[]', 0, 0, 0, 1 WHERE {guard}"
+    with pytest.raises(StoreFailure):
+        trio.run(store.write, join)
+
+
+def test_command_does_not_write_to_an_old_store(old: OldStore) -> None:
+    with pytest.raises(StoreFailure, match="Run the program with this version first"):
+        trio.run(partial(existing_store, old.setting, read_only=False))
+    assert old.version() == 1
+
+
+def test_node_that_is_too_late_leaves_the_migrated_store_alone(old: OldStore) -> None:
+    first, late = old.connect(), old.connect()
+    migrate = late._migrate_tables
+
+    async def migrate_second() -> None:
+        await first.join(Member(1, "a", ()))
+        await migrate()
+
+    late._migrate_tables = migrate_second  # type: ignore[method-assign]
+    assert trio.run(late.join, Member(2, "b", ())) == 1
+
+
+@pytest.mark.slow
+def test_several_nodes_migrate_at_once(old: OldStore) -> None:
+    before = old.contents()
+    stores = [old.connect(SqliteProcessStore) for _ in range(3)]
+    joins = [partial(store.join, Member(id, f"n{id}", ())) for id, store in enumerate(stores, 1)]
+    assert len(set(trio.run(together, *joins))) == 1 and old.contents() == before
+
+
+@only_postgres
+def test_migrations_that_start_together_do_not_deadlock(old: OldStore) -> None:
+    stores, blocker = [old.connect(), old.connect()], databases.connect(old.setting)
+    errors = []
+
+    async def migrate(store: Any) -> None:
+        store.lock_timeout = 60_000
+        try:
+            await store._migrate_tables()
+        except StoreError as error:
+            errors.append(str(error))
+
+    databases.run(blocker, "BEGIN; SELECT FROM _mesh_store_members FOR UPDATE")
+
+    async def release() -> None:
+        await trio.to_thread.run_sync(wait_for, old.setting, _WAITING.format(count=2))
+        blocker.finish()
+
+    trio.run(together, release, *(partial(migrate, store) for store in stores))
+    assert old.version() == 2 and len(errors) == 1 and "already exists" in errors[0]
+
+
+_WAITING = """
+SELECT min(pid) FROM pg_stat_activity
+WHERE datname = current_database() AND wait_event_type = 'Lock' HAVING count(*) = {count}"""
+
+
+@only_postgres
+def test_migration_works_through_a_pooler(old: OldStore) -> None:
+    before = old.contents()
+    with pgbouncer(old.setting, "transaction") as url:
+        old.stores.append(store := PostgresStore(url))
+        assert trio.run(store.join, Member(1, "a", ())) == 1
+    assert old.contents() == before
+
+
+@only_sqlite
+@pytest.mark.slow
+def test_sqlite_process_can_be_killed_before_any_statement(old: OldStore) -> None:
+    before = old.contents(), old.schema()
+    for number in range(2, schema.migration(0).count(";") + 6):
+        command = [sys.executable, "-c", KILLED_MIGRATION, old.path, str(number)]
+        assert subprocess.run(command, check=False).returncode == -signal.SIGKILL
+        assert (old.contents(), old.schema()) == before
+    trio.run(old.connect(SqliteProcessStore).open)
+    assert (old.version(), old.contents()) == (2, before[0])
+
+
+@only_postgres
+@pytest.mark.parametrize("victim", ["backend", "node"])
+def test_migration_can_be_killed_at_any_statement(old: OldStore, victim: str) -> None:
+    before, admin = (old.contents(), old.schema()), databases.connect(old.setting)
+    # Each schema change counts down, and the one that reaches zero waits for the test's lock.
+    old.execute(
+        """CREATE SEQUENCE countdown INCREMENT -1 MINVALUE -99 MAXVALUE 99;
+        CREATE FUNCTION pause() RETURNS event_trigger LANGUAGE plpgsql AS
+            $$BEGIN IF nextval('countdown') = 0 THEN PERFORM pg_advisory_xact_lock(1); END IF; END$$;
+        CREATE EVENT TRIGGER pause ON ddl_command_end EXECUTE FUNCTION pause()"""
+    )
+    store = old.connect()
+    store.lock_timeout = 60_000  # type: ignore[attr-defined]
+
+    async def kill(scope: trio.CancelScope) -> None:
+        (pid,) = await trio.to_thread.run_sync(wait_for, old.setting, _WAITING.format(count=1))
+        if victim == "node":
+            scope.cancel()
+        else:
+            databases.run(admin, f"SELECT pg_terminate_backend({pid})")
+
+    async def migrate(scope: trio.CancelScope) -> None:
+        with scope, pytest.raises(StoreError):
+            await store.open()
+
+    changes = len(re.findall("ALTER|CREATE|DROP", schema.migration(0)))
+    databases.run(admin, "SELECT pg_advisory_lock(1)")
+    for number in range(changes + 1) if victim == "backend" else [changes // 2]:
+        databases.run(admin, f"SELECT setval('countdown', {number}, false)")
+        scope = trio.CancelScope()
+        trio.run(together, partial(kill, scope), partial(migrate, scope))
+        if victim == "backend":
+            assert (old.contents(), old.schema()) == before
+    admin.finish()
+    old.execute("SELECT setval('countdown', -1)")
+    trio.run(store.open)
+    assert (old.version(), old.contents()) == (2, before[0])
+
+
+@pytest.mark.slow
+def test_program_continues_with_the_migrated_store(old: OldStore, tmp_path: Path) -> None:
+    # The times in the dump must not depend on this machine's clock. No checksum covers them.
+    old.execute("UPDATE _mesh_store_messages SET due = 1 WHERE due > 0 AND id < 5")
+    shutil.copy(FIXTURES / "ledger.mpl", tmp_path)
+    environment = os.environ | {"MESH_STORE": old.setting, "MESH_LOG": "warning", "STEP": "read"}
+    runs = [forking.meshc(["run", "ledger.mpl"], tmp_path, environment) for _ in range(2)]
+    for run in runs:
+        assert run.stdout.splitlines() == [
+            "ids: 1 2",
+            "ann: [a, b, due]",
+            "bob: [first, second]",
+            "cy: [retried]",
+            "keys: [ann, bob, cy]",
+        ], run.stderr
+    assert "entities: migrating the " in runs[0].stderr and runs[1].stderr == ""
+    assert old.read("SELECT timer FROM _mesh_store_messages") == [[(b"later",)]]
