@@ -2,8 +2,9 @@
 
 Usage: ./scripts/check-entities [--store NAME] [--only NAME,NAME] [--rounds N] [--scale X]
 
-A violated guarantee fails the run. A delay above its limit is only marked, because the limits apply
-to an idle machine.
+A violated guarantee fails the run, which then prints the path of a folder with its history and the
+logs of its nodes. A delay above its limit is only marked, because the limits apply to an idle
+machine.
 """
 
 from __future__ import annotations

@@ -263,6 +263,15 @@ class Cluster:
         for node in nodes:
             node.process.wait()
 
+    def keep_files(self) -> str:
+        """Copy the history and each node's output to a new folder. Return a line that names it."""
+        kept = Path(tempfile.mkdtemp(prefix="mesh-entities-failure-"))
+        shutil.copy(self.folder / "history", kept)
+        for node in self._started:
+            for suffix, lines in (("out", node.output), ("log", node.errors)):
+                (kept / f"{node.client}.{suffix}").write_text("".join(f"{s}\n" for s in lines))
+        return f"The history and the logs of the nodes are in {kept}"
+
     def rows(self, query: str) -> list[tuple[str | None, ...]]:
         """Run a query directly on the store. Return its rows, with each value as a string."""
         if not self.is_postgres:
@@ -360,6 +369,8 @@ def running_cluster(
 ) -> Iterator[Cluster]:
     """Yield a cluster without nodes, and kill its nodes afterwards.
 
+    An exception gets a note from `Cluster.keep_files`.
+
     Args:
         folder: An empty directory for the cluster's files.
         store: A PostgreSQL server that the cluster may crash, the URL of an empty PostgreSQL
@@ -368,4 +379,9 @@ def running_cluster(
         environment: Further environment variables of the nodes.
     """
     with ExitStack() as resources, killing_programs():
-        yield Cluster(resources, folder, store, lease, environment)
+        cluster = Cluster(resources, folder, store, lease, environment)
+        try:
+            yield cluster
+        except Exception as error:
+            error.add_note(cluster.keep_files())
+            raise

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from contextlib import ExitStack
 
 import pytest
@@ -21,6 +21,18 @@ _STORES = [
     pytest.param("sqlite", marks=pytest.mark.slow),
     pytest.param("postgres", marks=pytest.mark.external),
 ]
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call(item: pytest.Function) -> Generator[None]:
+    """Keep the files of a failed test's cluster, because a fixture does not see the failure."""
+    try:
+        return (yield)
+    except Exception as error:
+        for value in item.funcargs.values():
+            if isinstance(value, Cluster):
+                error.add_note(value.keep_files())
+        raise
 
 
 def _start(

@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+import re
+import shutil
+from pathlib import Path
+
 import pytest
 
 from tests.entities import __main__ as command
@@ -21,7 +25,7 @@ def test_delay_above_its_limit_is_marked() -> None:
 
 
 @pytest.mark.slow
-def test_violation_fails_the_run(
+def test_violation_fails_the_run_and_keeps_its_history(
     monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
     def violate(_cluster: Cluster, _scale: float) -> str:
@@ -35,3 +39,7 @@ def test_violation_fails_the_run(
     output = capfd.readouterr().out
     assert "3 up" in output
     assert "a planted violation" in output
+    (kept,) = map(Path, re.findall("the logs of the nodes are in (.+)", output))
+    assert "n3 joined" in (kept / "history").read_text()
+    assert "created" in "".join(log.read_text() for log in kept.glob("n*.log"))
+    shutil.rmtree(kept)
