@@ -39,17 +39,18 @@ class Bisection:
         """
         if len(entities) > 1:
             middle = len(entities) // 2
-            self._add(now, entities[:middle])
-            self._add(now, entities[middle:])
+            self.schedule(now, entities[:middle])
+            self.schedule(now, entities[middle:])
             return True
         failures, since = self._failures.pop(entities[0], (0, now))
         if failures + 1 >= _MIN_ATTEMPTS and now - since >= patience:
             return False
         self._failures[entities[0]] = failures + 1, since
-        self._add(now + min(_FIRST_DELAY * 2 ** min(failures, 16), _MAX_DELAY), entities)
+        self.schedule(now + min(_FIRST_DELAY * 2 ** min(failures, 16), _MAX_DELAY), entities)
         return True
 
-    def _add(self, due: float, entities: list[Activation]) -> None:
+    def schedule(self, due: float, entities: list[Activation]) -> None:
+        """Give `entities` a commit of their own at the monotonic time `due`."""
         for entity in entities:
             entity.is_bisected = True
         self._groups.append((due, entities))

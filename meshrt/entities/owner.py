@@ -379,6 +379,9 @@ class Owner:
             for entity in entities:
                 del self.changed[entity]
         elif entities:
+            # A further turn in the commit of the refusals would make that one fail as well.
+            del self.changed[entities[0]]
+            self.bisection.schedule(now, entities)
             self._refuse(entities[0], reason, now)
             return entities[0]
         return None

@@ -108,6 +108,24 @@ def members(cluster: Cluster) -> list[int]:
 # Turns.
 
 
+def test_rejected_commit_is_refused_while_further_calls_arrive(
+    node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    cluster, commit = node.cluster, node.cluster.store.commit
+
+    async def reject_states(attempt: Commit) -> Any:
+        if attempt.states:
+            raise StoreFailure("rejected")
+        return await commit(attempt)
+
+    monkeypatch.setattr(cluster.store, "commit", reject_states)
+    first = node.call(BOX, "add", 1)
+    while first.status is None:
+        node.call(BOX, "add", 2)
+        cluster.run(0.05)
+    assert first.status == REFUSED
+
+
 def test_entity_that_was_only_read_has_no_row(cluster: Cluster, node: Node) -> None:
     assert ask(node, "get") == (OK, ())
     assert rows(cluster) == []
