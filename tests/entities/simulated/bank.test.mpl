@@ -55,6 +55,10 @@ fn transfers() -> Group<(String, Int)> = Group.of("transfers")
         Timer.sleep(Random.int(1..lease_ms / 4))
         (changed, count)
       end
+      "slow" -> do
+        Timer.sleep(Random.int(lease_ms / 2..lease_ms * 3 / 2))
+        (changed, count)
+      end
       _ -> (changed, count)
     end
   end
@@ -91,6 +95,13 @@ fn record(client :: String, event :: String) do
   Sim.note("event", "${Timer.now_ms()} ${client} ${event}")
 end
 
+fn refusal(text :: String) -> String do
+  if not text.contains("the store keeps rejecting") do
+    panic("a call was refused: ${text}")
+  end
+  "Refused"
+end
+
 # Each call is its own client in the history, so that no failed call can hide a doubled write.
 fn recorded(kind :: String, key :: String, body :: Fun(String) -> Int) do
   let name = "c${Random.int(0..1000000000000)}"
@@ -98,7 +109,7 @@ fn recorded(kind :: String, key :: String, body :: Fun(String) -> Int) do
   let result = case Entity.attempt(fn -> body(name) end) do
     Ok(count) -> "${count}"
     Err(Panicked(_)) -> "Panicked"
-    Err(Refused(text)) -> panic("a call was refused: ${text}")
+    Err(Refused(text)) -> refusal(text)
     Err(error) -> "${error}"
   end
   record(name, "end ${name} ${result}")
@@ -108,6 +119,10 @@ fn retried<T>(body :: Fun() -> T) -> T do
   case Entity.attempt(body) do
     Ok(value) -> value
     Err(Unknown) | Err(Unavailable) -> retried(body)
+    Err(Refused(text)) -> do
+      let _ = refusal(text)
+      retried(body)
+    end
     Err(error) -> panic("a call failed: ${error}")
   end
 end
@@ -121,6 +136,7 @@ fn transfer(key :: String, name :: String) do
     0 -> "panic"
     1 -> "oversize"
     2 | 3 | 4 | 5 -> "wait"
+    6 | 7 -> "slow"
     _ -> "plain"
   end
   Account.transfer(key, name, behaviour, timeout: patience())
@@ -195,11 +211,12 @@ fn audit(name :: String) -> List<Book> do
   Sim.on(name, fn -> keys.map(fn key -> retried(fn -> Account.audit(key) end) end) end).unwrap()
 end
 
-# Returns whether each account's casts and timers have arrived once, and its casts in order.
+# Returns whether each account's casts and timers have arrived once, and its casts in order. Later
+# casts overtake one whose turn was refused.
 fn is_delivered(books :: List<Book>) -> Bool do
   books.zip(books.drop(1).append(books[0])).all(fn ((sender, receiver)) ->
     let counts = (1..sender.count + 1).to_list()
-    receiver.credits == counts
+    (receiver.credits == counts or (has_seen("refused turn") and receiver.credits.sort() == counts))
       and receiver.rings.sort() == counts.filter(fn count -> count % 3 == 0 end)
       and sender.idle == counts.filter(fn count -> sender.idle.contains(count) end)
       and (sender.count == 0 or sender.idle.contains(sender.count))
@@ -257,7 +274,8 @@ fn check_coverage(events :: List<String>, books :: List<Book>) do
   Sim.sometimes("the lease moves", has_result("held 3"))
   Sim.sometimes("a group delivers", events.any(fn event -> event.contains("published") end))
   Sim.sometimes("a timer fires", books.any(fn book -> book.rings != [] end))
-  for event in ["failover", "fenced commit", "deduplicated retry"] do
+  let recoveries = ["failover", "fenced commit", "deduplicated retry"]
+  for event in recoveries ++ ["rejected commit", "refused turn", "move of a shard during a turn"] do
     Sim.sometimes("there is a ${event}", has_seen(event))
   end
 end

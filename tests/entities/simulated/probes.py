@@ -36,7 +36,7 @@ def is_calm() -> bool:
 
 
 def has_seen(event: str) -> bool:
-    """Return whether there was a "failover", a "fenced commit" or a "deduplicated retry"."""
+    """Return whether there was a "failover" or another event of `check_coverage`."""
     return event in _seen
 
 
@@ -59,6 +59,9 @@ class FaultyStore:
         self._fault_rate = random.choice((0, 0.02, 0.05))
         self._down_until = 0.0
         self._members: set[int] = set()
+        # The store rejects each commit that writes this key, until the time is up.
+        self._rejected_key = random.choice((None, None, None, b"sk0"))
+        self._rejects_until = time.monotonic() + lease * random.choice((0.5, 3))
 
     def __getattr__(self, name: str) -> Callable[..., Awaitable[Any]]:
         operation = getattr(self._store, name)
@@ -66,6 +69,7 @@ class FaultyStore:
         async def perform(*arguments: Any) -> Any:
             if name == "commit":
                 _check_commit(*arguments)
+                self._check_rejection(*arguments)
             is_down = time.monotonic() < self._down_until
             may_fail = name != "aclose" and not is_calm()
             if may_fail and (is_down or random.random() < self._fault_rate):
@@ -73,6 +77,8 @@ class FaultyStore:
             result = await operation(*arguments)
             if name == "resolve" and result is None:
                 _seen.add("fenced commit")
+            elif name == "commit" and arguments[0].member.pins:
+                _seen.add("move of a shard during a turn")
             elif name == "join":
                 self._members.add(arguments[0].id)
             elif name == "evict" and arguments[0] not in self._members:
@@ -80,6 +86,14 @@ class FaultyStore:
             return result
 
         return perform
+
+    def _check_rejection(self, commit: Any) -> None:
+        from meshrt.entities.store.interface import StoreFailure
+
+        is_rejecting = time.monotonic() < self._rejects_until and not is_calm()
+        if is_rejecting and any(row.key == self._rejected_key for row in commit.states):
+            _seen.add("rejected commit")
+            raise StoreFailure("planted rejection")
 
     async def _fail(self, operation: Callable[[], Awaitable[Any]], is_down: bool) -> Any:
         from meshrt.entities.store.interface import StoreError, StoreUnavailable
@@ -132,7 +146,7 @@ def install(removed: str) -> None:
 
     store, lease = runtime.configured_store, Settings.from_environment(os.environ).lease
     runtime.configured_store = lambda: FaultyStore(store(), lease)
-    find, defer_reply = Replies.find, Owner.defer_reply
+    find, defer_reply, refuse = Replies.find, Owner.defer_reply, Owner._refuse
 
     def find_reply(self: Replies, request: Any) -> bytes | None:
         if (reply := find(self, request)) is not None:
@@ -142,7 +156,11 @@ def install(removed: str) -> None:
     def reply_to_reads_at_once(self: Owner, entity: Any, turn: Any) -> None:
         (Owner.reply if turn.request.handler == "count" else defer_reply)(self, entity, turn)
 
-    Replies.find = find_reply
+    def note_refusal(self: Owner, *arguments: Any) -> None:
+        _seen.add("refused turn")
+        refuse(self, *arguments)
+
+    Replies.find, Owner._refuse = find_reply, note_refusal
     if removed == "fence":
         tables.FENCE = _NO_FENCE
     elif removed == "read gate":
