@@ -19,8 +19,9 @@ from contextlib import ExitStack, contextmanager, redirect_stdout
 from functools import partial
 from pathlib import Path
 
-from tests.entities import faults, scenarios
-from tests.entities.cluster import Cluster, running_cluster
+from tests.entities import faults, message_faults, scenarios, store_faults
+from tests.entities.cluster import Cluster, Store, running_cluster
+from tests.postgres.replication import replicated_pair
 from tests.postgres.server import temporary_server
 from tests.support.conda_forge import Missing
 
@@ -38,7 +39,19 @@ _FAULTS: dict[str, tuple[faults.Fault, float | None, float | None]] = {
     "die-after-commit": (faults.die_after_commit, 2, 7),
     "drop-commit-answer": (faults.drop_commit_answer, None, None),
     "upgrade": (faults.upgrade, None, None),
+    "silent-store": (store_faults.silence_store, 8, None),
+    "locked-row": (store_faults.lock_row, 2, None),
+    "rejected-commit": (store_faults.reject_commits, 1, None),
+    "slow-turns": (message_faults.join_during_slow_turns, None, None),
+    "poison-cast": (message_faults.poison_cast, None, None),
+    "poison-call": (message_faults.poison_call, None, None),
+    "stray-node": (faults.stray_node, 1, None),
+    "isolate": (faults.isolate, None, None),
+    "wrong-clocks": (faults.wrong_clocks, 1, None),
 }
+
+# SQLite locks no single rows and has no replica.
+_NEED_POSTGRES = ("locked-row", "failover")
 
 
 def _say(line: str) -> None:
@@ -54,15 +67,33 @@ def beside_limit(seconds: float, limit: float | None) -> str:
 
 
 def _fault(name: str, cluster: Cluster, _scale: float) -> str:
-    fault, call_limit, lease_limit = _FAULTS[name]
+    return _check(cluster, *_FAULTS[name])
+
+
+def _check(
+    cluster: Cluster,
+    fault: faults.Fault,
+    call_limit: float | None = None,
+    lease_limit: float | None = None,
+    *,
+    strict: bool = True,
+) -> str:
     cluster.grow(3)
     cluster.settle()
-    report = faults.check(cluster, fault, warm_up=2)
+    report = faults.check(cluster, fault, warm_up=2, strict=strict)
     repeats = f"; repeated {report.repeats} × after an eviction" if report.repeats else ""
     return (
         f"{report.calls:,} calls, longest {beside_limit(report.longest, call_limit)}; "
         f"no lease holder for {beside_limit(report.lease_gap, lease_limit)}{repeats}"
     )
+
+
+def _failover(cluster: Cluster, _scale: float) -> str:
+    return _check(cluster, store_faults.fail_over, strict=False)
+
+
+def _backlog(cluster: Cluster, scale: float) -> str:
+    return _check(cluster, partial(message_faults.backlog, casts=round(100_000 * scale)))
 
 
 def _restart(cluster: Cluster, _scale: float) -> str:
@@ -92,20 +123,26 @@ def _overload(cluster: Cluster, scale: float) -> str:
 
 _SCENARIOS: dict[str, Callable[[Cluster, float], str]] = {
     **{name: partial(_fault, name) for name in _FAULTS},
+    "backlog": _backlog,
     "restart": _restart,
     "timers": _timers,
     "overload": _overload,
     "keys": _keys,
+    "failover": _failover,
 }
 
 
 @contextmanager
-def _cluster(store: str, scale: float) -> Iterator[Cluster]:
+def _cluster(store: str, scale: float, is_replicated: bool) -> Iterator[Cluster]:
     with ExitStack() as resources:
         # The harness prints the output of all nodes when it kills them.
         resources.enter_context(redirect_stdout(io.StringIO()))
         folder = Path(resources.enter_context(tempfile.TemporaryDirectory()))
-        server = resources.enter_context(temporary_server()) if store == "postgres" else None
+        server: Store = None
+        if store == "postgres":
+            server = resources.enter_context(
+                replicated_pair() if is_replicated else temporary_server()
+            )
         active = str(max(100, round(10_000 * scale)))
         yield resources.enter_context(
             running_cluster(folder, server, _LEASE, MESH_ENTITIES_MAX=active)
@@ -114,7 +151,16 @@ def _cluster(store: str, scale: float) -> Iterator[Cluster]:
 
 def _run(store: str, names: list[str], scale: float) -> None:
     _say(store)
-    with _cluster(store, scale) as cluster:
+    names = [name for name in names if store == "postgres" or name not in _NEED_POSTGRES]
+    if shared := [name for name in names if name != "failover"]:
+        _run_in_one_cluster(store, shared, scale)
+    # A failover uses up its replica, so each has a cluster of its own.
+    for _ in range(names.count("failover")):
+        _run_in_one_cluster(store, ["failover"], scale)
+
+
+def _run_in_one_cluster(store: str, names: list[str], scale: float) -> None:
+    with _cluster(store, scale, "failover" in names) as cluster:
         for name in names:
             cluster.grow(3)
             _say(f"  {name:20}{_SCENARIOS[name](cluster, scale)}")
@@ -141,12 +187,14 @@ def main(arguments: list[str]) -> int:
         type=float,
         default=1.0,
         metavar="X",
-        help="factor from 0.01 to 1 for the keys, the timers and the overload (default: 1)",
+        help="factor from 0.01 to 1 for the sizes and the overload's duration (default: 1)",
     )
     options = parser.parse_args(arguments)
     names = options.only.split(",") if options.only else list(_SCENARIOS)
     if unknown := [name for name in names if name not in _SCENARIOS]:
         parser.error(f"unknown scenario {unknown[0]}: choose from {', '.join(_SCENARIOS)}")
+    if options.store == "sqlite" and set(names) <= set(_NEED_POSTGRES):
+        parser.error(f"the scenario {names[0]} needs PostgreSQL")
     if options.rounds < 1 or not 0.01 <= options.scale <= 1:
         parser.error("--rounds must be at least 1, and --scale from 0.01 to 1")
     try:

@@ -27,11 +27,14 @@ from tests.cluster.mesh_programs import (
 )
 from tests.entities.history import Account, Export, History, export_violations
 from tests.postgres import databases
+from tests.postgres.replication import ReplicatedPair
 from tests.postgres.server import Server
 from tests.support.free_ports import reserved_ports
 from tests.support.proxy import Proxy
 
 T = TypeVar("T")
+
+Store = Server | ReplicatedPair | str | None
 
 ACCOUNTS = [f"k{number}" for number in range(24)]
 
@@ -121,17 +124,22 @@ class Node(Program):
         """Switch a load or a fault on or off. `bank/probes.py` lists the faults."""
         self.ask("flag", name, "on" if value else "off")
 
+    def wait_for_log(self, text: str) -> None:
+        """Wait until the node has logged `text`, now or earlier."""
+        wait_until(lambda: text in "".join(self.errors), f"{self.client} logs `{text}`")
+
     @property
     def is_running(self) -> bool:
         return self.process.poll() is None
 
 
 class Cluster:
-    """Nodes that reach each other, and a PostgreSQL store, only through proxies.
+    """Nodes that reach each other, and a single PostgreSQL server, only through proxies.
 
     Attributes:
         url: The value of `MESH_STORE`.
         server: The PostgreSQL server, if the cluster may crash it.
+        pair: The PostgreSQL primary and its replica, if the store is replicated.
         lease: The value of `MESH_LEASE_MS`, in seconds.
         max_entities: The value of `MESH_ENTITIES_MAX`.
         build: The version of the program that new nodes run.
@@ -143,12 +151,14 @@ class Cluster:
         self,
         resources: ExitStack,
         folder: Path,
-        store: Server | str | None,
+        store: Store,
         lease: float,
         environment: dict[str, str],
     ) -> None:
         self.server = store if isinstance(store, Server) else None
-        self.url = store.url if isinstance(store, Server) else store or f"sqlite:{folder}/store.db"
+        self.pair = store if isinstance(store, ReplicatedPair) else None
+        store = store or f"sqlite:{folder}/store.db"
+        self.url = store if isinstance(store, str) else store.url
         self.folder = folder
         self.lease = lease
         self.max_entities = int(environment.get("MESH_ENTITIES_MAX", 100_000))
@@ -189,6 +199,11 @@ class Cluster:
         rows = self._exports.execute("SELECT client, token FROM exports ORDER BY rowid")
         return [Export(*row) for row in rows]
 
+    @property
+    def started(self) -> list[Node]:
+        """All nodes that have been started, oldest first."""
+        return list(self._started)
+
     def others(self, node: Node) -> list[Node]:
         """Return the running nodes except `node`."""
         return [other for other in self.nodes if other is not node]
@@ -199,7 +214,7 @@ class Cluster:
         (port,) = self._resources.enter_context(reserved_ports(1))
         front = self.peer_proxies[client] = self._proxy(port)
         url = self.url
-        if self.is_postgres:
+        if self.is_postgres and self.pair is None:
             direct = urlsplit(url).port or 5432
             self.store_proxies[client] = self._proxy(direct)
             url = url.replace(f":{direct}/", f":{self.store_proxies[client].port}/")
@@ -215,11 +230,11 @@ class Cluster:
     def _proxy(self, target: int) -> Proxy:
         return self._resources.enter_context(closing(Proxy(target)))
 
-    def grow(self, size: int) -> list[Node]:
-        """Start nodes until `size` are running, and wait until each is a member."""
+    def grow(self, size: int, **environment: str) -> list[Node]:
+        """Start nodes with `environment` until `size` are running. Wait until each is a member."""
         started = []
         for _ in range(size - len(self.nodes)):
-            started.append(self.start())
+            started.append(self.start(**environment))
             if self.build not in _compiled:
                 # The other nodes then find the compiled code in the cache.
                 started[0].ask("report", "flags")
@@ -232,6 +247,11 @@ class Cluster:
         names = {node.name for node in self.nodes}
         wait_until(lambda: names <= self.members(), "no node is still evicted")
         return started
+
+    def replace_dead(self, size: int) -> None:
+        """Start nodes until `size` are running, as a supervisor does. They may die again."""
+        for _ in range(size - len(self.nodes)):
+            self.start()
 
     def members(self) -> set[str | None]:
         """Return the node names of the store's members."""
@@ -297,11 +317,14 @@ class Cluster:
         )
         return {str(name): (node, str(epoch)) for name, node, epoch in rows}
 
+    def successors(self, type_name: str, key: str) -> list[Node]:
+        """Return the running nodes in the order in which they would own an entity."""
+        nodes = {node.name: node for node in self.nodes}
+        return [nodes[name] for name in ranked(shard_of(type_name, encode_key(key)), nodes)]
+
     def homes(self) -> dict[str, Node]:
         """Return the running node on which each account belongs."""
-        nodes = {node.name: node for node in self.nodes}
-        shards = {key: shard_of("Main.Account", encode_key(key)) for key in ACCOUNTS}
-        return {key: nodes[ranked(shard, nodes)[0]] for key, shard in shards.items()}
+        return {key: self.successors("Main.Account", key)[0] for key in ACCOUNTS}
 
     def settle(self) -> dict[str, tuple[str | None, str]]:
         """Wait until every shard is on the node where it belongs. Return `shards()`."""
@@ -324,8 +347,9 @@ class Cluster:
         wait_until(lambda: node in self.owners().values(), f"{node.client} owns an account")
 
     def wait_for_messages(self, timeout: float = TIMEOUT) -> None:
-        """Wait until all stored casts and timers have run, except those that have failed."""
-        query = "SELECT 1 FROM _mesh_store_messages WHERE attempts = 0 LIMIT 1"
+        """Wait until all stored casts and timers have run, except those that fail on purpose."""
+        is_pending = "attempts = 0 OR handler NOT IN ('explode', 'crash')"
+        query = f"SELECT 1 FROM _mesh_store_messages WHERE {is_pending} LIMIT 1"
         wait_until(lambda: not self.rows(query), "all stored messages have run", timeout)
 
     def accounts(self) -> dict[str, Account]:
@@ -365,7 +389,7 @@ class Cluster:
 
 @contextmanager
 def running_cluster(
-    folder: Path, store: Server | str | None, lease: float, **environment: str
+    folder: Path, store: Store, lease: float, **environment: str
 ) -> Iterator[Cluster]:
     """Yield a cluster without nodes, and kill its nodes afterwards.
 
@@ -373,8 +397,8 @@ def running_cluster(
 
     Args:
         folder: An empty directory for the cluster's files.
-        store: A PostgreSQL server that the cluster may crash, the URL of an empty PostgreSQL
-            database, or None for SQLite.
+        store: A PostgreSQL server or a replicated pair that the cluster may crash, the URL of an
+            empty PostgreSQL database, or None for SQLite.
         lease: The seconds without a commit after which a node is evicted.
         environment: Further environment variables of the nodes.
     """

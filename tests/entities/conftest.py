@@ -7,7 +7,8 @@ from contextlib import ExitStack
 
 import pytest
 
-from tests.entities.cluster import Cluster, running_cluster
+from tests.entities.cluster import Cluster, Store, running_cluster
+from tests.postgres.replication import replicated_pair
 from tests.postgres.server import temporary_server
 from tests.support.conda_forge import Missing
 
@@ -38,16 +39,17 @@ def pytest_runtest_call(item: pytest.Function) -> Generator[None]:
 def _start(
     resources: ExitStack, folders: pytest.TempPathFactory, store: str, **environment: str
 ) -> Cluster:
-    server = None
-    if store == "postgres":
+    server: Store = None
+    if store != "sqlite":
         pytest.importorskip("psycopg")
         try:
-            server = resources.enter_context(temporary_server())
+            servers = replicated_pair() if store == "replicated" else temporary_server()
+            server = resources.enter_context(servers)
         except Missing as reason:
             pytest.skip(f"no PostgreSQL: {reason}")
     folder = folders.mktemp("cluster")
     return resources.enter_context(
-        running_cluster(folder, server, LEASE, **_ENVIRONMENT, **environment)
+        running_cluster(folder, server, LEASE, **_ENVIRONMENT | environment)
     )
 
 
@@ -56,6 +58,14 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
     """Provide a cluster on SQLite, without nodes."""
     with ExitStack() as resources:
         yield _start(resources, tmp_path_factory, "sqlite")
+
+
+@pytest.fixture
+def replicated_cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
+    """Provide a cluster on PostgreSQL with a synchronous replica, without nodes."""
+    with ExitStack() as resources:
+        # The commit that waits for the replica must have calls, and not be a mere heartbeat.
+        yield _start(resources, tmp_path_factory, "replicated", CLIENT_PAUSE_MS="20")
 
 
 @pytest.fixture(scope="package", params=_STORES)

@@ -1,7 +1,7 @@
 """Faults, and the procedure that checks the bank's history across one of them.
 
-A fault is a function that disturbs a cluster. It returns the node that it has harmed, if any.
-The other nodes must not notice more than a delay.
+A fault is a function that disturbs a cluster. It returns the `Harm` that it may do, if any. All
+other calls must not notice more than a delay. `store_faults` and `message_faults` have more faults.
 """
 
 from __future__ import annotations
@@ -9,14 +9,38 @@ from __future__ import annotations
 import os
 import signal
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import ExitStack, contextmanager
 from itertools import pairwise
 from typing import NamedTuple
 
 from tests.entities.cluster import ACCOUNTS, Cluster, Node, wait_until
+from tests.entities.history import Call
 
-Fault = Callable[[Cluster], Node | None]
+
+class Harm(NamedTuple):
+    """The calls that a fault may make fail. The history must be correct for them as well.
+
+    Attributes:
+        nodes: The nodes whose calls may fail.
+        keys: The accounts whose calls may fail.
+        is_uncertain: Whether any other call may fail with `Unknown`.
+    """
+
+    nodes: Collection[Node] = ()
+    keys: Collection[str] = ()
+    is_uncertain: bool = False
+
+    def covers(self, call: Call) -> bool:
+        """Return whether `call` is allowed to fail as it did."""
+        return (
+            any(node.client == call.client for node in self.nodes)
+            or call.key in self.keys
+            or (self.is_uncertain and call.error == "Unknown")
+        )
+
+
+Fault = Callable[[Cluster], Harm | None]
 
 ATTEMPTS = 6
 """The number of times that a fault is injected if premature evictions disturb it."""
@@ -52,21 +76,20 @@ def check(
     """
     for repeats in range(ATTEMPTS):
         for node in cluster.nodes[size:]:
-            _drain(node)
+            drain(node)
         cluster.grow(size)
         history = cluster.history
         calls, steps, evictions = len(history.calls), len(history.steps), len(history.evictions)
         joins = {client: len(members) for client, members in history.members.items()}
         with _load(cluster):
             time.sleep(warm_up)
-            victim = fault(cluster)
-            _write_all(cluster.nodes)
+            harm = fault(cluster) or Harm()
+            write_all(cluster.nodes)
             _lease_holder(cluster)
             _wait_for_export(cluster)
             time.sleep(warm_up)
         cluster.assert_correct()
-        harmed = victim.client if victim else ""
-        others = [call for call in list(history.calls.values())[calls:] if call.client != harmed]
+        others = [call for call in list(history.calls.values())[calls:] if not harm.covers(call)]
         # A node that was evicted just before the run shows only by joining again.
         evicted = {
             client
@@ -77,7 +100,7 @@ def check(
         for call in others:
             assert not call.error or (call.error == "Unknown" and call.client in evicted), call
         if not (evicted and strict):
-            longest = max(call.ended - call.started for call in others if call.ended)
+            longest = max((call.ended - call.started for call in others if call.ended), default=0.0)
             times = [step.time for step in history.steps[steps:]]
             gap = max((b - a for a, b in pairwise(times)), default=0.0)
             return Report(len(others), longest, gap, repeats)
@@ -90,13 +113,13 @@ def _load(cluster: Cluster) -> Iterator[None]:
     for node in cluster.nodes:
         cluster.start_load(node)
     try:
-        _write_all(cluster.nodes)
+        write_all(cluster.nodes)
         yield
     finally:
         cluster.stop_load()
 
 
-def _write_all(nodes: list[Node]) -> None:
+def write_all(nodes: list[Node]) -> None:
     """Write to each account from each node, which waits for any failover."""
     for result in [node.send("write-all") for node in nodes]:
         result()
@@ -122,7 +145,7 @@ def _wait_for_export(cluster: Cluster, least: int = 0) -> None:
     )
 
 
-def _busiest_node(cluster: Cluster) -> Node:
+def busiest_node(cluster: Cluster) -> Node:
     """Return a node that owns accounts. It also holds the lease, unless the holder gets none."""
     holder, homes = _lease_holder(cluster), cluster.homes()
     node = holder if holder in homes.values() else homes["k0"]
@@ -133,7 +156,7 @@ def _busiest_node(cluster: Cluster) -> Node:
 def _wait_for_successors(cluster: Cluster, victim: Node, since: float) -> None:
     """Wait until other nodes have taken over everything, and for 1.6 leases after `since`."""
     wait_until(lambda: victim.name not in cluster.members(), "the node is evicted")
-    _write_all(cluster.others(victim))
+    write_all(cluster.others(victim))
     wait_until(lambda: _lease_holder(cluster) is not victim, "another node holds the lease")
     time.sleep(max(0.0, since + 1.6 * cluster.lease - time.monotonic()))
 
@@ -144,19 +167,19 @@ def _rejoining(cluster: Cluster, node: Node) -> Iterator[None]:
     joins = len(cluster.history.members[node.client])
     yield
     wait_until(lambda: len(cluster.history.members[node.client]) > joins, "the node has rejoined")
-    wait_until(lambda: "evicted" in "".join(node.errors), "the node logs its eviction")
+    node.wait_for_log("evicted")
 
 
-def kill(cluster: Cluster) -> Node:
+def kill(cluster: Cluster) -> Harm:
     """Kill a node with SIGKILL."""
-    victim = _busiest_node(cluster)
+    victim = busiest_node(cluster)
     victim.kill()
-    return victim
+    return Harm([victim])
 
 
-def pause(cluster: Cluster) -> Node:
+def pause(cluster: Cluster) -> Harm:
     """Suspend a node with SIGSTOP until it is replaced. The table must reject its old token."""
-    victim = _busiest_node(cluster)
+    victim = busiest_node(cluster)
     steps = cluster.history.steps
     token = max((step.token for step in steps if step.client == victim.client), default=0)
     with _rejoining(cluster, victim):
@@ -168,12 +191,12 @@ def pause(cluster: Cluster) -> Node:
     # The body may be killed before its next write, so the test requests a late write.
     _wait_for_export(cluster, token + 1)
     wait_until(lambda: victim.ask("export", token) == "Ok(0)", "the table rejects the old token")
-    return victim
+    return Harm([victim])
 
 
-def cut_store(cluster: Cluster) -> Node:
+def cut_store(cluster: Cluster) -> Harm:
     """Cut one node off from the store until it has been replaced."""
-    victim = _busiest_node(cluster)
+    victim = busiest_node(cluster)
     proxy = cluster.store_proxies.get(victim.client)
     with _rejoining(cluster, victim), ExitStack() as repairs:
         if proxy is None:
@@ -183,7 +206,7 @@ def cut_store(cluster: Cluster) -> Node:
             proxy.cut()
             repairs.callback(proxy.heal)
         _wait_for_successors(cluster, victim, time.monotonic())
-    return victim
+    return Harm([victim])
 
 
 def cut_peers(cluster: Cluster) -> None:
@@ -199,6 +222,63 @@ def cut_peers(cluster: Cluster) -> None:
         proxy.heal()
 
 
+def isolate(cluster: Cluster) -> Harm:
+    """Keep all nodes from reaching each other. All but one must give up their shards."""
+
+    def sole_owner() -> list[Node]:
+        owners = {node for node, _ in cluster.shards().values()}
+        return [node for node in cluster.nodes if owners == {node.name}]
+
+    with ExitStack() as repairs:
+        for proxy in cluster.peer_proxies.values():
+            proxy.cut()
+            proxy.disconnect()
+            repairs.callback(proxy.heal)
+        (owner,) = wait_until(sole_owner, "one node owns all shards")
+        write_all([owner])
+        for node in cluster.others(owner):
+            _wait_until_unreachable(node)
+    cluster.settle()
+    # The calls that were in flight to another node wait for the connection.
+    return Harm(cluster.others(owner))
+
+
+def stray_node(cluster: Cluster) -> None:
+    """Add a node with a wrong cookie. It must take no shards, even when another node stops."""
+    leaver = busiest_node(cluster)
+    (stray,) = cluster.grow(len(cluster.nodes) + 1, COOKIE="the cookie of another cluster")
+    _wait_until_unreachable(stray)
+    drain(leaver)
+    write_all(cluster.others(stray))
+    assert stray.name not in {node for node, _ in cluster.shards().values()}
+    drain(stray)
+
+
+def _wait_until_unreachable(node: Node) -> None:
+    wait_until(lambda: node.ask("report", "reachable") == "false", "the node is not ready")
+    node.wait_for_log("takes no shards")
+
+
+def wrong_clocks(cluster: Cluster) -> None:
+    """Add a node that is 25 hours behind, and then one that is ahead. No request id may expire."""
+    node, size, prefix = cluster.nodes[0], len(cluster.nodes), f"clock{time.monotonic_ns()}-"
+    keys: list[str] = []
+
+    def pay() -> None:
+        totals = [result() for result in [node.send("add", key, 1, "payment") for key in keys]]
+        assert totals == ["1"] * len(keys), f"a payment took effect again: {totals}"
+
+    for offset, direction in ((-90_000, "behind"), (90_000, "ahead of")):
+        (skewed,) = cluster.grow(size + 1, CLOCK_OFFSET=str(offset))
+        cluster.start_load(skewed)
+        skewed.wait_for_log(f"s {direction} the store's")
+        cluster.settle()
+        keys += [f"{prefix}{direction[0]}{number}" for number in range(20)]
+        pay()
+        drain(skewed)
+        pay()
+
+
 def crash_store(cluster: Cluster) -> None:
     """Crash PostgreSQL for longer than a lease, or kill the SQLite process of each node."""
     if cluster.server is None:
@@ -212,12 +292,12 @@ def crash_store(cluster: Cluster) -> None:
 
 def terminate(cluster: Cluster) -> None:
     """Stop a node with SIGTERM. Its own calls must not fail, and it must not need an eviction."""
-    node = _busiest_node(cluster)
-    _drain(node)
+    node = busiest_node(cluster)
+    drain(node)
     wait_until(lambda: node.name not in cluster.members(), "the node is no longer a member")
 
 
-def _drain(node: Node) -> None:
+def drain(node: Node) -> None:
     assert node.end(signal.SIGTERM)[0] == 128 + signal.SIGTERM
 
 
@@ -233,17 +313,17 @@ def join(cluster: Cluster) -> None:
         assert receivers == {newcomer.name}, receivers
 
 
-def die_after_commit(cluster: Cluster) -> Node:
+def die_after_commit(cluster: Cluster) -> Harm:
     """Make a node die between a commit and its replies."""
-    victim = _busiest_node(cluster)
+    victim = busiest_node(cluster)
     victim.send("flag", "die-after-commit", "on")
     assert victim.end()[0] == -signal.SIGKILL
-    return victim
+    return Harm([victim])
 
 
 def drop_commit_answer(cluster: Cluster) -> None:
     """Drop the store's answer to a commit that writes an account."""
-    node = _busiest_node(cluster)
+    node = busiest_node(cluster)
     proxy = cluster.store_proxies.get(node.client)
     if proxy is None:
         node.set_flag("drop-answer")
@@ -260,7 +340,7 @@ def upgrade(cluster: Cluster) -> None:
     text = f"label{time.monotonic_ns()}"
     cluster.nodes[0].ask("set-labels", text)
     _roll(cluster, "old")
-    _write_all(cluster.nodes)
+    write_all(cluster.nodes)
     _roll(cluster, "new")
     assert cluster.nodes[0].ask("labels").split() == [f"{text}-{key}" for key in ACCOUNTS]
 
@@ -269,6 +349,6 @@ def _roll(cluster: Cluster, build: str) -> None:
     cluster.build = build
     nodes = cluster.nodes
     for node in nodes:
-        _drain(node)
+        drain(node)
         (successor,) = cluster.grow(len(nodes))
         cluster.start_load(successor)

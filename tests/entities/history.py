@@ -7,6 +7,7 @@ Each line begins with a monotonic time in seconds and the client, which is one r
     TIME CLIENT start CALL read|write KEY
     TIME CLIENT end CALL COUNT|ERROR
     TIME CLIENT published CALL COUNT     a subscriber received the message of a write
+    TIME CLIENT began CALL               a slow turn began, which makes this call from its handler
     TIME CLIENT joined MEMBER            the node became a member of the store
     TIME CLIENT evicts MEMBER            the node is about to delete a member, or itself
     TIME CLIENT held TOKEN               the body of the lease took a step
@@ -83,6 +84,7 @@ class History:
         calls: All calls by name, in the order of their starts.
         members: The member ids that each client has had. A second id means that it was evicted.
         evictions: The clients that another node has tried to evict, once for each attempt.
+        turns: For each call from a handler, the number of times that its turn has begun.
         steps: The steps of all lease holders, in order.
     """
 
@@ -90,6 +92,7 @@ class History:
         self.calls: dict[str, Call] = {}
         self.members: defaultdict[str, set[str]] = defaultdict(set)
         self.evictions: list[str] = []
+        self.turns: Counter[str] = Counter()
         self.steps: list[Step] = []
         self._events: list[tuple[Call, bool]] = []
         self._published: list[tuple[Call, int]] = []
@@ -115,6 +118,8 @@ class History:
                     self._events.append((call, True))
                 case ["published", name, count]:
                     self._published.append((self.calls[name], int(count)))
+                case ["began", name]:
+                    self.turns[name] += 1
                 case ["joined", member]:
                     self.members[client].add(member)
                 case ["evicts", member]:

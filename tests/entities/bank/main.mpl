@@ -6,6 +6,7 @@
 @python("probes.install", :here) fn install_probes()
 @python("probes.record", :here) fn record(event :: String)
 @python("probes.start_call", :here) fn start_call(kind :: String, key :: String) -> String
+@python("probes.die", :here) fn die()
 @python("probes.set_flag", :here) fn set_flag(name :: String, value :: Bool)
 @python("probes.flag", :here) fn flag(name :: String) -> Bool
 @python("probes.count", :here) fn count(name :: String)
@@ -65,6 +66,12 @@ fn transfers() -> Group<(String, Int)> = Group.of("transfers")
   end
 end
 
+fn wait_while_slow(poll_ms :: Int) do
+  while flag("slow") do
+    Timer.sleep(poll_ms)
+  end
+end
+
 @entity service Counter do
   fn init(_key :: String) = 0
 
@@ -79,6 +86,46 @@ end
 
   call Total() :: Int do |total|
     (total, total)
+  end
+
+  # Debits an account, and then waits. Returns the count of the account.
+  call Buy(name :: String, account :: String) :: Int do |total|
+    record("began ${name}")
+    let debited = retried(fn ->
+      Account.transfer(account, name, "k0", 10, id: name, timeout: patience())
+    end)
+    wait_while_slow(100)
+    (total + 1, debited)
+  end
+
+  # Casts to the keys that consist of `prefix` and a number below `keys`. The key with the number
+  # `poisoned` also gets a cast that kills its node.
+  cast Broadcast(prefix :: String, keys :: Int, poisoned :: Int) do |total|
+    for n in 0..keys do
+      if n == poisoned do
+        Counter.crash("${prefix}${n}")
+      end
+      Counter.increase("${prefix}${n}")
+    end
+    total
+  end
+
+  cast Increase() do |total|
+    count("increasing")
+    # The turn is then still running when a neighbour kills the node.
+    Timer.sleep(20)
+    wait_while_slow(2000)
+    total + 1
+  end
+
+  cast Crash() do |total|
+    die()
+    total + 1
+  end
+
+  call CrashNow() :: Int do |total|
+    die()
+    (total + 1, total + 1)
   end
 
   cast Put(value :: Int) do |_total|
@@ -170,10 +217,12 @@ fn concurrently<A, B>(items :: List<A>, body :: Fun(A) -> B) -> List<B> do
 end
 
 # Runs `body` for the numbers from `first` up to `limit`, 500 at a time.
-fn in_batches<T>(first :: Int, limit :: Int, body :: Fun(Int) -> T) do
+fn in_batches<T>(first :: Int, limit :: Int, body :: Fun(Int) -> T) -> List<T> do
   if first < limit do
-    let _ = concurrently((first..Math.min(first + 500, limit)).to_list(), body)
-    in_batches(first + 500, limit, body)
+    let results = concurrently((first..Math.min(first + 500, limit)).to_list(), body)
+    results ++ in_batches(first + 500, limit, body)
+  else
+    []
   end
 end
 
@@ -246,6 +295,16 @@ end
 
 fn fill(n :: Int) = retried(fn -> Counter.put("n${n}", n + 1) end)
 
+fn total_of(key :: String) = retried(fn -> Counter.total(key) end)
+
+fn buy(key :: String, account :: String) do
+  recorded("write", account, fn name -> Counter.buy(key, name, account, timeout: 60000) end)
+end
+
+fn broadcast(prefix :: String, keys :: Int, poisoned :: Int, id :: String) do
+  retried(fn -> Counter.broadcast(prefix, prefix, keys, poisoned, id: id) end)
+end
+
 fn set(key :: String, delay :: Int) = retried(fn -> Alarm.set(key, delay, id: "${delay}") end)
 
 fn rings(key :: String) = retried(fn -> Alarm.rings(key) end)
@@ -272,7 +331,11 @@ fn run(words :: List<String>) -> String do
     ["labels"] -> on_accounts(Account.label).join(" ")
     ["add", key, amount, id] -> "${retried(fn -> Counter.add(key, int(amount), id: id) end)}"
     ["try-total", key] -> outcome(fn -> Counter.total(key, timeout: patience()) end)
-    ["total", key] -> "${retried(fn -> Counter.total(key) end)}"
+    ["total", key] -> "${total_of(key)}"
+    ["totals", prefix, limit] -> "${in_batches(0, int(limit), fn n -> total_of("${prefix}${n}") end)}"
+    ["buy", key, account] -> buy(key, account)
+    ["broadcast", prefix, keys, poisoned, id] -> done(broadcast(prefix, int(keys), int(poisoned), id))
+    ["crash", key] -> outcome(fn -> Counter.crash_now(key, timeout: patience()) end)
     ["remove", key] -> done(retried(fn -> Counter.remove(key) end))
     ["keys", previous, limit] -> retried(fn -> Counter.keys(Some(previous), int(limit)) end)
       .join(" ")
@@ -281,6 +344,7 @@ fn run(words :: List<String>) -> String do
     ["set-all", first, limit, delay] -> done(
       in_batches(int(first), int(limit), fn n -> set("n${n}", int(delay)) end)
     )
+    ["set", key, delay] -> done(set(key, int(delay)))
     ["sabotage", key] -> done(retried(fn -> Alarm.sabotage(key, id: "sabotage") end))
     ["rings", key] -> "${rings(key)}"
     ["rings", first, limit] -> "${concurrently((int(first)..int(limit)).to_list(), fn n -> rings("n${n}") end)}"
@@ -299,7 +363,7 @@ end
 fn main() do
   install_probes()
   let name = Env.get("NODE", "")
-  if name != "" && Node.start(name, "a cookie for tests") != 0 do
+  if name != "" && Node.start(name, Env.get("COOKIE", "a cookie for tests")) != 0 do
     panic("cannot start ${name}")
   end
   Group.join(transfers(), spawn(subscriber))

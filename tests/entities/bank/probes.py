@@ -5,6 +5,9 @@ A test switches a fault on by setting the flag of its name:
 * `hold-store`: the store's operations wait, as if the network had dropped their packets.
 * `die-after-commit`: the node kills itself after it has committed a state, before it can reply.
 * `drop-answer`: the next commit of a state succeeds, but the node sees a failure.
+* `slow`: the slow handlers wait.
+
+`CLOCK_OFFSET` moves the node's wall clock by that many seconds.
 """
 
 from __future__ import annotations
@@ -49,6 +52,11 @@ def start_call(kind: str, key: str) -> str:
     return name
 
 
+def die() -> None:
+    """Kill the OS process, as the kernel does when it runs out of memory."""
+    os.kill(os.getpid(), signal.SIGKILL)
+
+
 def set_flag(name: str, value: bool) -> None:
     (_flags.add if value else _flags.discard)(name)
     if name == "flood" and value:
@@ -64,7 +72,7 @@ def count(name: str) -> None:
 
 
 def report(name: str) -> str:
-    """Return a measurement as JSON: blocks, records, flags, child or counts."""
+    """Return a measurement as JSON: blocks, records, flags, child, reachable or counts."""
     if name == "blocks":
         # Unlike the resident size, this does not depend on what the allocator keeps for reuse.
         gc.collect()
@@ -77,6 +85,8 @@ def report(name: str) -> str:
         return json.dumps(sorted(_flags))
     if name == "child":
         return json.dumps(_stores[-1].store.child.pid)
+    if name == "reachable":
+        return json.dumps(runtime.health.BUILT_IN["entity_peers"]())
     return json.dumps(_counts)
 
 
@@ -118,7 +128,7 @@ class FaultyStore:
         await self._reachable()
         committed: Receipt | None = await self.store.commit(commit)
         if committed and commit.states and flag("die-after-commit"):
-            os.kill(os.getpid(), signal.SIGKILL)
+            die()
         if committed and commit.states and flag("drop-answer"):
             set_flag("drop-answer", False)
             raise StoreUnavailable("the answer to a commit was dropped")
@@ -127,6 +137,9 @@ class FaultyStore:
 
 def install() -> None:
     """Wrap the store. The entity runtime starts with the node, or by itself after a stall."""
+    if offset := int(os.environ.get("CLOCK_OFFSET", 0)):
+        wall = time.time
+        time.time = lambda: wall() + offset
     runtime.configured_store = lambda: FaultyStore(configured_store())
     if driver := runtime.running_driver():
         driver.stop()
