@@ -207,6 +207,14 @@ fn node(name :: String, removed :: String) do
   Timer.sleep(3600000)
 end
 
+# `Sim.chaos` alone seldom makes a client send a call again that its owner has already received.
+actor connection_breaker() do
+  Timer.sleep(Random.int(chaos_ms / 4..chaos_ms))
+  for (one, other) in [("a", "b"), ("b", "c"), ("c", "a")] do
+    Sim.reset(one, other)
+  end
+end
+
 fn audit(name :: String) -> List<Book> do
   Sim.on(name, fn -> keys.map(fn key -> retried(fn -> Account.audit(key) end) end) end).unwrap()
 end
@@ -244,6 +252,7 @@ fn check_history(removed :: String) -> (List<String>, List<Book>) do
   for name in nodes do
     Sim.start(name, env, fn -> node(name, removed) end)
   end
+  spawn(connection_breaker)
   Sim.chaos(chaos_ms)
   calm_down()
   if removed == "fence" do
