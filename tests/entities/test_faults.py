@@ -56,5 +56,7 @@ def test_new_node_repeats_no_turn_and_needs_a_connection_but_no_clock(cluster: C
 
 
 @pytest.mark.slow
-def test_cast_that_kills_its_node_is_set_aside(cluster: Cluster) -> None:
+def test_backlog_and_poison_messages_spare_their_neighbours(cluster: Cluster) -> None:
+    faults.check(cluster, message_faults.backlog, size=1, strict=False)
     faults.check(cluster, message_faults.poison_cast, size=2, strict=False)
+    faults.check(cluster, message_faults.poison_call, size=3, strict=False)

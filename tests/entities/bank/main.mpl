@@ -334,7 +334,9 @@ fn run(words :: List<String>) -> String do
     ["total", key] -> "${total_of(key)}"
     ["totals", prefix, limit] -> "${in_batches(0, int(limit), fn n -> total_of("${prefix}${n}") end)}"
     ["buy", key, account] -> buy(key, account)
-    ["broadcast", prefix, keys, poisoned, id] -> done(broadcast(prefix, int(keys), int(poisoned), id))
+    ["broadcast", prefix, keys, poisoned, id] -> done(
+      broadcast(prefix, int(keys), int(poisoned), id)
+    )
     ["crash", key] -> outcome(fn -> Counter.crash_now(key, timeout: patience()) end)
     ["remove", key] -> done(retried(fn -> Counter.remove(key) end))
     ["keys", previous, limit] -> retried(fn -> Counter.keys(Some(previous), int(limit)) end)
