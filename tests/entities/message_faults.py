@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import time
+from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import count
@@ -13,7 +14,7 @@ from meshrt.entities.inbox import MAX_BUSY
 from meshrt.entities.placement import shard_of
 from meshrt.entities.quarantine import MAX_CRASHES
 from meshrt.entities.store.interface import encode_key
-from tests.entities.cluster import ACCOUNTS, Cluster, wait_until
+from tests.entities.cluster import ACCOUNTS, Cluster, Node, wait_until
 from tests.entities.faults import Harm, join, write_all
 
 _NEIGHBOURS = 40
@@ -82,19 +83,18 @@ def backlog(cluster: Cluster, casts: int = 0) -> None:
     keys = len(cluster.nodes) * (MAX_BUSY + MAX_BUSY // 10)
     rounds = max(1, -(-casts // keys))
 
-    def running() -> list[int]:
-        counts = (json.loads(each.ask("report", "counts")) for each in cluster.nodes)
-        return [each.get("increasing", 0) for each in counts]
+    def begun(each: Node) -> int:
+        return int(json.loads(each.ask("report", "counts")).get("increasing", 0))
 
     cluster.settle()
-    before = running()
+    # The shards are not divided evenly, so a node may have fewer keys than it can run.
+    owned = Counter(cluster.successors("Main.Counter", f"{prefix}{n}")[0] for n in range(keys))
+    expected = {each: begun(each) + min(owned[each], MAX_BUSY) for each in owned}
     with _slow_handlers(cluster):
         for number in range(rounds):
             node.ask("broadcast", prefix, keys, -1, number)
         wait_until(
-            lambda: all(
-                now - then >= MAX_BUSY for now, then in zip(running(), before, strict=True)
-            ),
+            lambda: all(begun(each) >= least for each, least in expected.items()),
             "each node runs as many slow handlers as it can",
         )
         node.ask("set", prefix, 100)
