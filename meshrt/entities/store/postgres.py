@@ -17,6 +17,7 @@ proves that the replica has everything that the write has seen.
 
 from __future__ import annotations
 
+import re
 import sys
 import time
 from collections.abc import Sequence
@@ -36,7 +37,7 @@ from meshrt.entities.store.interface import (
     StoreFailure,
     StoreUnavailable,
 )
-from meshrt.entities.store.tables import Row, SqlStore
+from meshrt.entities.store.tables import Row, SqlStore, Statement
 from meshrt.sql.postgres.lazy_open import NOT_INSTALLED
 
 if TYPE_CHECKING:
@@ -152,6 +153,11 @@ class _Parameters(list[Any]):
         self.append(value)
         return f"${len(self)}"
 
+    def statement(self, sql: str, values: Sequence[Any]) -> str:
+        """Add the parameters of a statement, and return it with their new placeholders."""
+        placeholders = list(map(self.add, values))
+        return re.sub(r"\$([0-9]+)", lambda match: placeholders[int(match[1]) - 1], sql)
+
     def table(self, types: Sequence[type], rows: Sequence[Row]) -> str:
         """Add an array for each of the first columns of `rows`, and return a table expression."""
         return f"unnest({', '.join(map(self.add, _arrays(types, rows)))})"
@@ -171,6 +177,7 @@ class PostgresStore(SqlStore):
 
     NOW = _NOW
     SCAN_TIMERS = tables.SCAN_TIMERS.format(hint="", same_due="due BETWEEN $2 AND $2")
+    SKIP_LOCKED = "FOR UPDATE SKIP LOCKED"
 
     def __init__(self, url: str, *, read_only: bool = False) -> None:
         super().__init__("the PostgreSQL store")
@@ -207,6 +214,15 @@ class PostgresStore(SqlStore):
     async def _write(self, sql: str, *parameters: Any) -> list[Row]:
         statement = sql.replace("{guard}", _CONFIGURED)
         return await self._run(f"{self._with_settings(waits=True)} {statement}", parameters)
+
+    async def write_if(self, condition: Statement, *statements: Statement) -> bool:
+        parameters = _Parameters()
+        parts = [f"fence AS ({parameters.statement(*condition)})".replace("{guard}", _CONFIGURED)]
+        for index, statement in enumerate(statements):
+            part = parameters.statement(*statement).replace("{guard}", _PASSED)
+            parts.append(f"part_{index} AS ({part})")
+        sql = f"{self._with_settings(waits=True)}, {', '.join(parts)} SELECT FROM fence"
+        return bool(await self.select(sql, *parameters))
 
     async def _select_durably(self, member: int, sql: str, *parameters: Any) -> list[Row]:
         if not member:

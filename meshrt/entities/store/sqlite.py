@@ -34,7 +34,7 @@ from meshrt.entities.store.interface import (
     StoreUnavailable,
 )
 from meshrt.entities.store.sqlite_database import HEADER, MEMORY, Database, frame
-from meshrt.entities.store.tables import Record, Row, SqlStore
+from meshrt.entities.store.tables import Record, Row, SqlStore, Statement
 from meshrt.system.descriptors import is_exhausted
 from meshrt.system.forking import close_on_fork
 
@@ -142,7 +142,15 @@ class SqliteStore(SqlStore):
     async def _write(self, sql: str, *parameters: Any) -> list[Row]:
         return (await self._run(True, (sql.replace("{guard}", "true"), [parameters])))[0]
 
-    async def _select_records(self, kind: type[Record], sql: str, *parameters: Any) -> list[Record]:
+    async def write_if(self, condition: Statement, *statements: Statement) -> bool:
+        await self._verify()
+        steps = [
+            (sql.replace("{guard}", "true"), [tuple(parameters)])
+            for sql, parameters in (condition, *statements)
+        ]
+        return bool((await self._run(True, *steps))[0])
+
+    async def select_records(self, kind: type[Record], sql: str, *parameters: Any) -> list[Record]:
         rows = await self.select(f"SELECT {_typed(kind)} FROM ({sql})", *parameters)
         return self.records(kind, _decoded(kind, rows))
 

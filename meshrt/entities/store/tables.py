@@ -38,6 +38,7 @@ from meshrt.entities.store.interface import (
 from meshrt.entities.store.schema import SCHEMA_VERSION
 
 Row = tuple[Any, ...]
+Statement = tuple[str, Sequence[Any]]
 Record = TypeVar("Record", bound=Row)
 T = TypeVar("T")
 
@@ -249,6 +250,9 @@ class SqlStore(Store, ABC):
     SCAN_TIMERS: str
     """The store's form of the template `SCAN_TIMERS`."""
 
+    SKIP_LOCKED = ""
+    """The clause that makes a subquery lock its rows, and leave out those that are locked."""
+
     def __init__(self, name: str) -> None:
         self.name = name
         self.may_create = self.may_migrate = True
@@ -307,7 +311,7 @@ class SqlStore(Store, ABC):
     ) -> tuple[list[Row], list[Row]]:
         """Return the casts and the timers for `fetch`, in the form that `_find` uses."""
 
-    async def _select_records(self, kind: type[Record], sql: str, *parameters: Any) -> list[Record]:
+    async def select_records(self, kind: type[Record], sql: str, *parameters: Any) -> list[Record]:
         """Return the rows of a query whose columns are named like the fields of `kind`."""
         return self.records(kind, await self.select(sql, *parameters))
 
@@ -423,6 +427,14 @@ class SqlStore(Store, ABC):
         await self._verify()
         return await self._write(sql, *parameters)
 
+    @abstractmethod
+    async def write_if(self, condition: Statement, *statements: Statement) -> bool:
+        """Run several writes atomically. Each is the SQL for `write`, and its parameters.
+
+        `statements` run only if `condition` returns a row, which is the result. They must not
+        depend on each other's changes. Raises `StoreError`.
+        """
+
     # Members.
 
     async def view(self, version: object, member: int = 0, is_durable: bool = False) -> View:
@@ -499,20 +511,18 @@ class SqlStore(Store, ABC):
     # Messages.
 
     async def due_queues(self, now: int) -> Sequence[Queue]:
-        rows = await self._select_records(_QueueRow, _DUE_QUEUES, now)
+        rows = await self.select_records(_QueueRow, _DUE_QUEUES, now)
         return sorted(Queue(row.type, bool(row.is_timers)) for row in rows)
 
     async def scan(self, member: int, queue: Queue, after: Cursor | None, now: int) -> Scan:
         if queue.is_timers:
             parameters = queue.type, *(after or (0, 0)), now
-            timers = sorted(await self._select_records(_TimerRow, self.SCAN_TIMERS, *parameters))
+            timers = sorted(await self.select_records(_TimerRow, self.SCAN_TIMERS, *parameters))
             count = sum(row.timers for row in timers)
             last = (timers[0].last_due, timers[0].last_id) if count == _TIMERS_PER_SCAN else None
             return Scan([row.key for row in timers], count, last)
         start = after or ("", b"")
-        casts = sorted(
-            await self._select_records(_CastRow, _SCAN_CASTS, member, queue.type, *start)
-        )
+        casts = sorted(await self.select_records(_CastRow, _SCAN_CASTS, member, queue.type, *start))
         end = (casts[-1].shard, casts[-1].key) if len(casts) == _CASTS_PER_SCAN else None
         return Scan([row.key for row in casts], len(casts), end)
 
