@@ -3,21 +3,28 @@
 from __future__ import annotations
 
 import argparse
+import re
 
 from meshc.cli.parser import Parser, UsageError, whole_number
 
-HELP = "inspect and upgrade stored entities"
+HELP = "inspect, repair and upgrade stored entities"
 DESCRIPTION = (
-    "Inspect and upgrade the entities in a store. The program can keep running. $MESH_STORE "
-    "specifies the store, which defaults to .mesh/store.db in the current directory."
+    "Inspect, repair and upgrade the entities in a store. The program can keep running. "
+    "$MESH_STORE specifies the store, which defaults to .mesh/store.db in the current directory."
 )
 
 _ACTIONS = {
     "list": "count the entities of each type, or list the keys of one type",
     "show": "show the state and the pending messages of an entity",
     "failed": "list the stored messages whose handlers have failed",
+    "retry": "deliver failed messages again now",
+    "discard": "remove stored messages without delivering them",
+    "delete": "remove the states and the named timers of entities",
     "upgrade": "make the running program rewrite all states that have an old type",
+    "set-package": "assign the store to a package that was renamed",
 }
+_MESSAGE_ACTIONS = ("failed", "retry", "discard")
+_DESTRUCTIVE_ACTIONS = ("discard", "delete", "set-package")
 
 
 def add_options(parser: Parser) -> None:
@@ -26,18 +33,11 @@ def add_options(parser: Parser) -> None:
     )
     for name, text in _ACTIONS.items():
         action = actions.add_parser(name, help=text, description=f"{text.capitalize()}.")
-        if name != "failed":
-            action.add_argument(
-                "type",
-                metavar="TYPE",
-                nargs=None if name == "show" else "?",
-                help="the stored name of an entity type, such as Main.Account",
-            )
-        if name == "show":
-            action.add_argument("key", metavar="KEY", nargs="?", help="the key, if TYPE has keys")
-        if name == "list":
-            action.add_argument("--after", metavar="KEY", help="start after this key")
-        if name == "upgrade":
+        if name == "set-package":
+            action.add_argument("name", metavar="NAME", help="the package name in mesh.toml")
+        else:
+            _add_selection(action, name)
+        if name in ("upgrade", "delete"):
             action.add_argument(
                 "--timeout-ms",
                 type=whole_number("a positive integer"),
@@ -45,20 +45,97 @@ def add_options(parser: Parser) -> None:
                 metavar="N",
                 help="fail after N milliseconds without progress (default: 15000)",
             )
-        else:
+        if name not in ("upgrade", "set-package"):
+            changes = name in ("retry", *_DESTRUCTIVE_ACTIONS)
             action.add_argument(
                 "--limit",
                 type=whole_number("a positive integer"),
-                default=100,
+                default=20 if changes else 100,
                 metavar="N",
-                help="show at most N keys or messages (default: 100)",
+                help="show at most N keys or messages (default: %(default)s)"
+                + ("; the action still applies to all that match" if changes else ""),
+            )
+        if name in _DESTRUCTIVE_ACTIONS:
+            action.add_argument("--yes", action="store_true", help="do not ask for confirmation")
+        if name in ("retry", *_DESTRUCTIVE_ACTIONS):
+            action.add_argument(
+                "--dry-run", action="store_true", help="only show what would be changed"
             )
         action.add_argument("--json", action="store_true", help="print JSON")
+
+
+def _add_selection(action: Parser, name: str) -> None:
+    action.add_argument(
+        "type",
+        metavar="TYPE",
+        type=_text,
+        nargs=None if name in ("show", "delete") else "?",
+        help="the stored name of an entity type, such as Main.Account",
+    )
+    if name == "list":
+        action.add_argument("--after", metavar="KEY", help="start after this key")
+    elif name != "upgrade":
+        action.add_argument("key", metavar="KEY", nargs="?", help="the key, if TYPE has keys")
+    if name in _MESSAGE_ACTIONS:
+        _add_message_filters(action, name)
+    if name == "delete":
+        action.add_argument(
+            "--prefix", type=_text, metavar="TEXT", help="select the keys that start with TEXT"
+        )
+        action.add_argument(
+            "--state-type", type=_text, metavar="NAME", help="select the states of this type"
+        )
+        action.add_argument("--all", action="store_true", help="select all entities of TYPE")
+
+
+def _add_message_filters(action: Parser, name: str) -> None:
+    action.add_argument(
+        "--id",
+        type=whole_number("a message id", 2**63 - 1),
+        action="append",
+        metavar="N",
+        help="select the message with this id (can be repeated)",
+    )
+    for option, metavar, text in (
+        ("--handler", "NAME", "select the messages for this handler"),
+        ("--timer", "NAME", "select the timers with this name"),
+        ("--error", "TEXT", "select the messages whose last error contains TEXT"),
+    ):
+        action.add_argument(option, type=_text, metavar=metavar, help=text)
+    action.add_argument(
+        "--status",
+        choices=("failed", "retrying", "set-aside", *("pending", "any") * (name == "discard")),
+        default="failed",
+        help="select the messages with this status (default: failed, which is retrying or "
+        "set-aside)",
+    )
+    if name != "failed":
+        action.add_argument("--all", action="store_true", help="select without another filter")
+
+
+def _text(text: str) -> str:
+    # An empty filter, as from an unset shell variable, would select everything.
+    if not text:
+        raise argparse.ArgumentTypeError("the value is empty")
+    if re.search("[\ud800-\udfff]", text):
+        raise argparse.ArgumentTypeError("the value is not valid Unicode")
+    return text
 
 
 def execute(options: argparse.Namespace) -> int:
     if options.action == "list" and options.type is None and options.after is not None:
         raise UsageError("--after needs a TYPE")
+    if options.action in ("retry", "discard") and not options.all:
+        filters = options.type, options.id, options.handler, options.timer, options.error
+        if not any(filters) and options.status not in ("retrying", "set-aside"):
+            raise UsageError("select messages with TYPE or a filter such as --id, or pass --all")
+    if options.action == "delete" and options.all and options.key is not None:
+        raise UsageError("--all cannot be combined with KEY")
+    if options.action == "set-package":
+        from meshc.manifest.schema import is_name
+
+        if not is_name(options.name):
+            raise UsageError(f"not a package name: '{options.name}'")
     from meshc.cli.commands.entities import entities
 
     return entities(options)

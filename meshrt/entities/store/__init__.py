@@ -8,5 +8,4 @@ sqlite               the SQLite store, in this OS process or in a child process
 postgres_connection  statements with binary parameters on a PostgreSQL connection
 postgres             the PostgreSQL store
 opening              selection of the store by `MESH_STORE`
-admin                the queries of `meshc entities`
 """

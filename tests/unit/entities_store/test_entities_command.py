@@ -12,7 +12,6 @@ import msgpack
 import pytest
 import trio
 
-from meshc.cli import main
 from meshc.cli.term_text import term_text
 from meshrt.entities.checksums import with_checksum
 from meshrt.entities.serialization import encode_term
@@ -54,21 +53,6 @@ async def fill(store: SqlStore) -> None:
     await store.join(member)
     await store.commit(Commit(member._replace(seq=1), states, messages=messages))
     await store.commit(Commit(member._replace(seq=2), retries=[Retry(1, 2000, 3, "no\nstock")]))
-
-
-@pytest.fixture
-def entities(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> Entities:
-    monkeypatch.chdir(tmp_path)
-    monkeypatch.delenv("MESH_STORE", raising=False)
-
-    def run(*arguments: str) -> tuple[int, str]:
-        status = main(["entities", *arguments])
-        output = capsys.readouterr()
-        return status, output.out + output.err
-
-    return run
 
 
 @pytest.fixture
@@ -131,17 +115,37 @@ key: "7"
 state_type: String?
 state: Some("tea")
 messages:
-  message      timer   due                       attempts  error
-  add("x", 2)  expiry  1970-01-01T00:00:01.000Z  0         -
+  id  message      timer   status   due                       attempts  error
+  2   add("x", 2)  expiry  pending  1970-01-01T00:00:01.000Z  0         -
 type: One
 key: -
 state_type: Int
 state: 5
 messages: (none)
 messages:
-  type       key    message      timer  due                       attempts  error
-  Main.Cart  "new"  add("x", 2)  -      1970-01-01T00:00:02.000Z  3         no\nstock
+  id  type       key    message      timer  status    due                       attempts  error
+  1   Main.Cart  "new"  add("x", 2)  -      retrying  1970-01-01T00:00:02.000Z  3         no\nstock
 """
+
+
+def test_store_of_schema_1_can_be_read_but_not_changed(store: SqlStore, entities: Entities) -> None:
+    for sql in (
+        "DROP INDEX _mesh_store_tombstones",
+        "ALTER TABLE _mesh_store_states DROP deleted",
+        "ALTER TABLE _mesh_store_messages DROP sent",
+        "ALTER TABLE _mesh_store_messages DROP crashes",
+        "ALTER TABLE _mesh_store_members DROP unreachable",
+        "ALTER TABLE _mesh_store_members DROP pins",
+        "ALTER TABLE _mesh_store DROP package",
+        "UPDATE _mesh_store SET schema_version = 1",
+    ):
+        trio.run(store.select, sql)
+    for action in ("list", "list Main.Cart", "show Main.Cart 7", "failed --error stock"):
+        status, text = entities(*action.split())
+        assert status == 0 and text in CONTENTS
+    for action in ("retry --all", "discard --all", "delete One", "set-package a", "upgrade"):
+        status, text = entities(*action.split())
+        assert status == 1 and "was written by an older version of Mesh" in text
 
 
 def test_json_has_exact_keys(store: SqlStore, entities: Entities) -> None:
@@ -165,12 +169,13 @@ def test_unknown_types_and_keys_are_errors(store: SqlStore, entities: Entities) 
         "show Main.Cart": "the store has no Main.Cart without a key",
         "show Main.Seat 9223372036854775808": "the store has no Main.Seat with the key",
         "list Main.Seat --after x": '"x" is not a valid key of Main.Seat',
-        "list \udc80": "is not valid Unicode",
         "upgrade One": "no running program hosts One",
     }.items():
         status, text = entities(*arguments.split())
         assert status == 1 and expected in text
-    assert entities("list", "--after", "x")[0] == entities()[0] == 2
+    assert (
+        entities("list", "--after", "x")[0] == entities("list", "\udc80")[0] == entities()[0] == 2
+    )
 
 
 @pytest.mark.parametrize("action", ["list", "failed", "upgrade"])

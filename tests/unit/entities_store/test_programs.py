@@ -1,4 +1,4 @@
-"""The store, leases and `meshc entities upgrade` with real programs."""
+"""The store, leases and `meshc entities` with real programs."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import json
 import os
 import subprocess
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -53,6 +54,24 @@ fn main() do
 end
 """
 
+REPAIR = """
+@entity service Cart do
+  fn init(_id :: Int) = 0
+
+  call Add(n :: Int) :: Int do |total|
+    (total + n, total + n)
+  end
+end
+
+fn main() do
+  let _ = Job.map(for key in 0..300 do key end, fn key -> Cart.add(key, 1) end)
+  println("ready")
+  let _ = IO.read_line()
+  println("${Cart.add(7, 0)} ${Cart.add(299, 5)}")
+  let _ = IO.read_line()
+end
+"""
+
 STOP = """
 fn main() do
   let _ = Node.start("a@127.0.0.1:PORT", "a cookie for this test only")
@@ -86,6 +105,36 @@ def test_upgrade_rewrites_the_states_of_a_built_program(tmp_path: Path) -> None:
         "Main.Totals": 599,
     }
     assert meshc("entities", "failed").stdout == "messages: (none)\n"
+
+
+@pytest.mark.parametrize("kind", ["sqlite", pytest.param("postgres", marks=pytest.mark.external)])
+def test_delete_works_beside_a_running_program_and_after_its_crash(
+    tmp_path: Path, kind: str, request: pytest.FixtureRequest
+) -> None:
+    environment = dict(ENVIRONMENT)
+    if kind == "postgres":
+        environment["MESH_STORE"] = request.getfixturevalue("postgres")
+
+    def entities(*arguments: str) -> Any:
+        done = forking.meshc(["entities", *arguments, "--json"], tmp_path, environment)
+        assert done.returncode == 0, done.stderr
+        return json.loads(done.stdout)
+
+    (tmp_path / "main.mpl").write_text(REPAIR)
+    pipes = dict.fromkeys(("stdin", "stdout"), subprocess.PIPE)
+    command = [*forking.MESHC, "run", "main.mpl"]
+    with forking.Popen(command, cwd=tmp_path, env=environment, text=True, **pipes) as program:
+        try:
+            assert program.stdin and program.stdout and program.stdout.readline() == "ready\n"
+            assert entities("delete", "Main.Cart", "--all", "--yes")["deleted"] == 300
+            print(file=program.stdin, flush=True)
+            # The owner had the old states in memory.
+            assert program.stdout.readline() == "0 5\n"
+        finally:
+            program.kill()
+    environment["MESH_LEASE_MS"] = "100"
+    assert entities("delete", "Main.Cart", "299", "--yes")["deleted"] == 1
+    assert entities("discard", "--all", "--status", "any", "--dry-run")["selected"] == 0
 
 
 def test_node_stop_in_the_body_of_a_lease_completes(tmp_path: Path) -> None:

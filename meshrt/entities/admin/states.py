@@ -1,7 +1,4 @@
-"""The store's queries for `meshc entities`. They do not join the cluster.
-
-Every function raises `StoreError`.
-"""
+"""Counts, lists and upgrades of stored states."""
 
 from __future__ import annotations
 
@@ -10,12 +7,13 @@ from typing import Final, NamedTuple
 
 import trio
 
-from meshrt.entities.store.interface import REWRITE, Address, StoreUnavailable
+from meshrt.entities.admin.messages import NO_ARGUMENTS, PENDING, Pending
+from meshrt.entities.admin.statements import POLL_INTERVAL
+from meshrt.entities.store.interface import REWRITE, StoreUnavailable
 from meshrt.entities.store.tables import MESSAGE_COLUMNS, SqlStore
 
-# The number of rows that an upgrade queues at a time, and the seconds between checks of the queue.
+# The number of rows that an upgrade queues at a time.
 _BATCH: Final = 500
-_POLL_INTERVAL: Final = 0.05
 
 
 class StateCount(NamedTuple):
@@ -32,22 +30,6 @@ class Summary(NamedTuple):
     key: bytes
     state_type: str
     size: int
-
-
-class Pending(NamedTuple):
-    """A stored message. The fields are those of `Message`, and the error of the last attempt."""
-
-    type: str
-    key: bytes
-    due: int
-    timer: bytes | None
-    handler: str
-    arguments: bytes
-    attempts: int
-    error: str
-
-
-_PENDING: Final = f"SELECT {', '.join(Pending._fields)} FROM _mesh_store_messages"
 
 
 async def count_states(store: SqlStore) -> list[StateCount]:
@@ -67,18 +49,6 @@ async def list_states(
         WHERE type = $1 AND key {">=" if after is None else ">"} $2 AND state IS NOT NULL
         AND $3 IN ('', state_type) ORDER BY key LIMIT $4"""
     return store.records(Summary, await store.select(sql, type, after or b"", state_type, limit))
-
-
-async def messages_for(store: SqlStore, entity: Address, limit: int) -> list[Pending]:
-    """Return the first `limit` casts and timers of an entity, by due time."""
-    sql = f"{_PENDING} WHERE type = $1 AND key = $2 ORDER BY due, id LIMIT $3"
-    return store.records(Pending, await store.select(sql, *entity, limit))
-
-
-async def failed_messages(store: SqlStore, limit: int) -> list[Pending]:
-    """Return the oldest `limit` messages whose delivery has failed."""
-    sql = f"{_PENDING} WHERE attempts > 0 ORDER BY id LIMIT $1"
-    return store.records(Pending, await store.select(sql, limit))
 
 
 async def upgrade_states(
@@ -122,11 +92,11 @@ async def _rewrite(
             AND state IS NOT NULL AND {{guard}}""",
             *parameters,
             state_type,
-            b"\x90",  # The empty tuple of arguments.
+            NO_ARGUMENTS,
         )
         waiting, due = -1, 0.0
         while True:
-            pending = store.records(Pending, await store.select(f"{_PENDING} {ours}", *parameters))
+            pending = store.records(Pending, await store.select(f"{PENDING} {ours}", *parameters))
             before, waiting = waiting, sum(each.attempts == 0 for each in pending)
             if not waiting:
                 return sorted(pending, key=lambda each: each.key)
@@ -137,7 +107,7 @@ async def _rewrite(
                     f"no program handled a request for {type} within {timeout:g} s. Start the "
                     "program, and run the command again"
                 )
-            await trio.sleep(_POLL_INTERVAL)
+            await trio.sleep(POLL_INTERVAL)
     finally:
         with trio.move_on_after(timeout) as scope:
             scope.shield = True

@@ -1,0 +1,118 @@
+"""The actions that remove nothing: `list`, `show`, `failed` and `upgrade`."""
+
+from __future__ import annotations
+
+import argparse
+import re
+from contextlib import aclosing
+
+from meshc.cli.entities.reports import Rejected, Report, address, key_value, limited, message_row
+from meshc.cli.term_text import term_text, value_text
+from meshrt.entities.admin import messages, states
+from meshrt.entities.checksums import MISMATCH, is_intact
+from meshrt.entities.store.interface import Key, encode_key
+from meshrt.entities.store.tables import SqlStore
+
+
+async def list_entities(store: SqlStore, options: argparse.Namespace) -> Report:
+    """Count the entities of each type, or list the keys of one type."""
+    if options.type is None:
+        return {"types": [count._asdict() for count in await states.count_states(store)]}
+    first = await store.keys(options.type, None, 1)
+    if not first:
+        raise await not_found(store, options.type, f"the store has no entity of {options.type}")
+    after = None
+    if options.after is not None:
+        # All keys of a type have the same kind, which is their first byte.
+        after = next((key for key in encoded_keys(options.after) if key[:1] == first[0][:1]), None)
+        if after is None:
+            raise Rejected(f"{value_text(options.after)} is not a valid key of {options.type}")
+    rows = await states.list_states(store, options.type, after, options.limit + 1)
+    found = [
+        {"key": key_value(row.key), "state_type": row.state_type, "bytes": row.size} for row in rows
+    ]
+    return limited("entities", found, options.limit)
+
+
+async def show(store: SqlStore, options: argparse.Namespace) -> Report:
+    """Return the state and the messages of an entity."""
+    for key in encoded_keys(options.key):
+        rows = (await store.load([(options.type, key)], [])).states
+        if rows and not is_intact(rows[0]):
+            raise Rejected(f"the stored state cannot be read: {MISMATCH}")
+        row = rows[0] if rows and rows[0].state is not None else None
+        pending = await messages.messages_for(store, (options.type, key), options.limit + 1)
+        if row or pending:
+            return {
+                "type": options.type,
+                "key": key_value(key),
+                "state_type": row and row.state_type,
+                "state": row and term_text(row.state or b""),
+            } | limited("messages", [message_row(each) for each in pending], options.limit)
+    wanted = "without a key" if options.key is None else f"with the key {options.key}"
+    raise await not_found(store, options.type, f"the store has no {options.type} {wanted}")
+
+
+async def failed(store: SqlStore, options: argparse.Namespace) -> Report:
+    """List the oldest failed messages that match the filters."""
+    ids: list[int] = []
+    async with aclosing(messages.scan(store, message_filter(options))) as pages:
+        async for page in pages:
+            ids += [each.id for each in page]
+            if len(ids) > options.limit:
+                break
+    found = await messages.read(store, ids[: options.limit + 1])
+    rows = [message_row(each, with_address=True) for each in found]
+    return limited("messages", rows, options.limit)
+
+
+async def upgrade(store: SqlStore, options: argparse.Namespace) -> Report:
+    """Make the owners rewrite the states that have an old type."""
+    counts = [
+        each for each in await states.count_states(store) if options.type in (None, each.type)
+    ]
+    if options.type is not None and not counts:
+        raise await not_found(store, options.type, f"the store has no entity of {options.type}")
+    hosted = {type for member in (await store.view(None)).members for type in member.types}
+    if counts and not any(count.type in hosted for count in counts):
+        raise Rejected(f"no running program hosts {counts[0].type}. Start the program first")
+    report: Report = {"types": [], "failed": []}
+    for count in counts:
+        upgraded, failures = 0, list[messages.Pending]()
+        if count.type in hosted:
+            timeout = options.timeout_ms / 1000
+            upgraded, failures = await states.upgrade_states(store, *count[:2], timeout)
+        report["types"].append(
+            count._asdict() | {"upgraded": upgraded, "hosted": count.type in hosted}
+        )
+        report["failed"] += [address(each) | {"error": each.error} for each in failures]
+    return report
+
+
+async def not_found(store: SqlStore, type: str, text: str) -> Rejected:
+    """Return the error `text`, with advice that depends on whether the store has `type`."""
+    types = sorted({count.type for count in await states.count_states(store)})
+    if type in types:
+        return Rejected(f"{text}. `meshc entities list {type}` lists the keys")
+    return Rejected(f"{text}. The stored types are: {', '.join(types) or '(none)'}")
+
+
+def encoded_keys(text: str | None) -> list[bytes]:
+    """Return the encoded keys that a command-line argument can represent."""
+    keys: list[Key] = [text]
+    if text and re.fullmatch(r"-?[0-9]{1,19}", text) and -(2**63) <= int(text) < 2**63:
+        keys.append(int(text))
+    return list(map(encode_key, keys))
+
+
+def message_filter(options: argparse.Namespace) -> messages.Filter:
+    """Return the filter that the options of `failed`, `retry` or `discard` describe."""
+    return messages.Filter(
+        status=options.status,
+        type=options.type or "",
+        keys=() if options.key is None else encoded_keys(options.key),
+        ids=options.id or (),
+        handler=options.handler or "",
+        timer=(options.timer or "").encode(),
+        error=options.error or "",
+    )

@@ -1,0 +1,164 @@
+"""The actions that repair a store: `retry`, `discard`, `delete` and `set-package`.
+
+Each action first selects its rows and shows them. It then changes only those rows.
+"""
+
+from __future__ import annotations
+
+import argparse
+import os
+from array import array
+from collections import Counter
+from collections.abc import Sequence
+from itertools import islice
+
+from meshc.cli.entities.inspection import encoded_keys, message_filter, not_found
+from meshc.cli.entities.reports import Rejected, Report, key_value, message_row
+from meshc.cli.entities.terminal import Meter, changing, confirm, show
+from meshrt.entities.admin import deletion, messages, package
+from meshrt.entities.settings import Settings
+from meshrt.entities.store.interface import encode_key
+from meshrt.entities.store.tables import SqlStore
+
+
+async def retry(store: SqlStore, options: argparse.Namespace) -> Report:
+    """Make the matching failed messages due now."""
+    ids, preview = await _select_messages(store, options)
+    report, meter = show(preview, options), Meter(f"retried {{}} of {len(ids)}")
+    if not options.dry_run:
+        with changing(meter) as progress:
+            await messages.retry(store, ids, message_filter(options), progress)
+    return report | {"retried": meter.count}
+
+
+async def discard(store: SqlStore, options: argparse.Namespace) -> Report:
+    """Remove the matching messages."""
+    ids, preview = await _select_messages(store, options)
+    report, meter = show(preview, options), Meter(f"discarded {{}} of {len(ids)}")
+    if ids and not options.dry_run:
+        await _confirm(store, preview, f"Discard {_count(len(ids), 'message')}?", options)
+        with changing(meter) as progress:
+            await messages.discard(store, ids, message_filter(options), progress)
+    return report | {"discarded": meter.count}
+
+
+async def _select_messages(
+    store: SqlStore, options: argparse.Namespace
+) -> tuple[Sequence[int], Report]:
+    """Return the ids of the matching messages, and their preview."""
+    ids, meter = array("q"), Meter("found {}")
+    kinds: Counter[tuple[str, str, str]] = Counter()
+    async for page in messages.scan(store, message_filter(options)):
+        ids.extend(each.id for each in page)
+        kinds.update((each.type, each.handler, each.status) for each in page)
+        meter.update(len(ids))
+    if missing := sorted(set(options.id or ()).difference(ids)):
+        hint = " Pass --status any to select a message that has not failed."
+        raise Rejected(
+            f"no message with the id {missing[0]} matches, so nothing was changed."
+            + (hint if (options.action, options.status) == ("discard", "failed") else "")
+        )
+    first = await messages.read(store, ids[: options.limit])
+    preview: Report = {
+        "messages": [message_row(each, with_address=True) for each in first],
+        "more": len(ids) > options.limit,
+    }
+    if preview["more"] or options.json:
+        preview["totals"] = [
+            {"type": type, "handler": handler, "status": status, "messages": count}
+            for (type, handler, status), count in sorted(kinds.items())
+        ]
+    return ids, preview | {"selected": len(ids)}
+
+
+async def delete(store: SqlStore, options: argparse.Namespace) -> Report:
+    """Delete the matching entities."""
+    try:
+        settings = Settings.from_environment(os.environ)
+    except ValueError as error:
+        raise Rejected(str(error)) from None
+    selection = await _select_entities(store, options)
+    total = len(selection.checksums)
+    preview: Report = {
+        "entities": [
+            {"key": key_value(each.key), "state_type": each.state_type, "bytes": each.size}
+            for each in selection.first
+        ],
+        "more": total > options.limit,
+        "selected": total,
+        "timers_to_delete": selection.timers,
+        "casts_to_keep": selection.casts,
+    }
+    if total and not options.json:
+        preview["note"] = "The replies to requests with an `id:` are kept until they expire."
+        if selection.casts:
+            preview["note"] += (
+                " A cast that runs after the deletion creates its entity again. To prevent that, "
+                "first run `meshc entities discard` with --status any."
+            )
+    report = show(preview, options)
+    # Without a question, there is no time in which a change could surprise the user.
+    timeout, keeps_changed = options.timeout_ms / 1000, not options.yes
+    work = deletion.Deletion(store, selection, settings, timeout, keeps_changed=keeps_changed)
+    if total and not options.dry_run:
+        await _confirm(store, preview, f"Delete {_count(total, 'entity', 'entities')}?", options)
+        with changing(meter := Meter(f"deleted {{}} of {total}")) as progress:
+            try:
+                await work.run(progress)
+            finally:
+                meter.count = work.deleted
+    report["deleted"] = work.deleted
+    if work.kept or options.json:
+        kept = islice(work.kept.items(), options.limit)
+        report["kept"] = len(work.kept)
+        report["failed"] = [{"key": key_value(key), "error": error} for key, error in kept]
+    return report
+
+
+async def _select_entities(store: SqlStore, options: argparse.Namespace) -> deletion.Selection:
+    is_single = options.key is not None or not (options.all or options.prefix or options.state_type)
+    wanted = deletion.Filter(
+        type=options.type,
+        keys=encoded_keys(options.key) if is_single else (),
+        prefix=encode_key(options.prefix) if options.prefix else b"",
+        state_type=options.state_type or "",
+    )
+    selection = await deletion.select(store, wanted, options.limit, Meter("found {}").update)
+    if is_single and not selection.checksums:
+        text = f"the store has no matching {options.type} with the key {options.key}"
+        if options.key is None:
+            text = f"the store has no {options.type} without a key. Pass a KEY, a filter or --all"
+        raise await not_found(store, options.type, text)
+    return selection
+
+
+async def set_package(store: SqlStore, options: argparse.Namespace) -> Report:
+    """Replace the package name that the store records."""
+    old, members = await package.recorded_package(store), (await store.view(None)).members
+    preview: Report = {"old_package": old or None, "new_package": options.name}
+    is_needed = old != options.name
+    if members and is_needed:
+        preview["warning"] = (
+            f"The store lists {_count(len(members), 'program')} as running. A program of another "
+            "package loses access to the store when it reconnects."
+        )
+    report = show(preview, options)
+    if not is_needed or options.dry_run:
+        return report | {"changed": False}
+    await _confirm(store, preview, f"Assign the store to {options.name}?", options)
+    if not await package.replace_package(store, old, options.name):
+        raise Rejected("the store's package has changed in the meantime. Run the command again")
+    return report | {"changed": True}
+
+
+async def _confirm(
+    store: SqlStore, preview: Report, question: str, options: argparse.Namespace
+) -> None:
+    if not options.yes:
+        # The server may close an idle connection while the user reads. The store reconnects.
+        await store.aclose()
+    confirm(preview, question, options)
+
+
+def _count(number: int, singular: str, plural: str = "") -> str:
+    return f"{number} {singular if number == 1 else plural or singular + 's'}"

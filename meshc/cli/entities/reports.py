@@ -1,0 +1,81 @@
+"""The results and errors of the actions, as JSON objects and as text."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from meshc.cli.node_client import table
+from meshc.cli.term_text import term_text, value_text
+from meshrt.calendar.civil import from_microseconds
+from meshrt.calendar.iso8601 import format_instant
+from meshrt.entities.admin.messages import Pending
+from meshrt.entities.store.interface import Key, decode_key
+from meshrt.system.terminal import escape_controls
+
+Report = dict[str, Any]
+"""The result of an action. Each list has the rows of a table."""
+
+# The start of the year 10000, in milliseconds.
+_END_OF_CALENDAR: Final = 253_402_300_800_000
+
+
+class Rejected(Exception):
+    """A request that cannot be carried out. The message is for the user."""
+
+
+def key_value(data: bytes) -> Key:
+    """Decode a key. A damaged key is described, so that its row can still be removed."""
+    try:
+        return decode_key(data)
+    except ValueError:
+        return f"<invalid key {data.hex()}>"
+
+
+def address(message: Pending) -> Report:
+    """Return the columns that name a message's entity."""
+    return {"type": message.type, "key": key_value(message.key)}
+
+
+def message_row(message: Pending, *, with_address: bool = False) -> Report:
+    """Return the columns of a message."""
+    return {
+        "id": message.id,
+        **(address(message) if with_address else {}),
+        "message": message.handler + term_text(message.arguments),
+        "timer": None if message.timer is None else message.timer.decode(errors="backslashreplace"),
+        "status": message.status,
+        "due": _due(message.due),
+        "attempts": message.attempts,
+        "error": message.error or None,
+    }
+
+
+def _due(due: int) -> str | None:
+    if due >= _END_OF_CALENDAR:
+        return "never"
+    return format_instant(from_microseconds(due * 1000)) if due > 0 else None
+
+
+def limited(name: str, rows: list[Report], limit: int) -> Report:
+    """Return a table of the first `limit` rows, and whether there are more."""
+    return {name: rows[:limit], "more": len(rows) > limit}
+
+
+def as_text(report: Report) -> str:
+    """Format a report for a terminal."""
+    lines = []
+    for name, value in report.items():
+        if name == "more":
+            lines += ["… and more; raise --limit to see them"] if value else []
+        elif isinstance(value, list) and value:
+            cells = [[_cell(*field) for field in row.items()] for row in value]
+            lines += [f"{name}:", *(f"  {line}" for line in table([list(value[0]), *cells]))]
+        else:
+            lines.append(f"{name}: {'(none)' if value == [] else _cell(name, value)}")
+    return "".join(f"{escape_controls(line)}\n" for line in lines)
+
+
+def _cell(name: str, value: Any) -> str:
+    if value is None:
+        return "-"
+    return value if isinstance(value, str) and name != "key" else value_text(value)

@@ -1,0 +1,118 @@
+"""Confirmation, progress and interruption of the actions that change the store."""
+
+from __future__ import annotations
+
+import argparse
+import signal
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from typing import Final
+
+from meshc.cli.entities.reports import Rejected, Report, as_text
+from meshc.cli.node_client import written
+from meshrt.entities.admin.statements import Progress
+from meshrt.entities.store.interface import StoreError
+
+# The seconds between two lines of progress.
+_PROGRESS_INTERVAL: Final = 2.0
+
+
+class Interrupted(Exception):
+    """An action that a signal has stopped. `status` is the exit status."""
+
+    def __init__(self, text: str, number: int) -> None:
+        super().__init__(text)
+        self.status = 128 + number
+
+
+def show(preview: Report, options: argparse.Namespace) -> Report:
+    """Print the preview of a change, and return the part that the final report must still have."""
+    if options.json:
+        return preview
+    written(as_text(preview))
+    return {}
+
+
+def confirm(preview: Report, question: str, options: argparse.Namespace) -> None:
+    """Ask about a preview that `show` has received, unless `--yes` is given. Raises `Rejected`."""
+    if options.yes:
+        return
+    if not all(stream is not None and stream.isatty() for stream in (sys.stdin, sys.stderr)):
+        raise Rejected("nothing was changed. Pass --yes to confirm without a terminal")
+    if options.json or not sys.stdout.isatty():
+        _write(as_text(preview))
+    _write(f"{question} [y/N] ")
+    try:
+        answer = sys.stdin.readline()
+    except (OSError, UnicodeError):
+        answer = ""
+    except KeyboardInterrupt:
+        _write("\n")
+        raise Interrupted("nothing was changed", signal.SIGINT) from None
+    if answer.strip().lower() not in ("y", "yes"):
+        raise Rejected("nothing was changed")
+
+
+class Meter:
+    """The progress of a phase. `text` describes it, with `{}` for the number of rows.
+
+    Attributes:
+        count: The number of rows that are done.
+    """
+
+    def __init__(self, text: str) -> None:
+        self._text = text
+        self.count = 0
+        self._shown_at = time.monotonic()
+
+    def __str__(self) -> str:
+        return self._text.format(self.count)
+
+    def update(self, count: int) -> None:
+        """Record the number of rows, and print it if the phase takes long."""
+        self.count, now = count, time.monotonic()
+        if now - self._shown_at >= _PROGRESS_INTERVAL:
+            self._shown_at = now
+            _write(f"{self}…\n")
+
+
+@contextmanager
+def changing(meter: Meter) -> Iterator[Progress]:
+    """Yield a progress function that raises `Interrupted` after SIGINT, SIGTERM or SIGHUP.
+
+    The action thus stops between two statements, knows what it has changed, and can clean up.
+    A second signal of the same kind stops it at once.
+    """
+    received: list[int] = []
+
+    def receive(number: int, _frame: object) -> None:
+        received.append(number)
+        signal.signal(number, signal.SIG_DFL)
+
+    def progress(count: int) -> None:
+        meter.update(count)
+        if received:
+            raise Interrupted("", received[0])
+
+    numbers = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
+    # `nohup` makes the command ignore SIGHUP.
+    handled = [number for number in numbers if signal.getsignal(number) != signal.SIG_IGN]
+    previous = {number: signal.signal(number, receive) for number in handled}
+    try:
+        yield progress
+    except Interrupted:
+        raise Interrupted(f"interrupted: {meter}", received[0]) from None
+    except StoreError as error:
+        raise Rejected(f"{error} ({meter} before this error)") from None
+    finally:
+        for number, handler in previous.items():
+            signal.signal(number, handler)
+
+
+def _write(text: str) -> None:
+    # A closed terminal must not keep the action from cleaning up.
+    with suppress(OSError):
+        sys.stderr.write(text)
+        sys.stderr.flush()

@@ -1,0 +1,10 @@
+"""The operations of `meshc entities`. They use the store without joining the cluster.
+
+statements  the pace and the parameters of their statements
+messages    selection, retry and removal of stored messages
+states      counts, lists and upgrades of stored states
+deletion    deletion of entities, with or without a running owner
+package     the package name that the store records
+
+Every function that takes a store raises `StoreError`.
+"""

@@ -1,0 +1,366 @@
+"""Deletion of entities by an operator, with the effect of `Entity.delete()`.
+
+An owner may have the entity in memory, so the way depends on the claim of the entity's shard:
+
+| The shard has | The deletion |
+|---|---|
+| an owner that commits | stores a `DELETE` message, and withdraws it unless the owner handles it |
+| a silent owner | waits for the time of a lease, and evicts the owner |
+| no owner | changes the rows itself, unless a previous owner still pins the entity |
+
+The last case must not race with a member that claims the shard. Every claim first updates the row
+of `_mesh_store`, so the write locks that row and requires the `claims_version` of its view.
+"""
+
+from __future__ import annotations
+
+import secrets
+from array import array
+from collections.abc import Collection, Sequence
+from contextlib import suppress
+from itertools import islice
+from typing import Final, NamedTuple
+
+import trio
+
+from meshrt.entities.admin import messages
+from meshrt.entities.admin.statements import (
+    BATCH,
+    PAGE,
+    POLL_INTERVAL,
+    Parameters,
+    Progress,
+    yield_lock,
+)
+from meshrt.entities.checksums import is_intact, with_checksum
+from meshrt.entities.membership import Membership
+from meshrt.entities.placement import is_pinned, shard_of
+from meshrt.entities.replies import Replies
+from meshrt.entities.serialization import UnreadableState
+from meshrt.entities.settings import Settings
+from meshrt.entities.store.interface import DELETE, StateRow, StoreError, StoreUnavailable
+from meshrt.entities.store.tables import CASTS_OF, LIFE, MESSAGE_COLUMNS, SqlStore, Statement
+
+_UNCHANGED_CLAIMS: Final = """
+UPDATE _mesh_store SET claims_version = claims_version
+WHERE claims_version = $1 AND {guard} RETURNING 1"""
+
+_FIRST_CAST: Final = f"""
+SELECT id {CASTS_OF.format(type="$1", shard="$2", key="$3", guard="")} LIMIT 1"""
+
+_ENTITIES: Final = """
+SELECT key, state_type, length(state) AS size, checksum FROM _mesh_store_states
+WHERE type = $1 AND state IS NOT NULL"""
+
+_CHANGED: Final = "it has changed since it was selected"
+_BACKLOG: Final = "older casts are waiting for it. Discard them, or raise --timeout-ms"
+_NO_ANSWER: Final = "its owner has not deleted it in time. Run the command again"
+
+
+class Filter(NamedTuple):
+    """The conditions that an entity of `type` must all meet. An empty field matches every entity.
+
+    Attributes:
+        prefix: The start of an encoded string key.
+    """
+
+    type: str
+    keys: Sequence[bytes] = ()
+    prefix: bytes = b""
+    state_type: str = ""
+
+
+class Entity(NamedTuple):
+    """A stored entity without its state. `size` is the size of the state in bytes."""
+
+    key: bytes
+    state_type: str
+    size: int
+    checksum: int
+
+
+class Selection:
+    """The entities that matched the filter `wanted` when they were read.
+
+    Attributes:
+        checksums: The checksum of each entity's row, by key.
+        first: The first few entities.
+        timers: The number of their named timers, which a deletion removes.
+        casts: The number of their other messages, which a deletion keeps.
+        leftovers: The ids of their `DELETE` messages, which a killed command has left behind.
+    """
+
+    def __init__(self, wanted: Filter) -> None:
+        self.wanted = wanted
+        self.checksums: dict[bytes, int] = {}
+        self.first: list[Entity] = []
+        self.timers = self.casts = 0
+        self.leftovers = array("q")
+
+
+async def select(store: SqlStore, wanted: Filter, limit: int, progress: Progress) -> Selection:
+    """Find the matching entities, and keep the details of the first `limit`."""
+    selection, start = Selection(wanted), wanted.prefix
+    while True:
+        parameters = Parameters([wanted.type])
+        sql = f"{_ENTITIES} AND key >= {parameters.add(start)}"
+        if wanted.keys:
+            sql += f" AND key IN ({parameters.add(*wanted.keys)})"
+        if wanted.prefix:
+            # The byte 255 does not occur in UTF-8.
+            sql += f" AND key < {parameters.add(wanted.prefix + bytes([255]))}"
+        page = await store.select_records(Entity, f"{sql} ORDER BY key LIMIT {PAGE}", *parameters)
+        found = [each for each in page if wanted.state_type in ("", each.state_type)]
+        selection.checksums.update((each.key, each.checksum) for each in found)
+        selection.first += found[: limit - len(selection.first)]
+        progress(len(selection.checksums))
+        if len(page) < PAGE:
+            break
+        start = page[-1].key + b"\0"
+    async for matches in messages.scan(store, messages.Filter(type=wanted.type, keys=wanted.keys)):
+        for message in matches:
+            if message.key not in selection.checksums:
+                continue
+            if message.handler == DELETE:
+                selection.leftovers.append(message.id)
+            elif message.timer is None:
+                selection.casts += 1
+            else:
+                selection.timers += 1
+        progress(len(selection.checksums))
+    return selection
+
+
+class Deletion:
+    """The deletion of a selection.
+
+    Args:
+        settings: The settings of the program, whose lease decides when an owner is evicted.
+        timeout: The seconds without progress after which the waiting entities are given up.
+        keeps_changed: Whether to keep an entity whose row has changed since the selection. An
+            entity that no longer matches the filter is always kept.
+
+    Attributes:
+        deleted: The number of entities that have been deleted.
+        kept: The reason for each key that was given up.
+    """
+
+    def __init__(
+        self,
+        store: SqlStore,
+        selection: Selection,
+        settings: Settings,
+        timeout: float,
+        *,
+        keeps_changed: bool,
+    ) -> None:
+        self._store = store
+        self._selection = selection
+        self._type = selection.wanted.type
+        self._timeout = timeout
+        self._keeps_changed = keeps_changed
+        self._membership = Membership(settings)
+        self.deleted = 0
+        self.kept: dict[bytes, str] = {}
+        # The commit number with which each member was first seen.
+        self._first_seq: dict[int, int] = {}
+        # The keys of the batch that have no outcome yet, each with the id of its request or 0.
+        self._open: dict[bytes, int] = {}
+        # The signature of the requests. It identifies them if the reply to their insertion is lost.
+        self._token = secrets.token_hex(8)
+        self._may_have_requests = False
+
+    async def run(self, progress: Progress) -> None:
+        """Delete the entities. Raises `StoreUnavailable` if a whole batch times out."""
+        await messages.discard(self._store, self._selection.leftovers, messages.Filter())
+        keys = iter(self._selection.checksums)
+        batch = list(islice(keys, BATCH))
+        try:
+            while batch:
+                has_progressed = await self._delete_batch(batch, progress)
+                batch = list(islice(keys, BATCH))
+                if batch and not has_progressed:
+                    raise StoreUnavailable(
+                        f"no owner deleted an entity of {self._type} within {self._timeout:g} s"
+                    )
+        finally:
+            if self._may_have_requests:
+                with trio.CancelScope(shield=True):
+                    await self._clean_up()
+        progress(self.deleted)
+
+    async def _delete_batch(self, keys: Sequence[bytes], progress: Progress) -> bool:
+        """Give each key an outcome, and return whether any of them had one before the timeout."""
+        self._open = dict.fromkeys(keys, 0)
+        due = trio.current_time() + self._timeout
+        while self._open and trio.current_time() <= due:
+            progress(self.deleted)
+            before = len(self._open)
+            await self._step()
+            if len(self._open) < before:
+                due = trio.current_time() + self._timeout
+            await (trio.sleep(POLL_INTERVAL) if self._open else yield_lock())
+        requests = dict(self._open)
+        await self._withdraw(requests)
+        for key in self._open:
+            first = await self._store.select(_FIRST_CAST, self._type, self._shard(key), key)
+            self.kept[key] = _BACKLOG if first and first[0][0] < requests[key] else _NO_ANSWER
+        self._may_have_requests = False
+        return len(self._open) < len(keys)
+
+    async def _step(self) -> None:
+        await self._check_requests()
+        await self._view()
+        await self._withdraw([key for key in self._open if self._owner(key) is None])
+        # The rows are read after the view, so they are current if the claims have not changed.
+        keys = await self._still_selected([key for key, id in self._open.items() if not id])
+        owned = [key for key in keys if self._is_alive(self._owner(key))]
+        free = [
+            key
+            for key in keys
+            if self._owner(key) is None and not is_pinned(self._membership, (self._type, key))
+        ]
+        if free:
+            await self._delete_rows(free)
+        if owned:
+            await self._request(owned)
+
+    def _count_deleted(self, keys: Collection[bytes]) -> None:
+        self.deleted += len(keys)
+        for key in keys:
+            del self._open[key]
+
+    async def _still_selected(self, keys: Sequence[bytes]) -> list[bytes]:
+        """Return the keys that are still to be deleted, and close the others."""
+        if not keys:
+            return []
+        parameters = Parameters([self._type])
+        sql = f"{_ENTITIES} AND key IN ({parameters.add(*keys)})"
+        selected = []
+        for entity in await self._store.select_records(Entity, sql, *parameters):
+            has_changed = entity.checksum != self._selection.checksums[entity.key]
+            is_match = self._selection.wanted.state_type in ("", entity.state_type)
+            if is_match and not (has_changed and self._keeps_changed):
+                selected.append(entity.key)
+            else:
+                self.kept[entity.key] = _CHANGED
+        for key in sorted(set(keys).difference(selected)):
+            del self._open[key]
+        return selected
+
+    # Members.
+
+    async def _view(self) -> None:
+        membership = self._membership
+        view = await self._store.view(membership.version)
+        # A member without a connection would get only a fraction of its lease.
+        membership.connections = {member.node: 0.0 for member in view.members}
+        membership.update(view, trio.current_time())
+        for member in view.members:
+            self._first_seq.setdefault(member.id, member.seq)
+        for member in membership.expired():
+            await self._store.evict(member.id, member.seq)
+
+    def _shard(self, key: bytes) -> str:
+        return shard_of(self._type, key)
+
+    def _owner(self, key: bytes) -> int | None:
+        claim = self._membership.claims.get(self._shard(key))
+        return None if claim is None else claim.owner
+
+    def _is_alive(self, id: int | None) -> bool:
+        """Return whether a member has committed since the deletion began."""
+        member = self._membership.members.get(id or 0)
+        return member is not None and member.seq != self._first_seq[member.id]
+
+    # Entities with an owner.
+
+    async def _request(self, keys: Sequence[bytes]) -> None:
+        parameters = Parameters([self._type, DELETE, self._token, messages.NO_ARGUMENTS])
+        rows = ", ".join(f"({parameters.add(key, self._shard(key))})" for key in keys)
+        sql = f"""
+            INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS})
+            SELECT $1, column1, column2, 0, NULL, $2, $3, $4, 0, 0, {self._store.NOW}, 0
+            FROM (VALUES {rows}) AS requests WHERE {{guard}} RETURNING key, id"""
+        self._may_have_requests = True
+        self._open.update(await self._store.write(sql, *parameters))
+
+    async def _check_requests(self) -> None:
+        """Close the keys whose requests have been handled or have failed."""
+        requests = {key: id for key, id in self._open.items() if id}
+        waiting = await messages.read(self._store, list(requests.values()))
+        ids = {each.id for each in waiting}
+        self._count_deleted([key for key, id in requests.items() if id not in ids])
+        errors = {each.key: each.error for each in waiting if each.attempts}
+        await self._withdraw(errors)
+        for key, error in errors.items():
+            if self._open.pop(key, None) is not None:
+                self.kept[key] = error
+
+    async def _withdraw(self, keys: Collection[bytes]) -> None:
+        """Remove the requests of `keys`. A request that no longer exists has been handled."""
+        requests = {key: id for key in keys if (id := self._open[key])}
+        removed = await messages.discard(self._store, list(requests.values()), messages.Filter())
+        self._open.update(dict.fromkeys(requests, 0))
+        self._count_deleted([key for key, id in requests.items() if id not in removed])
+
+    async def _clean_up(self) -> None:
+        """Withdraw all requests after an error or an interruption."""
+        sql = "SELECT id FROM _mesh_store_messages WHERE handler = $1 AND signature = $2"
+        try:
+            await self._withdraw(list(self._open))
+            ids = [id for (id,) in await self._store.select(sql, DELETE, self._token)]
+            await messages.discard(self._store, ids, messages.Filter())
+        except StoreError as error:
+            raise StoreUnavailable(
+                f"{error}. Requests to delete entities may remain. Remove them with `meshc "
+                f"entities discard {self._type} --handler '{DELETE}' --status any`"
+            ) from None
+
+    # Entities without an owner.
+
+    async def _delete_rows(self, keys: Sequence[bytes]) -> None:
+        tombstones, skipped = await self._tombstones(keys)
+        keys = [key for key in keys if key not in skipped]
+        statements = [self._removal("messages", "timer IS NOT NULL", keys)]
+        if rest := [key for key in keys if key not in tombstones]:
+            statements.append(self._removal("states", "true", rest))
+        if tombstones:
+            statements.append(self._replacement(tombstones.values()))
+        if await self._store.write_if((_UNCHANGED_CLAIMS, [self._membership.version]), *statements):
+            self._count_deleted(keys)
+
+    async def _tombstones(self, keys: Sequence[bytes]) -> tuple[dict[bytes, StateRow], set[bytes]]:
+        """Return the tombstones by key, and the keys whose rows were too large for this load.
+
+        A row needs a tombstone only if it has replies for a member, which may still retry. Any
+        other tombstone would remain forever in a type that no program hosts.
+        """
+        members = self._membership.members
+        if not members:
+            return {}, set()
+        loaded = await self._store.load([(self._type, key) for key in keys], [])
+        tombstones = {}
+        for row in filter(is_intact, loaded.states):
+            with suppress(UnreadableState):
+                # A map without entries takes one byte.
+                if len(replies := Replies(row.replies).encode(members)) > 1:
+                    tombstones[row.key] = with_checksum(row._replace(state=None, replies=replies))
+        return tombstones, {each[1] for each in loaded.skipped}
+
+    def _removal(self, table: str, condition: str, keys: Sequence[bytes]) -> Statement:
+        parameters = Parameters([self._type])
+        sql = f"""
+            DELETE FROM _mesh_store_{table}
+            WHERE {{guard}} AND type = $1 AND key IN ({parameters.add(*keys)}) AND {condition}"""
+        return sql, parameters
+
+    def _replacement(self, tombstones: Collection[StateRow]) -> Statement:
+        age = max(member.age for member in self._membership.members.values())
+        parameters = Parameters([self._type, age])
+        rows = ", ".join(f"({parameters.add(t.key, t.replies, t.checksum)})" for t in tombstones)
+        sql = f"""
+            UPDATE _mesh_store_states SET state = NULL, deleted = 1, replies = column2,
+                checksum = column3, life = {LIFE}, age = $2
+            FROM (VALUES {rows}) AS tombstones WHERE {{guard}} AND type = $1 AND key = column1"""
+        return sql, parameters

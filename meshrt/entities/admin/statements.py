@@ -1,0 +1,49 @@
+"""The pace and the parameters of an operator's statements.
+
+Nodes wait only briefly for a lock, so a large operation is a series of short statements.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import Any, Final
+
+import trio
+
+BATCH: Final = 250
+"""The number of rows that one statement changes."""
+
+PAGE: Final = 5000
+"""The number of rows that one statement reads."""
+
+POLL_INTERVAL: Final = 0.05
+"""The seconds between two checks of a condition that another program fulfils."""
+
+# The seconds between two writes, in which a waiting node takes SQLite's lock.
+_WRITE_INTERVAL: Final = 0.003
+
+Progress = Callable[[int], None]
+"""A function that is called between statements, with the number of rows that are done so far.
+
+It may raise an exception to stop the operation.
+"""
+
+
+class Parameters(list[Any]):
+    """The parameters of a statement under construction."""
+
+    def add(self, *values: Any) -> str:
+        """Add parameters, and return their placeholders, separated by commas."""
+        first = len(self) + 1
+        self.extend(values)
+        return ", ".join(f"${number}" for number in range(first, len(self) + 1))
+
+
+def has_id(ids: Iterable[int]) -> str:
+    """Return the condition that selects messages by id. `ids` must not be empty."""
+    return f"id IN ({', '.join(map(str, ids))})"
+
+
+async def yield_lock() -> None:
+    """Let the nodes write before the next batch."""
+    await trio.sleep(_WRITE_INTERVAL)
