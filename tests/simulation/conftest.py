@@ -6,11 +6,14 @@ from collections.abc import Iterator
 
 import pytest
 
+from meshrt.entities import placement
+from tests.simulation.entity_box import BOX, HANDLERS
+from tests.simulation.entity_cluster import Cluster, Node, behaviour
+
 
 @pytest.fixture
 def few_shards(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Give each entity type 8 shards, which makes a simulated cluster several times faster."""
-    from meshrt.entities import placement
 
     def clear_caches() -> None:
         placement.shards_of.cache_clear()
@@ -20,3 +23,27 @@ def few_shards(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     clear_caches()
     yield
     clear_caches()
+
+
+@pytest.fixture
+def cluster(few_shards: None) -> Iterator[Cluster]:
+    """Return a cluster of entity hosts with the type `Box`, and without nodes."""
+    simulated = Cluster(behaviour("Box", (), **HANDLERS))
+    yield simulated
+    simulated.close()
+
+
+@pytest.fixture
+def node(cluster: Cluster) -> Node:
+    """Return the only node of `cluster`."""
+    cluster.start("n1")
+    return cluster.owner_of(BOX)
+
+
+@pytest.fixture
+def pair(cluster: Cluster) -> tuple[Node, Node]:
+    """Return the owner of `BOX` and another node, after rebalancing."""
+    nodes = [cluster.start("n1"), cluster.start("n2")]
+    cluster.run(1.0)
+    host = cluster.owner_of(BOX)
+    return host, nodes[nodes[0] is host]

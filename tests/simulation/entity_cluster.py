@@ -18,7 +18,7 @@ from meshrt.entities.host import Host
 from meshrt.entities.placement import shard_of
 from meshrt.entities.serialization import decode_state, decode_term, encode_term
 from meshrt.entities.settings import Settings
-from meshrt.entities.store.interface import Message, StoreError, encode_key
+from meshrt.entities.store.interface import Message, StoreError, StoreUnavailable, encode_key
 from meshrt.entities.store.opening import memory_store
 from meshrt.entities.turn import Behaviour, Handler, Turn
 from meshrt.entities.writer import Writer
@@ -26,6 +26,7 @@ from meshrt.values.panic import Panic
 
 TICK = 0.01
 EPOCH = 1_700_000_000_000
+LOCKED = StoreUnavailable("the row is locked")
 
 
 def complete(operation: Coroutine[Any, Any, Any]) -> Any:
@@ -64,6 +65,10 @@ def result(call: Call) -> Any:
     return call.value if call.data is None else decode_term(call.data)
 
 
+def _is_hint(item: protocol.Item) -> bool:
+    return isinstance(item, protocol.Notice) or item == protocol.MESSAGES_STORED
+
+
 @coroutine
 def _pause() -> Generator[None, None, None]:
     yield
@@ -74,19 +79,38 @@ class StoreConnection:
 
     Attributes:
         error: The error that every operation raises, or None.
+        fault: Takes the name and the arguments of an operation, and returns its error or None.
+        loses_answer: Takes the same, and returns whether the operation fails after its effect.
+        operations: The names of the operations that have begun.
     """
 
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
         self.error: StoreError | None = None
+        self.fault: Callable[..., StoreError | None] = lambda *_: None
+        self.loses_answer: Callable[..., object] = lambda *_: False
+        self.operations: list[str] = []
+
+    def reject(
+        self, name: str, condition: Callable[..., object], error: StoreError = LOCKED
+    ) -> None:
+        """Fail each operation `name` whose arguments meet `condition`, and no other operation."""
+        self.fault = lambda kind, *rest: error if kind == name and condition(*rest) else None
+
+    def repair(self) -> None:
+        """Remove all faults."""
+        self.error, self.fault, self.loses_answer = None, lambda *_: None, lambda *_: False
 
     def __getattr__(self, name: str) -> Callable[..., Any]:
         async def operation(*arguments: Any) -> Any:
+            self.operations.append(name)
             await _pause()
-            if self.error is not None:
-                raise self.error
+            if error := self.error or self.fault(name, *arguments):
+                raise error
             answer = complete(getattr(self._cluster.store, name)(*arguments))
             await _pause()
+            if self.loses_answer(name, *arguments):
+                raise StoreUnavailable("the connection was lost")
             return answer
 
         return operation
@@ -98,6 +122,8 @@ class Node:
     Attributes:
         skew: The error of its wall clock, in milliseconds.
         holds: Returns whether a turn keeps running for now.
+        started: The turns that have started, including those that are held.
+        loses_hints: Whether the hints of other nodes about stored messages are lost.
     """
 
     def __init__(self, cluster: Cluster, name: str, types: dict[str, Behaviour]) -> None:
@@ -113,6 +139,8 @@ class Node:
         self.is_paused = False
         self.skew = 0
         self.holds: Callable[[Turn], bool] = lambda _turn: False
+        self.started: dict[Turn, None] = {}
+        self.loses_hints = False
         self._opened: dict[str, float] = {}
         self._step: Coroutine[Any, Any, None] | None = None
 
@@ -129,10 +157,12 @@ class Node:
         *arguments: Any,
         id: bytes | None = None,
         timeout: float = 15.0,
+        is_read_only: bool = False,
     ) -> Call:
         """Start a call of the entity `target`, which is a type and a key."""
         fields = (target[0], encode_key(target[1]), handler, "", encode_term(arguments), id, None)
         call = Call(fields, arguments, self.now() + timeout, None)
+        call.is_read_only = is_read_only
         self.host.call(call, self.now())
         return call
 
@@ -174,8 +204,9 @@ class Node:
         outbox, host.outbox = host.outbox, {}
         for name, items in outbox.items():
             if name in self.links and host.store_id:
-                link = self.cluster.nodes[name].links[self.name]
-                link += protocol.batches(host.store_id, self.name, items)
+                peer = self.cluster.nodes[name]
+                kept = [item for item in items if not (peer.loses_hints and _is_hint(item))]
+                peer.links[self.name] += protocol.batches(host.store_id, self.name, kept)
 
     def _run_turns(self) -> None:
         owner, held = self.host.owner, []
@@ -184,6 +215,7 @@ class Node:
             turn = owner.ready.popleft()
             if turn not in owner.running:
                 continue
+            self.started[turn] = None
             if self.holds(turn):
                 held.append(turn)
                 continue
@@ -193,6 +225,35 @@ class Node:
                 turn.fail(failure.message)
             owner.finish(turn, self.now())
         owner.ready += held
+
+    def release_turns(self) -> None:
+        """Let all turns finish."""
+        self.holds = lambda _turn: False
+
+    def leftovers(self) -> list[str]:
+        """Return the names of the records that are not empty although they are when idle."""
+        host = self.host
+        owner, inbox = host.owner, host.inbox
+        records = {
+            host: "to_claim to_release",
+            host.client: "calls suspects _by_address _resent",
+            owner: "closing running uncommitted changed departing _quarantined _attempts",
+            owner.bisection: "_groups _failures",
+            owner.cache: "_state_loads _id_loads _pinned_loads",
+            owner.quarantine: "suspects interrupted _admitted _recorded",
+            inbox: "busy _casts _waiting _fetching _deferred has_casts",
+            host.membership: "pins",
+        }
+        values = {name: getattr(part, name) for part in records for name in records[part].split()}
+        entities = owner.entities.values()
+        values |= {
+            "own pins": host.membership.me.pins,
+            "busy counts": any(inbox._busy_entities.values()) or any(inbox._busy_bytes.values()),
+            "sizes": owner.cache.sizes.total() - sum(entity.size for entity in entities),
+            "turns": any(e.unanswered or e.queue or e.finished or e.ids for e in entities),
+            "foreign entities": any(entity.shard not in owner.epochs for entity in entities),
+        }
+        return [name for name, value in values.items() if value]
 
     def kill(self) -> None:
         """Stop the program without any cleanup."""
@@ -266,6 +327,30 @@ class Cluster:
         """Return the committed state of an entity, or None."""
         rows = complete(self.store.load([(target[0], encode_key(target[1]))], [])).states
         return decode_state(rows[0].state)[0] if rows and rows[0].state is not None else None
+
+    def select(self, sql: str) -> list[Any]:
+        """Run a statement as an operator would."""
+        return list(complete(self.store.select(sql)))
+
+    def messages(self, columns: str = "handler") -> list[Any]:
+        """Return some columns of the stored messages."""
+        return self.select(f"SELECT {columns} FROM _mesh_store_messages ORDER BY id")
+
+    def members(self) -> list[int]:
+        """Return the ids of the members in the store."""
+        return [member.id for member in complete(self.store.view(None)).members]
+
+    def settle(self) -> None:
+        """Run until no message is stored and no node has any record of unfinished work."""
+        try:
+            self.until(
+                lambda: not (any(map(Node.leftovers, self.nodes.values())) or self.messages())
+            )
+        except TimeoutError as error:
+            error.add_note(
+                f"{[node.leftovers() for node in self.nodes.values()]} {self.messages()}"
+            )
+            raise
 
     def owner_of(self, target: tuple[str, str]) -> Node:
         """Run until a node accepts requests for an entity, and return it."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from typing import Any
 
 import pytest
@@ -24,86 +23,8 @@ from meshrt.entities.store.interface import (
 from meshrt.entities.store.opening import memory_store
 from meshrt.entities.store.tables import PURGE_LIMIT
 from meshrt.entities.turn import Turn
-from meshrt.values.panic import Panic
-from tests.simulation.entity_cluster import Cluster, Node, behaviour, cast, complete
-
-pytestmark = pytest.mark.usefixtures("few_shards")
-
-BOX = ("Box", "a")
-OTHER = ("Box", "b")
-LARGE = bytes(1 << 19)
-
-
-def schedule(turn: Turn, state: Any, after: int, name: bytes | None, item: Any) -> Any:
-    cast(turn, BOX, "add", item, after=after, timer=name)
-    return state, None
-
-
-def send(turn: Turn, state: Any, handler: str, arguments: tuple[Any, ...]) -> Any:
-    cast(turn, BOX, handler, *arguments)
-    return state, None
-
-
-def post(turn: Turn, state: Any, key: str, count: int, padding: bytes) -> Any:
-    for number in range(count):
-        cast(turn, ("Box", key), "note", number, padding)
-    return state, None
-
-
-def crash(_turn: Turn, _state: Any) -> Any:
-    raise Panic("crash")
-
-
-HANDLERS: dict[str, Any] = {
-    "add": lambda _turn, state, item: ((*state, item), len(state) + 1),
-    "get": lambda _turn, state: (state, state),
-    "grow": lambda _turn, state: ((*state, bytes(protocol.MAX_STATE)), None),
-    "leak": lambda _turn, state: ((*state, 1), print),
-    "delete": lambda turn, state: (state, turn.delete()),
-    "cancel": lambda turn, state, name: (state, turn.cancel(name)),
-    "schedule": schedule,
-    "send": send,
-    "post": post,
-    "note": lambda _turn, state, number, _padding: ((*state, number), None),
-    "fill": lambda _turn, state: ((*state, 0), bytes(1000)),
-    "drop": lambda _turn, state, _item: (state, None),
-    "crash": crash,
-}
-
-
-@pytest.fixture
-def cluster() -> Iterator[Cluster]:
-    made = Cluster(behaviour("Box", (), **HANDLERS))
-    yield made
-    made.close()
-
-
-@pytest.fixture
-def node(cluster: Cluster) -> Node:
-    cluster.start("n1")
-    return cluster.owner_of(BOX)
-
-
-@pytest.fixture
-def pair(cluster: Cluster) -> tuple[Node, Node]:
-    """Return the owner of `BOX` and another node, after rebalancing."""
-    nodes = [cluster.start("n1"), cluster.start("n2")]
-    cluster.run(1.0)
-    host = cluster.owner_of(BOX)
-    return host, nodes[nodes[0] is host]
-
-
-def ask(node: Node, handler: str, *arguments: Any, **options: Any) -> tuple[int | None, Any]:
-    return node.cluster.outcome(node.call(BOX, handler, *arguments, **options))
-
-
-def rows(cluster: Cluster) -> list[Any]:
-    return list(complete(cluster.store.load([("Box", encode_key("a"))], []))[0])
-
-
-def members(cluster: Cluster) -> list[int]:
-    return [member.id for member in complete(cluster.store.view(None)).members]
-
+from tests.simulation.entity_box import BOX, HANDLERS, LARGE, OTHER, ask, rows
+from tests.simulation.entity_cluster import Cluster, Node, behaviour, complete
 
 # Turns.
 
@@ -530,7 +451,7 @@ def test_membership_counts_from_the_start_of_a_slow_join(cluster: Cluster) -> No
 
 
 def test_outage_and_partition_evict_no_member(cluster: Cluster, pair: tuple[Node, Node]) -> None:
-    before = members(cluster)
+    before = cluster.members()
     for node in pair:
         node.store.error = StoreUnavailable("no connection")
     call = pair[1].call(BOX, "add", 1)
@@ -542,7 +463,7 @@ def test_outage_and_partition_evict_no_member(cluster: Cluster, pair: tuple[Node
     cluster.disconnect("n1", "n2")
     cluster.tick()
     assert ask(pair[1], "get", timeout=1.5)[0] == UNAVAILABLE
-    assert members(cluster) == before
+    assert cluster.members() == before
 
 
 def test_paused_owner_is_fenced_and_joins_again(cluster: Cluster, pair: tuple[Node, Node]) -> None:
@@ -562,7 +483,7 @@ def test_last_host_serves_while_it_leaves(cluster: Cluster, node: Node) -> None:
     assert ask(node, "add", 1) == (OK, 1)
     node.host.is_closed = True
     cluster.until(lambda: node.writer.has_left)
-    assert members(cluster) == []
+    assert cluster.members() == []
 
 
 def test_life_lasts_while_any_member_lives(cluster: Cluster, pair: tuple[Node, Node]) -> None:
