@@ -240,6 +240,7 @@ class Owner:
             self._expire_at = now + _EXPIRY_INTERVAL
             for entity in [each for each in self.entities.values() if each.queue]:
                 self._drop(entity, lambda turn: now >= turn.deadline)
+                self._advance(entity, now)
 
     def _forget(self, entity: Activation, turn: Turn) -> None:
         entity.unanswered -= 1
