@@ -123,6 +123,7 @@ class Writer:
         self._row = host.membership.me
         self._pending: _Pending | None = None
         self._expired: list[Member] = []
+        self._evicted_id = 0
         self._viewed_at = self._purged_at = -inf
         self._refused_since = inf
         # Polls and pages alternate, so that neither can starve the other.
@@ -265,7 +266,10 @@ class Writer:
         self._expired = membership.expired()
 
     async def _evict(self) -> None:
-        member = self._expired.pop()
+        # The members take turns, so that a locked row does not protect the others.
+        member = min(self._expired, key=lambda each: (each.id <= self._evicted_id, each.id))
+        self._expired.remove(member)
+        self._evicted_id = member.id
         await self._store.evict(member.id, member.seq)
         self._viewed_at = -inf
         self._host.announce_claims()
