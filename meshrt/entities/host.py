@@ -279,7 +279,7 @@ class Host:
     def commit_at(self) -> float:
         """The monotonic time from which `collect` has turns or claims to commit."""
         owner = self.owner
-        if owner.changed:
+        if owner.changed or owner.quarantine.interrupted:
             return 0.0
         has_claims = self.to_claim or self.to_release or owner.closing
         return min(owner.bisection.due_at, self._claims_at if has_claims else inf)

@@ -290,7 +290,9 @@ class Writer:
 
     def _can_leave(self) -> bool:
         host = self._host
-        return host.is_closed and not (host.held or host.to_release or host.owner.departing)
+        if not host.is_closed or host.held or host.to_release:
+            return False
+        return not (host.owner.departing or host.owner.quarantine.interrupted)
 
     async def _commit(self) -> None:
         host, membership, clock = self._host, self._host.membership, self._clock
