@@ -82,6 +82,9 @@ class Inbox:
     @property
     def has_casts(self) -> bool:
         """Whether any cast without a delay may still have to run."""
+        if not self._owner.epochs:
+            # Without shards, no scan or fetch clears the other records.
+            return bool(self._casts)
         if self._casts or self.scanner.may_find_casts:
             return True
         idle = (self._fetching, *self._waiting.values())
