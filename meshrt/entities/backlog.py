@@ -18,6 +18,9 @@ from meshrt.observe import runtime_metrics as metrics
 _MIN_REST: Final = 1.0
 _REST_FACTOR: Final = 20
 
+# A page that spans fewer ids is the last. On a busy member, no page would be empty.
+_FULL_PAGE: Final = 2000
+
 
 class _Totals:
     """The messages of one entity type. The attributes are those of `MessageCount`."""
@@ -62,8 +65,8 @@ class Census:
             totals.set_aside += count.set_aside
             if count.oldest is not None:
                 totals.oldest = min(totals.oldest, count.oldest)
-        if counts:
-            self._last_id = max(count.last_id for count in counts)
+        start, self._last_id = self._last_id, max((each.last_id for each in counts), default=0)
+        if self._last_id - start >= _FULL_PAGE:
             return False
         self.is_running, self._totals, self._counted_at = False, self._partial, clock.wall()
         self._rests_until = clock.now() + max(_MIN_REST, _REST_FACTOR * self._seconds)
