@@ -84,6 +84,8 @@ class Host:
         # time of the first failure and of the next attempt.
         self._claims_failed_at = inf
         self._claims_at = 0.0
+        # The names in those commits are bisected. The group with the lowest number goes next.
+        self._claim_groups: dict[str, int] = {}
         self._was_separate = False
 
     # Calls.
@@ -309,12 +311,15 @@ class Host:
         return batch
 
     def _collect_claims(self, batch: Batch) -> None:
-        batch.release += [*self.owner.closing, *self.to_release]
+        names = [*self.owner.closing, *self.to_release, *self.to_claim]
+        group = min(self._claim_groups.get(name, 0) for name in names)
+        later = {name for name in names if self._claim_groups.get(name, 0) != group}
+        batch.release += (n for n in (*self.owner.closing, *self.to_release) if n not in later)
         # A shard can be in `to_claim` because of a view from before this member won it.
-        wanted = [name for name in self.to_claim if name not in self.held]
+        wanted = [name for name in self.to_claim if name not in self.held and name not in later]
         batch.claim += (name for name in wanted if name not in self.to_release)
-        self.to_claim = {name: None for name in self.to_claim if name in self.to_release}
-        self.to_release = {}
+        self.to_claim = {n: None for n in self.to_claim if n in self.to_release or n in later}
+        self.to_release = {name: None for name in self.to_release if name in later}
 
     def committed(self, batch: Batch, ids: Sequence[int], now: float, wall: int) -> None:
         """Release the replies of a confirmed batch, and notify the receivers of its messages.
@@ -335,8 +340,12 @@ class Host:
             if name in self.held:
                 del self.held[name]
                 ENTITY_SHARD_MOVES.add(("released",))
-        if batch.claim or batch.release:
-            self._claims_failed_at, self._claims_at = inf, 0.0
+        if self._claim_groups:
+            for name in (*batch.claim, *batch.release):
+                self._claim_groups.pop(name, None)
+            # A name that is not tried again for so long is no longer wanted.
+            if not self._claim_groups or now - self._claims_at >= self.settings.lease:
+                self._claims_failed_at, self._claims_at, self._claim_groups = inf, 0.0, {}
 
     def _notify(
         self, messages: Sequence[Message], ids: Sequence[int], now: float, wall: int
@@ -370,7 +379,10 @@ class Host:
         text = f"the store keeps rejecting its changes ({reason})"
         if entity := self.owner.aborted(batch, missing, text, now):
             self.failures.write(entity.address, text, now)
-        if batch.claim or batch.release:
+        if names := [*batch.claim, *batch.release]:
+            group = max(self._claim_groups.values(), default=0) + 1
+            for index, name in enumerate(names):
+                self._claim_groups[name] = group + 2 * index // len(names)
             self._claims_failed_at = min(self._claims_failed_at, now)
             self._claims_at = now + min(now - self._claims_failed_at, self.settings.heartbeat)
             self.to_release.update((name, None) for name in batch.release if name not in self.held)
