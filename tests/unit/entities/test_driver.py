@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
 from typing import Any
 
 import pytest
@@ -11,45 +10,15 @@ import trio
 from meshrt.entities import definition, runtime
 from meshrt.entities.checksums import MISMATCH
 from meshrt.entities.definition import EntityType
-from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.serialization import UnreadableState
 from meshrt.entities.store.interface import StoreUnavailable
 from meshrt.entities.turn import defer_effect
-from meshrt.process import Process, run, spawn
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process import Process, spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
 from meshrt.std import entity
 from meshrt.values import Panic, entity_error
-
-Steps = Generator[Any, Any, Any]
-
-
-@pytest.fixture
-def counter(monkeypatch: pytest.MonkeyPatch) -> EntityType:
-    monkeypatch.setattr(entity_hooks, "is_testing", True)
-    monkeypatch.setattr(runtime, "TYPES", {})
-    return EntityType("Main.Counter", lambda _me, _key: 0, key_type="Int", state_type="Int")
-
-
-def increment(_me: Process, count: int) -> tuple[int, int]:
-    return count + 1, count + 1
-
-
-def result_of(body: Callable[[Process], Steps]) -> Any:
-    results = []
-
-    def main(me: Process) -> Steps:
-        results.append((yield from body(me)))
-
-    assert run(main) == 0
-    return results[0]
-
-
-def failure_of(call: Steps) -> Steps:
-    with pytest.raises(EntityCallFailed) as caught:
-        yield from call
-    return caught.value
+from tests.unit.entities.driving import Steps, failure_of, increment, result_of
 
 
 def test_killed_caller_leaves_no_open_call(counter: EntityType) -> None:
