@@ -16,6 +16,9 @@ from meshrt.entities.activation import Activation
 _FIRST_DELAY: Final = 0.01
 _MAX_DELAY: Final = 1.0
 
+# An entity that may wait without a limit is tried less often, up to this many seconds apart.
+_MAX_POSTPONEMENT: Final = 30.0
+
 _MIN_ATTEMPTS: Final = 3
 
 
@@ -42,12 +45,17 @@ class Bisection:
             self.schedule(now, entities[:middle])
             self.schedule(now, entities[middle:])
             return True
-        failures, since = self._failures.pop(entities[0], (0, now))
+        failures, since = self._failures.get(entities[0], (0, now))
+        self._failures[entities[0]] = failures + 1, since
         if failures + 1 >= _MIN_ATTEMPTS and now - since >= patience:
             return False
-        self._failures[entities[0]] = failures + 1, since
         self.schedule(now + min(_FIRST_DELAY * 2 ** min(failures, 16), _MAX_DELAY), entities)
         return True
+
+    def postpone(self, entity: Activation, now: float) -> None:
+        """Schedule an entity for which `retry` has returned false, but whose turns can wait."""
+        _, since = self._failures[entity]
+        self.schedule(now + min((now - since) / 4, _MAX_POSTPONEMENT), [entity])
 
     def schedule(self, due: float, entities: list[Activation]) -> None:
         """Give `entities` a commit of their own at the monotonic time `due`."""
@@ -65,6 +73,6 @@ class Bisection:
             entity.is_bisected = False
         return entities
 
-    def committed(self, entity: Activation) -> None:
+    def forget(self, entity: Activation) -> None:
         """Forget the failures of an entity."""
         self._failures.pop(entity, None)

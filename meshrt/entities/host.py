@@ -20,7 +20,7 @@ from meshrt.entities.owner import Owner
 from meshrt.entities.placement import shards_to_claim, shards_to_release
 from meshrt.entities.protocol import Item, Notice, Reply, Request
 from meshrt.entities.settings import Settings
-from meshrt.entities.store.interface import NEVER, READ_BYTES, Message, View
+from meshrt.entities.store.interface import NEVER, READ_BYTES, Message, StoreError, View
 from meshrt.entities.turn import Behaviour, Turn
 from meshrt.observe.runtime_metrics import ENTITY_SHARD_MOVES
 
@@ -374,10 +374,12 @@ class Host:
             items = receivers if len(receivers) <= FETCH_LIMIT else [protocol.MESSAGES_STORED]
             self.outbox.setdefault(node, []).extend(items)
 
-    def aborted(self, batch: Batch, missing: Collection[int], reason: str, now: float) -> None:
+    def aborted(
+        self, batch: Batch, missing: Collection[int], error: StoreError, now: float
+    ) -> None:
         """Take back a batch that the store has not applied. See `Owner.aborted`."""
-        text = f"the store keeps rejecting its changes ({reason})"
-        if entity := self.owner.aborted(batch, missing, text, now):
+        text = f"the store keeps rejecting its changes ({error})"
+        if entity := self.owner.aborted(batch, missing, text, error.is_external, now):
             self.failures.write(entity.address, text, now)
         if names := [*batch.claim, *batch.release]:
             group = max(self._claim_groups.values(), default=0) + 1
@@ -389,7 +391,7 @@ class Host:
             # The next view shows again what must be claimed.
             self.wants_view = True
             if now - self._claims_failed_at >= self.settings.lease:
-                self.log(f"cannot claim or release shards and leases: {reason}")
+                self.log(f"cannot claim or release shards and leases: {error}")
 
     def fenced(self, text: str) -> None:
         """Discard all entities and unsent replies, because the member has lost its row."""

@@ -341,7 +341,7 @@ class Owner:
             if self._attempts.get(entity) is message:
                 del self._attempts[entity]
         for entity, turns in batch.turns:
-            self.bisection.committed(entity)
+            self.bisection.forget(entity)
             for turn in turns:
                 self.reply(entity, turn)
         for entity, _ in batch.turns:
@@ -362,12 +362,13 @@ class Owner:
         return self.entities.get(entity.address) is entity
 
     def aborted(
-        self, batch: Batch, missing: Collection[int], reason: str, now: float
+        self, batch: Batch, missing: Collection[int], reason: str, is_external: bool, now: float
     ) -> Activation | None:
         """Take back a batch that the store has not applied, and schedule its turns again.
 
-        `missing` has the ids of its consumed messages that no longer exist, and `reason` is the
-        store's error. Returns the entity whose turns have now failed for good, if there is one.
+        `missing` has the ids of its consumed messages that no longer exist, and `reason` and
+        `is_external` describe the store's error. Returns the entity whose writes have now been
+        rejected for the time of a lease, if there is one.
         """
         entities = [entity for entity, _ in batch.turns]
         for entity, turns in batch.turns:
@@ -380,11 +381,17 @@ class Owner:
             for entity in entities:
                 del self.changed[entity]
         elif entities:
-            # A further turn in the commit of the refusals would make that one fail as well.
-            del self.changed[entities[0]]
-            self.bisection.schedule(now, entities)
-            self._refuse(entities[0], reason, now)
-            return entities[0]
+            (entity,) = entities
+            del self.changed[entity]
+            if is_external and all(map(_is_stored, entity.finished)):
+                # No caller waits, and a failure would let later casts overtake these.
+                self.bisection.postpone(entity, now)
+            else:
+                # A further turn in the commit of the refusals would make that one fail as well.
+                self.bisection.forget(entity)
+                self.bisection.schedule(now, entities)
+                self._refuse(entity, reason, is_external, now)
+            return entity
         return None
 
     def _undo_missing(self, entity: Activation, missing: Collection[int], now: float) -> None:
@@ -396,15 +403,18 @@ class Owner:
                 self._advance(entity, now)
                 return
 
-    def _refuse(self, entity: Activation, reason: str, now: float) -> None:
-        """Fail the uncommitted turns of an entity whose writes the store keeps rejecting."""
+    def _refuse(self, entity: Activation, reason: str, is_external: bool, now: float) -> None:
+        """Fail the uncommitted turns of an entity whose writes the store keeps rejecting.
+
+        If the cause `is_external`, the stored messages do not fail, and run again in their order.
+        """
         turns = entity.roll_back(0) if entity.finished else []
         self._requeue(entity, self._abandon(entity))
-        if entity in self._attempts:
+        if is_external or entity in self._attempts:
             self._drop(entity, _is_stored)
         for turn in turns:
-            if turn.message is not None and turn.status != OK:
-                # The store does not even accept the record of the failure.
+            # If the turn has failed before, the store does not even accept the record of that.
+            if turn.message is not None and (is_external or turn.status != OK):
                 self._redirect(entity, turn)
             else:
                 turn.fail(reason, REFUSED)

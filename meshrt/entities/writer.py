@@ -92,7 +92,7 @@ class _Pending:
         self.batch = batch
         self.commit = commit
         self.started_at = started_at
-        self.error = "the commit was not applied"
+        self.error = StoreError("the commit was not applied")
 
 
 class Writer:
@@ -310,7 +310,7 @@ class Writer:
                 is_member = await self._store.is_current(me.id, me.seq)
                 receipt, row = Receipt() if is_member else None, me
         except StoreError as error:
-            pending.error = str(error)
+            pending.error = error
             raise
         if receipt is not None:
             await self._committed(pending, row, receipt.ids)

@@ -15,6 +15,7 @@ from meshrt.entities.protocol import OK, REFUSED, UNKNOWN
 from meshrt.entities.store.interface import (
     Commit,
     StoreFailure,
+    StoreUnavailable,
 )
 from tests.simulation.entity_box import (
     BOX,
@@ -95,6 +96,19 @@ def test_read_writes_nothing_and_does_not_renew_the_membership(
 
 
 # Bisection.
+
+
+@pytest.mark.parametrize("has_call", [False, True])
+def test_long_lock_keeps_the_order_of_casts(cluster: Cluster, node: Node, has_call: bool) -> None:
+    node.store.reject("commit", writes_box, StoreUnavailable("locked", is_external=True))
+    cast_all(node, (BOX, "add", 1))
+    call = node.call(BOX, "add", 0) if has_call else None
+    cluster.until(lambda: any("keeps rejecting" in line for line in node.log))
+    cast_all(node, (BOX, "add", 2))
+    node.store.repair()
+    cluster.settle()
+    assert (cluster.stored(BOX), call and call.status) == ((1, 2), REFUSED if has_call else None)
+    assert has_call or [turn.request.handler for turn in node.started].count("add") == 2
 
 
 @pytest.mark.parametrize("error", [LOCKED, DAMAGED])

@@ -40,7 +40,15 @@ READ_BYTES: Final = 2 << 20
 
 
 class StoreError(Exception):
-    """A failed operation, which may still take effect. The text is a message for the user."""
+    """A failed operation, which may still take effect. The text is a message for the user.
+
+    Attributes:
+        is_external: Whether the cause is a lock or a full disk, and so not the operation's data.
+    """
+
+    def __init__(self, text: str, *, is_external: bool = False) -> None:
+        super().__init__(text)
+        self.is_external = is_external
 
 
 class StoreUnavailable(StoreError):

@@ -368,7 +368,8 @@ def _message_changes(commit: Commit, parameters: _Parameters) -> dict[str, str]:
         parts["cleared"] = f"""{delete} id = ANY(ARRAY(
             SELECT id FROM {keys} AS wanted (type, key), LATERAL (
                 SELECT id FROM _mesh_store_messages WHERE timer IS NOT NULL AND type = wanted.type
-                AND key BETWEEN wanted.key AND wanted.key ORDER BY key, timer OFFSET 0) AS found))"""
+                AND key BETWEEN wanted.key AND wanted.key ORDER BY key, timer OFFSET 0
+            ) AS found))"""
     if commit.retries:
         parts["retries"] = f"""
             UPDATE _mesh_store_messages AS message

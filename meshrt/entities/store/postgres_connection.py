@@ -56,6 +56,7 @@ _MAX_PREPARED: Final = 128
 _REPLICA_WAIT: Final = b"SyncRepWaitForLSN"
 
 _LOCK_NOT_AVAILABLE: Final = b"55P03"
+_DISK_FULL: Final = "53100"
 
 # libpq reports no SQLSTATE for a failed connection.
 _MISCONFIGURED: Final = re.compile(
@@ -66,7 +67,7 @@ _MISCONFIGURED: Final = re.compile(
 # The SQLSTATE classes for connection errors, rollbacks, unavailable locks and operator actions.
 _TRANSIENT: Final = ("08", "40", "55", "57", "53300", "25006")
 _REMEDIES: Final = {
-    "53100": "Free some disk space on the database server",
+    _DISK_FULL: "Free some disk space on the database server",
     "42501": "Grant the user of MESH_STORE the right to create and use tables",
     "3F000": "Create the schema that is first in the search path",
 }
@@ -216,10 +217,13 @@ class Connection:
         state = (result.error_field(pq.DiagnosticField.SQLSTATE) or b"08").decode()
         message = result.error_field(pq.DiagnosticField.MESSAGE_PRIMARY) or b"connection lost"
         reason = message.decode("utf-8", "replace")
+        is_external = _is_lock_timeout(result) or state == _DISK_FULL
         if state.startswith(_TRANSIENT):
-            return StoreUnavailable(f"{self._name} is unavailable: {reason}")
+            return StoreUnavailable(
+                f"{self._name} is unavailable: {reason}", is_external=is_external
+            )
         remedy = _REMEDIES.get(state, "Check the database server's log")
-        return StoreFailure(f"cannot use {self._name}: {reason}. {remedy}")
+        return StoreFailure(f"cannot use {self._name}: {reason}. {remedy}", is_external=is_external)
 
     def close(self) -> None:
         """Close the connection. A statement that the server has received may still take effect."""

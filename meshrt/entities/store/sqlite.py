@@ -130,11 +130,13 @@ class SqliteStore(SqlStore):
 
     def _error(self, code: int, reason: str) -> StoreError:
         if code in _TRANSIENT:
-            return StoreUnavailable(f"{self.name} is unavailable: {reason}")
+            is_locked = code == sqlite3.SQLITE_BUSY
+            return StoreUnavailable(f"{self.name} is unavailable: {reason}", is_external=is_locked)
         if code in (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB):
             return self.corrupt(reason)
         remedy = _REMEDIES.get(code, "If the file was changed by hand, restore it from a backup")
-        return StoreFailure(f"cannot use {self.name}: {reason}. {remedy}")
+        is_full = code == sqlite3.SQLITE_FULL
+        return StoreFailure(f"cannot use {self.name}: {reason}. {remedy}", is_external=is_full)
 
     async def _query(self, sql: str, *parameters: Any) -> list[Row]:
         return (await self._run(False, (sql, [parameters])))[0]
