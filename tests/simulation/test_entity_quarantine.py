@@ -30,7 +30,7 @@ POISON = (BOX, "add", "poison")
 
 
 def is_poison(turn: Turn) -> bool:
-    return b"poison" in turn.request.data
+    return turn.request.handler == "add" and b"poison" in turn.request.data
 
 
 def restart(node: Node, holds: Callable[[Turn], bool]) -> Node:

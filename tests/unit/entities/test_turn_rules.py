@@ -225,7 +225,7 @@ def test_decoding_of_a_large_state_is_preempted(
                 return
 
     preempted: list[Process] = []
-    original, state = Process.switch_out, tuple(map(Some, range(5000)))
+    original, state = Process.switch_out, (tuple(map(Some, range(1000))),) * 5
     monkeypatch.setattr(Process, "switch_out", switch_out)
     monkeypatch.setattr(preemption, "TICK", 0.0002)
     monkeypatch.setattr(preemption, "GRACE", 0.0)

@@ -95,8 +95,9 @@ async def add_backlog(store: SqlStore, kind: str, first: int, last: int) -> None
     numbers = """
         WITH RECURSIVE numbers (n) AS (SELECT $1 UNION ALL SELECT n + 1 FROM numbers WHERE n < $2)
         SELECT {} FROM numbers WHERE {{guard}}"""
+    columns = "handler, signature, arguments, attempts, checksum"
     for table, values in {
-        "messages (type, key, shard, due, timer, handler, signature, arguments, attempts, checksum)": (
+        f"messages (type, key, shard, due, timer, {columns})": (
             f"'Cart', {key}, '{shard}', {due}, {timer}, '', '', $3, 0, 0"
         ),
         "states": f"'Cart', {as_bytes}, '{shard}', '', $3, $3, 0, 1, 0, 0",

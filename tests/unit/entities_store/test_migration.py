@@ -212,7 +212,7 @@ def test_migration_waits_while_an_old_program_commits(
     store = old.connect()
     for _ in range(2):
         old.execute("UPDATE _mesh_store_members SET seq = seq + 1")
-        with pytest.raises(StoreUnavailable, match="older version of Mesh uses it. Stop all"):
+        with pytest.raises(StoreUnavailable, match=r"older version of Mesh uses it\. Stop all"):
             trio.run(store.open)
         assert old.version() == 1
         store._silent_since -= 1000
@@ -310,7 +310,8 @@ def test_migration_can_be_killed_at_any_statement(old: OldStore, victim: str) ->
     old.execute(
         """CREATE SEQUENCE countdown INCREMENT -1 MINVALUE -99 MAXVALUE 99;
         CREATE FUNCTION pause() RETURNS event_trigger LANGUAGE plpgsql AS
-            $$BEGIN IF nextval('countdown') = 0 THEN PERFORM pg_advisory_xact_lock(1); END IF; END$$;
+            $$BEGIN IF nextval('countdown') = 0 THEN PERFORM pg_advisory_xact_lock(1); END IF;
+            END$$;
         CREATE EVENT TRIGGER pause ON ddl_command_end EXECUTE FUNCTION pause()"""
     )
     store = old.connect()
