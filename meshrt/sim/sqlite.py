@@ -205,7 +205,8 @@ def _patch_session(module: Any) -> None:
             waits = not self._has_lock or self._sql.startswith(("COMMIT", "END", "RELEASE"))
             return float(connection.busy_timeout) if waits and connection else 0
 
-        def _cancel(self, request: Any) -> None:
+        def _cancel(self, _me: object, request: Any) -> None:
+            # A simulated statement takes no time, so it never outlives its process.
             request.process, request.wanted = None, False
 
         def stop(self) -> None:
@@ -251,6 +252,17 @@ def _patch_store(module: Any) -> None:
         return results[0].unwrap()
 
     patches.replace(module.SqliteProcessStore, "_exchange", exchange)
+
+
+@patches.each_copy("meshrt.entities.store.opening")
+def _expect_new_store(module: Any) -> None:
+    def configured_store() -> Any:
+        store = real()
+        # Every run starts with an empty store, so its creation is no reason for a warning.
+        store.on_created = lambda: None
+        return store
+
+    real = patches.replace(module, "configured_store", configured_store)
 
 
 @patches.each_copy("meshrt.entities.runtime")

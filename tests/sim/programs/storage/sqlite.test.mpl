@@ -89,6 +89,30 @@ test("a crash can fall between a commit and its answer") do
   end)
 end
 
+fn kill_writer() -> String do
+  let db = open()
+  Sqlite.begin(db).unwrap()
+  insert(db).unwrap()
+  let writer = spawn(blocked_writer)
+  Timer.sleep(100)
+  Process.exit(writer, "kill")
+  Timer.sleep(100)
+  Sqlite.commit(db).unwrap()
+  orders(db)
+end
+
+actor blocked_writer() do
+  let _ = insert(open())
+end
+
+test("a process can be killed during a statement") do
+  Sim.run(1, fn ->
+    create()
+    Sim.start("a", idle)
+    assert_eq(Sim.on("a", kill_writer), Ok("1"))
+  end)
+end
+
 fn clocks() do
   let db = open()
   Log.info("tick")
