@@ -21,6 +21,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -137,6 +138,10 @@ PREEMPTED = {
 """Programs that test preemption. All others run with `tests.support.late_preemption`."""
 
 
+STORE_CREATED = re.compile(r"\A.* entities: created the store .*\n")
+"""The warning of a program that uses the empty store which each run gets."""
+
+
 def _cases() -> list[object]:
     return [
         pytest.param(program, marks=pytest.mark.slow if _name(program) in SLOW else ())
@@ -161,7 +166,7 @@ def _check_run(program: Path, result: subprocess.CompletedProcess[str], run: str
     errors = _expected(program, ".err")
     assert result.stdout == _expected(program, ".out"), (run, result.stderr)
     if errors is None:
-        assert result.stderr == "", run
+        assert STORE_CREATED.sub("", result.stderr) == "", run
     else:
         for line in errors.splitlines():
             assert line in result.stderr, run

@@ -104,8 +104,9 @@ FULL = (
 
 def run(command: list[str], directory: Path, **settings: str) -> str:
     """Run the program and return its standard error, with `PID` for each pid."""
-    environment = {name: value for name, value in os.environ.items() if name != "MESH_CRASH"}
-    environment |= {"MESH_STORE": f"sqlite:{directory / 'store.db'}", **settings}
+    unset = ("MESH_CRASH", "MESH_STORE")
+    environment = {name: value for name, value in os.environ.items() if name not in unset}
+    environment |= settings
     done = forking.run(command, cwd=directory, env=environment, capture_output=True, text=True)
     assert done.stdout == "Err(Panicked(division by zero))\n", done.stderr
     return re.sub(r"<0\.\d+>", "PID", done.stderr).replace("./main.mpl", "main.mpl")
