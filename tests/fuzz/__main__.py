@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import ast
 import itertools
 import multiprocessing
 import os
@@ -48,8 +49,11 @@ FORBIDDEN = ("exec", "compile", "import", "open", "os.", "subprocess.", "socket.
 _auditing = False
 
 
-def _audit(event: str, _arguments: object) -> None:
+def _audit(event: str, arguments: tuple[object, ...]) -> None:
     if _auditing and event.startswith(FORBIDDEN):
+        # The encoder of a class is compiled from an AST of its fields, which no input supplies.
+        if event == "compile" and isinstance(arguments[0], ast.AST):
+            return
         raise decoders.Broken(f"an input triggered a forbidden operation: {event}")
 
 
