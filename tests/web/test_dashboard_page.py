@@ -18,6 +18,7 @@ from meshc.cli.dashboard import monitor
 from meshc.cli.dashboard.server import Server
 from meshrt.observe import runtime_metrics as metrics
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
+from tests.entities.cluster import wait_until
 from tests.support.free_ports import reserved_ports
 from tests.web.browser import Page, running_browser
 from tests.web.dashboard import running_dashboard
@@ -236,6 +237,14 @@ def test_banner_reports_an_outage_and_a_backlog_until_they_end(
         page = browser.open(url)
         wait_for_text(page, ".tiles", "3 of 3")
         assert page.value("document.querySelector('#banner').textContent") == ""
+
+        readings["a"][metrics.STORE_ERRORS] = errors = {("fetch",): 0}
+
+        def reports_errors() -> bool:
+            errors["fetch",] += 10
+            return "Store operations fail on a" in page.value("document.body.textContent")
+
+        wait_until(reports_errors, "the banner reports the errors")
 
         # The store counts even if the program has replaced the check `entity_store`.
         readings["b"][metrics.STORE_COMMIT_AGE] = {(): 9}

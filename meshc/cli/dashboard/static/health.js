@@ -7,6 +7,8 @@ import {viewLink} from "./state.js"
 
 // A node commits several times a second, even while it is idle.
 const STORE_SILENCE_SECONDS = 3
+// A single failed operation is repeated at once, and needs no attention.
+const STORE_ERRORS_PER_SECOND = 1.5
 const OLD_BACKLOG_SECONDS = 60
 const MAX_NAMES = 5
 
@@ -47,6 +49,7 @@ export function banner(nodes) {
   const notice = (level, view, title, ...text) =>
     html(`a.notice.${level}`, {href: viewLink(view)}, html("b", title), html("span", text))
   const running = nodes.filter(node => node.state === "up"), silent = running.filter(lacksStore)
+  const failing = running.filter(node => !lacksStore(node) && latest(FIGURES.storeErrors, node) >= STORE_ERRORS_PER_SECOND)
   const entities = running.flatMap(node => node.entities)
   const types = rows => list([...new Set(rows.map(({type}) => type.replace(/^Main\./, "")))])
   const old = entities.filter(row => row.backlog_age >= OLD_BACKLOG_SECONDS)
@@ -61,6 +64,8 @@ export function banner(nodes) {
       : notice("bad", "entities", `The store is unavailable to ${labels(silent)}`, `No commit for ${silence}.`)),
     [...Map.groupBy(running.filter(unreadyReason), unreadyReason)].map(([reason, group]) =>
       notice("bad", "overview", `${labels(group)} ${group.length > 1 ? "are" : "is"} not ready`, `Reason: ${reason}.`)),
+    failing.length > 0 && notice("warning", "entities", `Store operations fail on ${labels(failing)}`,
+      "A row or a table may be locked. The log of the node has the error."),
     old.length > 0 && notice("warning", "entities", `Old backlog in ${types(old)}`,
       `${plural(waiting, "message")} waiting, the oldest for ${duration(overall(FIGURES.backlogAge, nodes))}.`),
     aside.length > 0 && notice("warning", "entities", `${plural(asideCount, "message")} set aside in ${types(aside)}`,
