@@ -63,7 +63,26 @@ async def failed(store: SqlStore, options: argparse.Namespace) -> Report:
                 break
     found = await messages.read(store, ids[: options.limit + 1])
     rows = [message_row(each, with_address=True) for each in found]
-    return limited("messages", rows, options.limit)
+    return limited("messages", rows, options.limit) | (
+        {} if ids else await no_match(store, options)
+    )
+
+
+async def no_match(store: SqlStore, options: argparse.Namespace) -> Report:
+    """Return a note if `--handler` has excluded every message. Reject a `TYPE` that is unknown."""
+    await require_type(store, options.type)
+    handlers: set[str] = set()
+    if options.handler:
+        async for page in messages.scan(store, message_filter(options)._replace(handler="")):
+            handlers.update(each.handler for each in page)
+    note = f"The other filters match messages for these handlers: {', '.join(sorted(handlers))}"
+    return {"note": note} if handlers else {}
+
+
+async def require_type(store: SqlStore, type: str | None) -> None:
+    """Raise `Rejected` if the store has never seen `type`, which is then probably misspelt."""
+    if type is not None and not await states.is_known(store, type):
+        raise await not_found(store, type, f"the store has no type {type}")
 
 
 async def upgrade(store: SqlStore, options: argparse.Namespace) -> Report:

@@ -12,7 +12,13 @@ from collections import Counter
 from collections.abc import Sequence
 from itertools import islice
 
-from meshc.cli.entities.inspection import encoded_keys, message_filter, not_found
+from meshc.cli.entities.inspection import (
+    encoded_keys,
+    message_filter,
+    no_match,
+    not_found,
+    require_type,
+)
 from meshc.cli.entities.reports import Rejected, Report, key_value, message_row
 from meshc.cli.entities.terminal import Meter, changing, confirm, show
 from meshrt.entities.admin import deletion, messages, package
@@ -68,7 +74,7 @@ async def _select_messages(
             {"type": type, "handler": handler, "status": status, "messages": count}
             for (type, handler, status), count in sorted(kinds.items())
         ]
-    return ids, preview | {"selected": len(ids)}
+    return ids, preview | {"selected": len(ids)} | ({} if ids else await no_match(store, options))
 
 
 async def delete(store: SqlStore, options: argparse.Namespace) -> Report:
@@ -129,6 +135,8 @@ async def _select_entities(store: SqlStore, options: argparse.Namespace) -> dele
         if options.key is None:
             text = f"the store has no {options.type} without a key. Pass a KEY, a filter or --all"
         raise await not_found(store, options.type, text)
+    if not selection.checksums:
+        await require_type(store, options.type)
     return selection
 
 

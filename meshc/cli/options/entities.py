@@ -97,7 +97,7 @@ def _add_message_filters(action: Parser, name: str) -> None:
         help="select the message with this id (can be repeated)",
     )
     for option, metavar, text in (
-        ("--handler", "NAME", "select the messages for this handler"),
+        ("--handler", "NAME", "select the messages for this handler, such as add_item"),
         ("--timer", "NAME", "select the timers with this name"),
         ("--error", "TEXT", "select the messages whose last error contains TEXT"),
     ):

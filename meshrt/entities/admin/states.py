@@ -9,6 +9,7 @@ import trio
 
 from meshrt.entities.admin.messages import NO_ARGUMENTS, PENDING, Pending
 from meshrt.entities.admin.statements import POLL_INTERVAL
+from meshrt.entities.placement import shards_of
 from meshrt.entities.store.interface import REWRITE, StoreUnavailable
 from meshrt.entities.store.tables import MESSAGE_COLUMNS, SqlStore
 
@@ -38,6 +39,18 @@ async def count_states(store: SqlStore) -> list[StateCount]:
         SELECT type, state_type, count(*) FROM _mesh_store_states WHERE state IS NOT NULL
         GROUP BY type, state_type"""
     return sorted(store.records(StateCount, await store.select(sql)))
+
+
+async def is_known(store: SqlStore, type: str) -> bool:
+    """Return whether a program has hosted `type`, or the store has a state or message of it."""
+    # `view` needs the current schema, and a command also reads the previous one.
+    claims = await store.select("SELECT name FROM _mesh_store_claims")
+    if not set(shards_of(type)).isdisjoint(name for (name,) in claims):
+        return True
+    sql = """
+        SELECT 1 WHERE EXISTS (SELECT 1 FROM _mesh_store_states WHERE type = $1)
+        OR EXISTS (SELECT 1 FROM _mesh_store_messages WHERE type = $1)"""
+    return bool(await store.select(sql, type))
 
 
 async def list_states(
