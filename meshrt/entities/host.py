@@ -329,11 +329,16 @@ class Host:
         self.owner.committed(batch, now)
         if batch.messages:
             self._notify(batch.messages, ids, now, wall)
+        for _, message in batch.attempts:
+            if message.crashes > 0:
+                # A further crash leaves no other clue to its cause.
+                text = f"{_describe(message)} may have caused {message.crashes + 1} crashes"
+                self.failures.write(message[:2], f"{text} of its node, and runs again", now)
         for message, retry in batch.failed:
-            kind = "cast" if message.timer is None else "timer"
-            delay = "" if retry.due == NEVER else f", next in {(retry.due - wall) / 1000:.0f} s"
-            text = f"the {kind} {message.handler} failed (attempt {retry.attempts}{delay})"
-            self.failures.write((message.type, message.key), f"{text}: {retry.error}", now)
+            delay = (retry.due - wall) / 1000
+            text = f"failed (attempt {retry.attempts}, next in {delay:.0f} s)"
+            text = f"{_describe(message)} {'failed' if retry.due == NEVER else text}"
+            self.failures.write(message[:2], f"{text}: {retry.error}", now)
         self.owner.cache.passivate(now)
         self.client.resend_suspects(now)
         for name in batch.release:
@@ -406,3 +411,8 @@ class Host:
                 self.client.fail(call, protocol.UNKNOWN, text)
         for listener in self.on_fenced:
             listener()
+
+
+def _describe(message: Message) -> str:
+    """Return the name of a stored message in a log line, with its id in `meshc entities`."""
+    return f"the {'cast' if message.timer is None else 'timer'} {message.handler} (id {message.id})"

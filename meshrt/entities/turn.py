@@ -34,8 +34,8 @@ _OVERHEAD: Final = 64
 _BRIEF_BYTES: Final = 1024
 
 _NEEDS_ID: Final = (
-    "it changes the entity, and was called from a handler without an `id:`. A handler can run more "
-    "than once, so use a cast, or pass an `id:` if the handler needs the reply"
+    "it changes the entity, and was sent by a handler or one of its jobs without an `id:`. A "
+    "handler can run more than once, so use a cast in the handler itself, or pass an `id:`"
 )
 
 # A turn is committed in one statement, whose size a database limits.

@@ -126,6 +126,7 @@ class Writer:
         self._evicted_id = 0
         self._viewed_at = self._purged_at = -inf
         self._refused_since = inf
+        self._has_logged_outage = False
         # Polls and pages alternate, so that neither can starve the other.
         self._has_polled = False
         # The number of requests and tombstones that were written since the last purge.
@@ -174,6 +175,9 @@ class Writer:
         else:
             operation.failing_since = inf
             self._host.client.is_paused = False
+            if self._has_logged_outage and operation.is_essential:
+                self._has_logged_outage = False
+                self._host.log("the store is available again")
 
     def _failed(self, operation: _Operation, error: StoreError, started_at: float) -> None:
         host, now = self._host, self._clock.now()
@@ -186,6 +190,7 @@ class Writer:
         is_lasting = duration >= host.settings.disconnected_lease
         if is_lasting or isinstance(error, StoreFailure):
             host.log(str(error))
+            self._has_logged_outage |= operation.is_essential
         if is_lasting or operation.is_essential:
             self.error = str(error)
         if operation.is_essential:
@@ -226,16 +231,26 @@ class Writer:
         if life is None:
             # The other program may be about to start its node, or may be dead.
             if self._is_refused_for_long():
-                is_duplicate = any(row.node == each.node != "" for each in membership.others())
-                text = _duplicate_name(row.node) if is_duplicate else _SHARED_STORE
-                host.log(text)
-                host.fail_calls(REFUSED, text)
+                self._report_conflict(row.node)
             return None
         self.life, self._row, self._refused_since = life, row, inf
         membership.me = membership.me._replace(id=row.id)
         self.confirmed_at, self._viewed_at = started_at, -inf
         host.announce_claims()
         return None
+
+    def _report_conflict(self, node: str) -> None:
+        host = self._host
+        others = [each.node for each in host.membership.others()]
+        if node and node in others:
+            text = _duplicate_name(node)
+        elif not node or "" in others:
+            text = _SHARED_STORE
+        else:
+            # The conflicting member has joined since the view, and the next view shows it.
+            return
+        host.log(text)
+        host.fail_calls(REFUSED, text)
 
     def _is_refused_for_long(self) -> bool:
         """Record that the member cannot join, and return whether that should be reported."""

@@ -67,7 +67,7 @@ def test_poison_cast_is_set_aside_after_four_crashes(cluster: Cluster, node: Nod
     cluster.until(lambda: not node.leftovers())
     assert (crashes, cluster.stored(BOX)) == (4, (1, 2))
     assert [cluster.stored(each) for each in others] == [(1,)] * 8
-    assert node.log == [f'Box("a"): the cast add failed (attempt 1): {quarantine.SET_ASIDE}']
+    assert f'Box("a"): the cast add (id 2) failed: {quarantine.SET_ASIDE}' in node.log
     assert cluster.messages("crashes") == [(quarantine.MAX_CRASHES,)]
 
 
@@ -108,9 +108,11 @@ def test_suspect_does_not_run_until_its_attempt_is_recorded(cluster: Cluster, no
 
 def test_failure_resets_the_count_of_crashes(cluster: Cluster, node: Node) -> None:
     node = suspects(node, 2, (BOX, "crash"))
+    cluster.until(lambda: node.started)
+    text = "the cast crash (id 1) may have caused 3 crashes of its node, and runs again"
+    assert node.log == [f'Box("a"): {text}']
     node.release_turns()
-    cluster.until(lambda: node.log)
-    cluster.run(0.2)
+    cluster.run(0.3)
     assert cluster.messages("attempts, crashes") == [(1, 0)]
 
 

@@ -413,7 +413,7 @@ def test_failing_message_backs_off_and_blocks_nothing(cluster: Cluster, node: No
     cluster.run(3.5)
     attempts = complete(cluster.store.select("SELECT attempts FROM _mesh_store_messages"))
     assert (attempts, cluster.stored(BOX)) == ([(3,)], (1,))
-    assert node.log[-1] == 'Box("a"): the cast crash failed (attempt 3, next in 4 s): crash'
+    assert node.log[-1] == 'Box("a"): the cast crash (id 1) failed (attempt 3, next in 4 s): crash'
     assert not node.host.inbox.has_casts
 
 

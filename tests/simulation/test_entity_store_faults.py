@@ -70,6 +70,7 @@ def test_commit_in_doubt_is_not_answered_before_its_resolution(
     assert (call.status, cluster.stored(BOX), node.log[0]) == (None, (1,), str(LOCKED))
     assert set(node.store.operations) == {"resolve"} and len(node.store.operations) < 25
     node.store.repair()
+    cluster.until(lambda: node.log[-1] == "the store is available again")
     assert (cluster.outcome(call), node.writer.error) == ((OK, 1), "")
 
 
