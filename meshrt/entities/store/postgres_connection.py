@@ -49,6 +49,10 @@ WHERE pg_backend_pid() = $1"""
 # own timeout for table locks, because it takes them before it runs.
 _LIMIT_LOCKS: Final = b"SELECT set_config('lock_timeout', '%d', true)"
 
+# A pooler can send any transaction to a standby, whatever it has reported at the login. A commit on
+# the primary would then overwrite newer states. The function raises a transient error on a standby.
+_REJECT_STANDBY: Final = b", CASE WHEN pg_is_in_recovery() THEN pg_current_wal_lsn() END"
+
 # Each combination of the parts of a commit is a statement. The rare ones are not worth keeping.
 _MAX_PREPARED: Final = 128
 
@@ -93,6 +97,7 @@ class Connection:
         self._defaults = _DEFAULTS | ({} if read_only else {"target_session_attrs": "read-write"})
         self._connection: pq.abc.PGconn | None = None
         self._lock_timeout = lock_timeout
+        self._preamble = _LIMIT_LOCKS % lock_timeout + (b"" if read_only else _REJECT_STANDBY)
         # The names of the prepared statements, or None if the connection may be a pooler's.
         self._prepared: dict[tuple[str, tuple[int, ...]], bytes] | None = None
         self._is_unconfirmed = False
@@ -171,7 +176,7 @@ class Connection:
         types, values = [*zip(*map(_encode, parameters), strict=True)] or [(), ()]
         if prepared is None:
             connection.enter_pipeline_mode()
-            connection.send_query_params(_LIMIT_LOCKS % self._lock_timeout, None)
+            connection.send_query_params(self._preamble, None)
             connection.send_query_params(sql.encode(), values, types, [1] * len(types), 1)
             connection.pipeline_sync()
             return await self._result(connection)

@@ -195,3 +195,16 @@ def test_failover_keeps_confirmed_commits_and_undoes_the_other(join: Any, server
         pair.promote()
         assert trio.run(node.store.resolve, 1, 2) == 3
         assert trio.run(node.store.keys, "Cart", None, 9, 1) == [b"confirmed"]
+
+
+def test_standby_behind_a_pooler_is_not_read(pair: ReplicatedPair, join: Any) -> None:
+    join(pair.primary.url)
+    wait_for(pair.replica.url, "SELECT FROM pg_tables WHERE tablename = '_mesh_store'")
+    with pgbouncer(pair.replica.url, "transaction") as url:
+        # The option stands for a pooler that has cached the login of the primary.
+        store = PostgresStore(f"{url}&target_session_attrs=any")
+        with pytest.raises(StoreUnavailable, match="recovery is in progress"):
+            trio.run(store.load, [("Cart", b"k")], [])
+        reader = PostgresStore(url, read_only=True)
+        assert trio.run(reader.keys, "Cart", None, 1) == []
+        trio.run(reader.aclose)
