@@ -359,10 +359,11 @@ class Driver:
             when_quiescent(process, lambda _process: self._lingering.discard(message.id))
         reason = process.exit_reason
         assert reason is not None
-        if reason is PROGRAM_END and not turn.has_value:
-            turn.fail("", protocol.REDIRECTED)
-        elif not turn.has_value and turn.status == protocol.OK:
-            turn.fail(reason.text)
+        if not turn.has_value and turn.status == protocol.OK:
+            if reason is PROGRAM_END:
+                turn.fail("", protocol.REDIRECTED)
+            else:
+                turn.fail(reason.text)
         self.host.owner.finish(turn, time.monotonic())
         self._drive()
 
@@ -438,7 +439,7 @@ def _run_brief(turn: Turn) -> None:
     except Exception as failure:
         turn.fail(report(failure))
     except (SystemExit, KeyboardInterrupt) as request:
-        turn.fail("the handler stopped the program")
+        turn.fail_by_exit()
         scheduler.hooks.stop(request)
     finally:
         del RUNNING[None]

@@ -278,6 +278,9 @@ class Turn:
         except Exception as failure:
             self._note_crash(failure, state)
             raise
+        except SystemExit:
+            self.fail_by_exit()
+            raise
         self._complete(state, result)
 
     def _note_crash(self, failure: Any, state: State) -> None:
@@ -324,6 +327,12 @@ class Turn:
         self.status, self.data, self.cast_bytes = status, text.encode(errors="replace"), 0
         self.after, self.casts, self.timers, self.effects = self.before, (), None, None
         self.has_value = self.deletes = self.changes_row = self.keeps_reply = False
+
+    def fail_by_exit(self) -> None:
+        """Fail a turn whose handler stops the program. It counts as a crash of a stored message."""
+        self.fail("the handler stopped the program")
+        if self.message is not None:
+            self.crashes = self.message.crashes + 1
 
     def cancels(self, timer: bytes | None) -> bool:
         """Return whether the turn removes or replaces a pending timer with this name."""

@@ -12,8 +12,8 @@ from meshrt.entities.checksums import MISMATCH
 from meshrt.entities.definition import EntityType
 from meshrt.entities.serialization import UnreadableState
 from meshrt.entities.store.interface import StoreUnavailable
-from meshrt.entities.turn import defer_effect
-from meshrt.process import Process, spawn
+from meshrt.entities.turn import Turn, defer_effect
+from meshrt.process import Process, run, spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
 from meshrt.std import entity
@@ -203,3 +203,33 @@ def test_changed_timer_does_not_run_and_stays_in_the_store(counter: EntityType) 
     count, [(error,)] = result_of(body)
     assert count == 0
     assert error.startswith("the stored cast cannot be read: its checksum does not match")
+
+
+@pytest.mark.parametrize("is_brief", [False, True])
+def test_cast_that_stops_the_program_counts_as_a_crash(
+    counter: EntityType, monkeypatch: pytest.MonkeyPatch, is_brief: bool
+) -> None:
+    def leave(_me: Process, _count: int) -> int:
+        raise SystemExit(2)
+
+    def send(_me: Process, count: int) -> tuple[int, None]:
+        stop.in_turn(1)
+        return count + 1, None
+
+    def main(me: Process) -> Steps:
+        owner = runtime.current_driver().host.owner
+        finish = owner.finish
+
+        def record(turn: Turn, now: float) -> None:
+            if turn.message is not None:
+                outcomes.append((turn.data, turn.crashes))
+            finish(turn, now)
+
+        monkeypatch.setattr(owner, "finish", record)
+        yield from start(me, 1)
+        yield from me.receive()
+
+    outcomes: list[tuple[bytes, int]] = []
+    stop, start = counter.cast("stop", leave, brief=is_brief), counter.call("start", send)
+    assert run(main) == 2
+    assert outcomes == [(b"the handler stopped the program", 1)]
