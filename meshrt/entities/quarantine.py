@@ -65,7 +65,9 @@ class Quarantine:
     def inspect(self, message: Message, now: float) -> None:
         """Decide whether a message that was just fetched is a suspect."""
         since, wall = self._takeovers.get(message.shard, (now - _SUSPICION_TIME, 0))
-        was_due = max(message.sent, message.due) <= wall + _CLOCK_MARGIN
+        # A time in the future comes from a wrong clock, so the message may be of any age.
+        is_credible = message.sent <= wall + (now - since) * 1000 + _CLOCK_MARGIN
+        was_due = max(message.sent if is_credible else 0, message.due) <= wall + _CLOCK_MARGIN
         is_suspect = message.crashes > 0 or (was_due and now - since < _SUSPICION_TIME)
         if is_suspect and message.crashes < MAX_CRASHES:
             self.suspects.add(message.id)

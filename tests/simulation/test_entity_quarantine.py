@@ -235,3 +235,10 @@ def test_call_is_not_resent_after_the_retry_window(cluster: Cluster) -> None:
         cluster.connect("caller", node.name)
     cluster.until(lambda: call.status, 1)
     assert (call.status, call.value) == (UNKNOWN, "the owner did not reply")
+
+
+def test_cast_from_a_fast_clock_is_a_suspect(cluster: Cluster, node: Node) -> None:
+    node.skew = 3_600_000
+    node = suspects(node, 0, POISON)
+    cluster.until(lambda: node.started)
+    assert cluster.messages("crashes") == [(1,)]
