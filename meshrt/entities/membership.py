@@ -53,6 +53,8 @@ class Membership:
         self.age = self._viewed_at = 0.0
         # The seconds for which each other member has not committed.
         self._silence: dict[int, float] = {}
+        # The members that have committed while this one waited to join.
+        self._seen_alive: set[int] = set()
         # The time of the last view at which each other member was connected.
         self._connected_at: dict[int, float] = {}
 
@@ -74,6 +76,10 @@ class Membership:
             else:
                 silence[member.id] = 0.0
                 self.has_seen_life |= self.version is not None
+                if before is not None:
+                    self._seen_alive.add(member.id)
+        # A program that is refused has no connections, so their absence does not indicate a crash.
+        self._seen_alive = set() if self.me.id else self._seen_alive & silence.keys()
         self._silence, self._viewed_at, self.version = silence, now, view.version
         self.members = {member.id: member for member in view.members}
         if view.claims is not None:
@@ -109,13 +115,16 @@ class Membership:
 
     def expired(self) -> list[Member]:
         """Return the members to evict."""
-        settings = self.settings
         return [
             member
             for member in self.others()
-            if self._silence.get(member.id, 0.0)
-            >= (settings.lease if member.node in self.connections else settings.disconnected_lease)
+            if self._silence.get(member.id, 0.0) >= self._lease_of(member)
         ]
+
+    def _lease_of(self, member: Member) -> float:
+        if member.node in self.connections or member.id in self._seen_alive:
+            return self.settings.lease
+        return self.settings.disconnected_lease
 
     def is_settled(self, node: str, now: float) -> bool:
         """Return whether `node` has been connected for long enough to receive shards."""

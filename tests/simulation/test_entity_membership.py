@@ -247,3 +247,14 @@ def test_metrics_count_the_entities_and_the_failures(
         (metrics.ENTITY_CACHE, rows(cluster)[0].size),
     ):
         assert (metric, ("Box",), value) in samples
+
+
+def test_refused_node_does_not_evict_a_member_that_stalls_briefly(
+    cluster: Cluster, node: Node
+) -> None:
+    before = cluster.members()
+    twin = cluster.nodes["twin"] = Node(cluster, node.name, cluster.types)
+    cluster.until(lambda: twin.log)
+    node.is_paused = True
+    cluster.run(cluster.settings.lease / 2)
+    assert cluster.members() == before
