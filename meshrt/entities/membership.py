@@ -106,7 +106,7 @@ class Membership:
         return self.me.id in self.isolated
 
     def restart_timeouts(self) -> None:
-        """Start counting again after a store error, so that an outage evicts no member."""
+        """Start counting again during a store outage, so that it evicts no member."""
         self._silence.clear()
 
     def others(self) -> list[Member]:

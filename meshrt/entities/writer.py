@@ -194,7 +194,9 @@ class Writer:
         if is_lasting or operation.is_essential:
             self.error = str(error)
         if operation.is_essential:
-            host.membership.restart_timeouts()
+            # Connections that are dropped regularly must not keep a hung member from its eviction.
+            if duration >= host.settings.heartbeat:
+                host.membership.restart_timeouts()
             if isinstance(error, StoreFailure):
                 host.client.is_paused = True
                 host.fail_calls(REFUSED, self.error)

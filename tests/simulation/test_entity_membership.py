@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from itertools import count
 from typing import Any
 
 import pytest
@@ -258,3 +259,14 @@ def test_refused_node_does_not_evict_a_member_that_stalls_briefly(
     node.is_paused = True
     cluster.run(cluster.settings.lease / 2)
     assert cluster.members() == before
+
+
+def test_hung_member_is_evicted_although_single_views_fail(
+    cluster: Cluster, pair: tuple[Node, Node]
+) -> None:
+    hung, other = pair
+    hung.is_paused = True
+    views = count()
+    other.store.reject("view", lambda *_: next(views) % 10 == 0)
+    cluster.run(2 * cluster.settings.lease)
+    assert cluster.members() == [other.host.membership.me.id]
