@@ -25,13 +25,12 @@ from meshrt.entities.host import Host
 from meshrt.entities.placement import shards_to_release
 from meshrt.entities.settings import Settings
 from meshrt.entities.store.interface import Store
-from meshrt.entities.turn import RUNNING, Behaviour, Turn
+from meshrt.entities.turn import RUNNING, Behaviour, Turn, enclosing_turn
 from meshrt.entities.writer import Clock, Writer
 from meshrt.loader import EVALUATING_LETS
 from meshrt.node.bootstrap import is_configured
 from meshrt.node.wire.messages import Send
 from meshrt.observe.runtime_metrics import ENTITY_TURN_TIMEOUTS
-from meshrt.process.behaviours import job
 from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
 from meshrt.process.core.entity_hooks import ENTITY_RECEIVER, entity_hooks
 from meshrt.process.core.process import Process
@@ -188,10 +187,7 @@ class Driver:
     def call(self, me: Process, call: Call) -> Generator[Any, Any, None]:
         """Make a call, and suspend `me` until it has a status."""
         host = self.host
-        turn = RUNNING.get(me)
-        if turn is None and RUNNING:
-            turn = next((RUNNING[owner] for owner in job.owners(me) if owner in RUNNING), None)
-        if turn is not None:
+        if (turn := enclosing_turn(me)) is not None:
             call.is_read_only = not call.is_repeatable
             entity = host.owner.running.get(turn)
 

@@ -22,7 +22,7 @@ from meshrt.entities.memory import measure_entities
 from meshrt.entities.metrics import host_samples, store_samples
 from meshrt.entities.settings import Settings
 from meshrt.entities.store.opening import configured_store, memory_store
-from meshrt.entities.turn import Behaviour, defer_effect
+from meshrt.entities.turn import Behaviour, defer_effect, enclosing_turn
 from meshrt.loader import EVALUATING_LETS
 from meshrt.observe import health
 from meshrt.observe.runtime_metrics import REFRESHERS, Sample, collector
@@ -141,6 +141,11 @@ def _received(batch: object) -> None:
         driver.receive(batch)
 
 
+def _exit_requested() -> None:
+    if (turn := enclosing_turn(scheduler.running)) is not None:
+        turn.fail_by_exit()
+
+
 def _reset_test() -> None:
     if entity_hooks.is_testing:
         if driver := running_driver():
@@ -201,6 +206,7 @@ entity_hooks.node_started = _start
 entity_hooks.node_stopping = _leave
 entity_hooks.connections_changed = _connections_changed
 entity_hooks.received = _received
+entity_hooks.exit_requested = _exit_requested
 entity_hooks.reset_test = _reset_test
 entity_hooks.measure_memory = _measure_memory
 scheduler.add_wait_check(_is_busy)

@@ -20,6 +20,8 @@ from meshrt.entities.serialization import (
 )
 from meshrt.entities.store.interface import Key, Message, decode_key
 from meshrt.node.wire.terms import Unsendable
+from meshrt.process.behaviours.job import owners
+from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values.panic import Panic
@@ -278,9 +280,6 @@ class Turn:
         except Exception as failure:
             self._note_crash(failure, state)
             raise
-        except SystemExit:
-            self.fail_by_exit()
-            raise
         self._complete(state, result)
 
     def _note_crash(self, failure: Any, state: State) -> None:
@@ -386,6 +385,13 @@ def current_turn(function: str) -> Turn:
     if turn is None:
         raise Panic(f"`{function}` can be used only in the handler of an entity")
     return turn
+
+
+def enclosing_turn(process: Process | None) -> Turn | None:
+    """Return the turn that `process` runs, or that has started it as a job."""
+    if not RUNNING:
+        return None
+    return next((RUNNING[each] for each in (process, *owners(process)) if each in RUNNING), None)
 
 
 def defer_effect(effect: Callable[[], None]) -> bool:

@@ -169,6 +169,7 @@ class _Program:
         """
         if not self.ended.is_set():
             self.requested = True
+        entity_hooks.exit_requested()
         self.stop(_status_of(request))
         if scheduler.stopping or next(shutdown_order(), None) is not None:
             scheduler.stopping = True

@@ -28,6 +28,7 @@ class EntityHooks:
         node_stopping: Awaited before the node closes its connections.
         connections_changed: Called after a connection to a node has opened or closed.
         received: Called with a message for `ENTITY_RECEIVER`.
+        exit_requested: Called when the running process stops the program.
         reset_test: Called before and after each test.
         measure_memory: Awaited with a `Meter`. It returns the memory usage of each entity type.
     """
@@ -40,6 +41,7 @@ class EntityHooks:
         self.node_stopping: Callable[[], Awaitable[None]] | None = None
         self.connections_changed: Callable[[], None] = _nothing
         self.received: Callable[[object], None] = _nothing
+        self.exit_requested: Callable[[], None] = _nothing
         self.reset_test: Callable[[], None] = _nothing
         self.measure_memory: Callable[[Any], Awaitable[list[dict[str, Any]]]] | None = None
 

@@ -14,6 +14,7 @@ from meshrt.entities.serialization import UnreadableState
 from meshrt.entities.store.interface import StoreUnavailable
 from meshrt.entities.turn import Turn, defer_effect
 from meshrt.process import Process, run, spawn
+from meshrt.process.behaviours import job
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
 from meshrt.std import entity
@@ -205,12 +206,16 @@ def test_changed_timer_does_not_run_and_stays_in_the_store(counter: EntityType) 
     assert error.startswith("the stored cast cannot be read: its checksum does not match")
 
 
-@pytest.mark.parametrize("is_brief", [False, True])
+@pytest.mark.parametrize("place", ["brief turn", "process", "job"])
 def test_cast_that_stops_the_program_counts_as_a_crash(
-    counter: EntityType, monkeypatch: pytest.MonkeyPatch, is_brief: bool
+    counter: EntityType, monkeypatch: pytest.MonkeyPatch, place: str
 ) -> None:
     def leave(_me: Process, _count: int) -> int:
         raise SystemExit(2)
+
+    def leave_in_job(me: Process, _count: int) -> Steps:
+        job.start(me, leave, me, 0)
+        yield from me.receive()
 
     def send(_me: Process, count: int) -> tuple[int, None]:
         stop.in_turn(1)
@@ -230,6 +235,8 @@ def test_cast_that_stops_the_program_counts_as_a_crash(
         yield from me.receive()
 
     outcomes: list[tuple[bytes, int]] = []
-    stop, start = counter.cast("stop", leave, brief=is_brief), counter.call("start", send)
+    handler = leave_in_job if place == "job" else leave
+    stop = counter.cast("stop", handler, brief=place == "brief turn", suspends=place == "job")
+    start = counter.call("start", send)
     assert run(main) == 2
     assert outcomes == [(b"the handler stopped the program", 1)]
