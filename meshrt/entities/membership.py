@@ -122,7 +122,8 @@ class Membership:
         ]
 
     def _lease_of(self, member: Member) -> float:
-        if member.node in self.connections or member.id in self._seen_alive:
+        # An isolated member lacks connections because of its own fault.
+        if member.node in self.connections or member.id in self._seen_alive or self.is_isolated:
             return self.settings.lease
         return self.settings.disconnected_lease
 

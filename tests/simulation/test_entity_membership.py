@@ -270,3 +270,14 @@ def test_hung_member_is_evicted_although_single_views_fail(
     other.store.reject("view", lambda *_: next(views) % 10 == 0)
     cluster.run(2 * cluster.settings.lease)
     assert cluster.members() == [other.host.membership.me.id]
+
+
+def test_isolated_node_does_not_evict_a_member_that_stalls_briefly(
+    cluster: Cluster, pair: tuple[Node, Node]
+) -> None:
+    (stray,) = start_apart(cluster, "stray")
+    cluster.until(lambda: stray.host.membership.is_isolated)
+    before = cluster.members()
+    pair[0].is_paused = True
+    cluster.run(cluster.settings.lease / 2)
+    assert cluster.members() == before
