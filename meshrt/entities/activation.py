@@ -18,7 +18,7 @@ from meshrt.entities.protocol import OVERLOADED, REDIRECTED, REFUSED
 from meshrt.entities.quarantine import MAX_CRASHES, SET_ASIDE
 from meshrt.entities.replies import MAX_KEPT, Replies
 from meshrt.entities.request_digest import mismatch, request_digest
-from meshrt.entities.serialization import UnreadableState
+from meshrt.entities.serialization import UnreadableState, encode_term
 from meshrt.entities.store.interface import (
     DELETE,
     REWRITE,
@@ -69,6 +69,7 @@ class Activation:
         unanswered: The number of turns in any stage.
         ids: The `id:` values of those turns, or None.
         size: The size of its row when it was last loaded or stored, in bytes.
+        stored_type: The type of the state in its row, after the finished turns.
         is_bisected: Whether it waits for a commit of its own. See `bisection`.
         checks_each_state: Whether every turn serializes its state, because a recent one could not
             be stored. This prevents repeated rollbacks.
@@ -77,7 +78,7 @@ class Activation:
     __slots__ = (
         *("address", "behaviour", "checks_each_state", "finished", "has_valid_key", "ids"),
         *("is_bisected", "queue", "replies", "running", "shard", "size", "state", "unanswered"),
-        "used_at",
+        *("stored_type", "used_at"),
     )
 
     def __init__(self, behaviour: Behaviour, key: bytes) -> None:
@@ -93,6 +94,7 @@ class Activation:
         self.ids: dict[bytes, IdRecord] | None = None
         self.unanswered = self.size = 0
         self.used_at = 0.0
+        self.stored_type = behaviour.state_type
         self.checks_each_state = self.is_bisected = False
 
     def load(self, row: StateRow | None) -> None:
@@ -101,6 +103,8 @@ class Activation:
         if row is None:
             return
         behaviour, state = self.behaviour, State(None, True)
+        if row.state_type != self.stored_type:
+            self.stored_type = row.state_type
         try:
             if not is_intact(row):
                 state.problem = f"the stored state cannot be read: {MISMATCH}"
@@ -128,6 +132,10 @@ class Activation:
             turn.crashes = message.crashes
             return False
         elif request.handler == DELETE:
+            # The operator may have selected the entity by a state type that it no longer has.
+            if request.data not in (encode_term(()), encode_term((self.stored_type,))):
+                turn.fail("its state type has changed since it was selected", REFUSED)
+                return False
             turn.handler, turn.deletes = _DELETION, True
             return True
         if not self.has_valid_key:
@@ -207,6 +215,8 @@ class Activation:
             self.replies.add(request, turn.data)
             turn.keeps_reply = True
         self.state = turn.after
+        if turn.changes_row:
+            self.stored_type = self.behaviour.state_type
 
     def row(self, members: Container[int]) -> StateRow | None:
         """Return the row that the finished turns need, or None. Raises as `State.encode` does."""

@@ -292,6 +292,21 @@ def test_deletion_by_an_operator_works_on_an_unreadable_state(cluster: Cluster, 
     assert ask(node, "get") == (OK, ())
 
 
+@pytest.mark.parametrize("handler", ["get", "fill"])
+def test_deletion_by_state_type_keeps_an_upgraded_entity(
+    cluster: Cluster, node: Node, handler: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    ask(node, "add", 1)
+    node.host.owner.cache.passivate(inf)
+    monkeypatch.setattr(cluster.types["Box"], "state_type", "New")
+    monkeypatch.setattr(cluster.types["Box"], "upgrades", {"State": lambda _turn, old: old})
+    ask(node, handler)
+    cast_all(node, (BOX, DELETE, "State"))
+    cluster.run(0.3)
+    # A read upgrades the state only in memory.
+    assert cluster.stored(BOX) == (None if handler == "get" else (1, 0))
+
+
 # The cache.
 
 

@@ -36,7 +36,7 @@ from meshrt.entities.checksums import is_intact, with_checksum
 from meshrt.entities.membership import Membership
 from meshrt.entities.placement import is_pinned, shard_of
 from meshrt.entities.replies import Replies
-from meshrt.entities.serialization import UnreadableState
+from meshrt.entities.serialization import UnreadableState, encode_term
 from meshrt.entities.settings import Settings
 from meshrt.entities.store.interface import DELETE, StateRow, StoreError, StoreUnavailable
 from meshrt.entities.store.tables import CASTS_OF, LIFE, MESSAGE_COLUMNS, SqlStore, Statement
@@ -276,7 +276,10 @@ class Deletion:
     # Entities with an owner.
 
     async def _request(self, keys: Sequence[bytes]) -> None:
-        parameters = Parameters([self._type, DELETE, self._token, messages.NO_ARGUMENTS])
+        # A running turn may upgrade the state first, so the owner checks the type again.
+        state_type = self._selection.wanted.state_type
+        arguments = encode_term((state_type,) if state_type else ())
+        parameters = Parameters([self._type, DELETE, self._token, arguments])
         rows = ", ".join(f"({parameters.add(key, self._shard(key))})" for key in keys)
         sql = f"""
             INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS})
