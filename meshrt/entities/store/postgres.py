@@ -84,6 +84,11 @@ DO $$BEGIN
 EXCEPTION WHEN feature_not_supported OR syntax_error THEN NULL;
 END$$"""
 
+# The schema in which the search path finds the store, and the one in which it would be created.
+_FIND_SCHEMA: Final = """
+SELECT nspname::text, current_schema()::text FROM pg_namespace
+WHERE oid = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass('_mesh_store'))"""
+
 _NOW: Final = "(extract(epoch FROM statement_timestamp()) * 1000)::bigint"
 
 # The queries below number the keys that they are given as `n`. `LIMIT` forces one index lookup for
@@ -240,7 +245,15 @@ class PostgresStore(SqlStore):
         return await self._run(sql, parameters)
 
     async def _has_tables(self) -> bool:
-        return bool(await self._query("SELECT WHERE to_regclass('_mesh_store') IS NOT NULL"))
+        rows = await self._query(_FIND_SCHEMA)
+        # A schema that is created later must not stop a running node.
+        if rows and rows[0][0] != rows[0][1] and not self._identifier:
+            found, first = rows[0]
+            raise StoreFailure(
+                f"the search path of {self.name} starts with the schema {first}, but the tables "
+                f"are in {found}. Set the search path to only one of them"
+            )
+        return bool(rows)
 
     async def _create_tables(self) -> bool:
         serial = "bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY"

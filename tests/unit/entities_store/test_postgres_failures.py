@@ -341,3 +341,13 @@ def test_locked_table_fails_only_the_operations_that_use_it(
         assert trio.run(partial(node.commit, states=[state(b"k")]))
     run(admin, "ROLLBACK")
     assert trio.run(store.due_queues, 0) == []
+
+
+def test_store_in_a_later_schema_of_the_search_path_is_not_used(admin: Any, connect: Any) -> None:
+    trio.run((running := connect()).open)
+    run(admin, "CREATE SCHEMA staging")
+    run(admin, f"ALTER DATABASE {admin.db.decode()} SET search_path = staging, public")
+    with pytest.raises(StoreFailure, match="schema staging, but the tables are in public"):
+        trio.run(connect().open)
+    trio.run(running.aclose)
+    trio.run(running.open)
