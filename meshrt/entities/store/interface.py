@@ -27,7 +27,10 @@ REWRITE: Final = "(upgrade)"
 """The handler name of a message that makes the owner store an upgraded state."""
 
 DELETE: Final = "(delete)"
-"""The handler name of a message that makes the owner delete an entity, even an unreadable one."""
+"""The handler name of a message that makes the owner delete an entity, even an unreadable one.
+
+Its optional argument is the state type that the entity must have.
+"""
 
 NEVER: Final = 2**63 - 1
 """The due time of a message that is set aside."""

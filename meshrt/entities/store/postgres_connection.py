@@ -97,6 +97,7 @@ class Connection:
         self._defaults = _DEFAULTS | ({} if read_only else {"target_session_attrs": "read-write"})
         self._connection: pq.abc.PGconn | None = None
         self._lock_timeout = lock_timeout
+        self._rotation = 0
         self._preamble = _LIMIT_LOCKS % lock_timeout + (b"" if read_only else _REJECT_STANDBY)
         # The names of the prepared statements, or None if the connection may be a pooler's.
         self._prepared: dict[tuple[str, tuple[int, ...]], bytes] | None = None
@@ -115,11 +116,17 @@ class Connection:
             return
         try:
             with trio.fail_after(_CONNECT_TIMEOUT):
-                connection = await connect(self._url, _CONNECT_TIMEOUT, self._defaults)
+                connection = await connect(
+                    self._url, _CONNECT_TIMEOUT, self._defaults, self._rotation
+                )
+                # A pooler accepts a login from its cache, even if its server is down or a standby.
+                # Unless the first statement succeeds, the next attempt starts at another address.
+                self._rotation += 1
                 self._connection, self._prepared = connection, None
                 connection.notice_handler = self._on_notice
                 if await self.run(_CONFIGURE, [connection.backend_pid, self._lock_timeout]):
                     self._prepared = {}
+                self._rotation -= 1
         except trio.TooSlowError:
             raise StoreUnavailable(f"{self._name} is unavailable: connection timed out") from None
         except ConnectionFailed as error:

@@ -56,16 +56,18 @@ class _Address(NamedTuple):
     port: str
 
 
-async def connect(conninfo: str, seconds: float, defaults: Options | None = None) -> pq.abc.PGconn:
+async def connect(
+    conninfo: str, seconds: float, defaults: Options | None = None, rotation: int = 0
+) -> pq.abc.PGconn:
     """Open a non-blocking connection, in at most `seconds` for all hosts together.
 
     `conninfo` is a URL or a list of `key=value` pairs, and overrides the libpq options in
-    `defaults`. Raises `ConnectionFailed`.
+    `defaults`. The first `rotation` addresses are tried last. Raises `ConnectionFailed`.
     """
     given = (defaults or {}) | _parse(conninfo)
     try:
         with trio.move_on_after(max(0.0, seconds)):
-            return await _connect(given)
+            return await _connect(given, rotation)
     except ConnectionFailed:
         if not _may_have_misplaced_password(given):
             raise
@@ -105,13 +107,15 @@ def _may_have_misplaced_password(given: Options) -> bool:
     )
 
 
-async def _connect(given: Options) -> pq.abc.PGconn:
+async def _connect(given: Options, rotation: int) -> pq.abc.PGconn:
     effective = _with_defaults(given)
     options = given | {"client_encoding": "UTF8"}
     if effective.get("sslrootcert") == "system" and effective.get("sslmode") == "verify-full":
         options |= {"sslrootcert": _ca_bundle(), "sslmode": "verify-full"}
     timeout = _timeout(effective)
     addresses = await _addresses(effective)
+    first = rotation % len(addresses)
+    addresses = addresses[first:] + addresses[:first]
     while addresses:
         lists = map(",".join, zip(*addresses, strict=True))
         connection = _start(options | dict(zip(_Address._fields, lists, strict=True)))

@@ -6,6 +6,7 @@ from collections.abc import Awaitable, Callable, Iterator
 from contextlib import ExitStack
 from functools import partial
 from typing import Any
+from urllib.parse import urlsplit
 
 import pytest
 import trio
@@ -208,3 +209,14 @@ def test_standby_behind_a_pooler_is_not_read(pair: ReplicatedPair, join: Any) ->
         reader = PostgresStore(url, read_only=True)
         assert trio.run(reader.keys, "Cart", None, 1) == []
         trio.run(reader.aclose)
+
+
+def test_next_host_is_tried_after_a_pooler_of_a_standby(pair: ReplicatedPair) -> None:
+    with pgbouncer(pair.replica.url, "transaction") as url:
+        pooler, primary = urlsplit(url), urlsplit(pair.primary.url)
+        hosts = f"{pooler.netloc},{primary.hostname}:{primary.port}"
+        store = PostgresStore(f"{pooler._replace(netloc=hosts).geturl()}&target_session_attrs=any")
+        with pytest.raises(StoreUnavailable, match="recovery is in progress"):
+            trio.run(store.open)
+        assert trio.run(store.open)
+        trio.run(store.aclose)
