@@ -545,12 +545,17 @@ def test_invalid_lease_is_an_error(value: str) -> None:
 def test_evicted_owner_does_not_answer_a_read(cluster: Cluster, pair: tuple[Node, Node]) -> None:
     host, other = pair
     ask(host, "add", 1)
+    cluster.until(lambda: host._step is None)
     host.is_paused = True
     assert ask(other, "add", 2) == (OK, 2)
     # The owner's clock has stood still, so neither a renewal nor a view is due.
     host.writer.confirmed_at = host.writer._viewed_at = cluster.now + 60
+    # The first attempt of the other call would cause a commit, which has its own fence.
+    host.links[other.name].clear()
     host.is_paused = False
+    host.store.operations.clear()
     assert ask(host, "get")[0] == UNKNOWN
+    assert "is_current" in host.store.operations and "commit" not in host.store.operations
 
 
 def test_retry_of_a_turn_that_only_casts_does_not_cast_again(
