@@ -154,3 +154,25 @@ def test_closing_a_shard_keeps_the_entities_of_the_others(node: Node) -> None:
     ask(node, "add", 1)
     node.host.owner.close([name for name in node.host.held if name != shard(BOX)])
     assert ADDRESS in node.host.owner.entities
+
+
+def test_request_with_another_signature_is_refused(pair: tuple[Node, Node]) -> None:
+    owner, caller = pair
+    call = caller.call(BOX, "add", 1)
+    requests = caller.host.outbox[owner.name]
+    requests[-1] = requests[-1]._replace(signature="(String)")
+    assert owner.cluster.outcome(call) == (REFUSED, "the owner's build has no handler add(String)")
+
+
+def test_retry_of_a_turn_that_only_sets_a_timer_does_not_run_again(
+    cluster: Cluster, pair: tuple[Node, Node]
+) -> None:
+    owner, caller = pair
+    ask(owner, "add", 0)
+    call = caller.call(BOX, "schedule", 1, b"timer", 1)
+    copy = caller.host.outbox[owner.name][-1]
+    cluster.outcome(call)
+    cluster.settle()
+    deliver(owner, caller.name, copy)
+    cluster.settle()
+    assert cluster.stored(BOX) == (0, 1)
