@@ -25,6 +25,8 @@ class Node:
         self.cluster = cluster
         self.host = host = Host({}, Settings(), lambda _line: None)
         host.membership.me = host.membership.me._replace(node=name)
+        # A member that counts as isolated would wait a whole lease before it evicts another.
+        host.membership._update_reachability = lambda *_: None
         self.writer = Writer(host, cluster.store, cluster, lambda: next(cluster.ids))
         self.leases = Leases[str](host)
         self.holder: str | None = None
