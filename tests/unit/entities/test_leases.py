@@ -194,3 +194,38 @@ def test_holders_never_overlap_and_tokens_increase(seed: int) -> None:
         cluster.run(choices.choice([0.05, 0.3, 1.5]))
     tokens = [token for _, token in cluster.grants]
     assert len(tokens) > 2 and tokens == sorted(set(tokens))
+
+
+def test_holder_that_cannot_stop_is_not_forgotten_while_another_node_has_the_claim() -> None:
+    cluster = Cluster()
+    a, b, _ = cluster.nodes
+    a.leases.request("export", "a")
+    cluster.run(0.1)
+    b.leases.request("export", "b")
+    a.is_in_thread, a.reaches_store = True, False
+    cluster.run(2)
+    a.reaches_store = True
+    cluster.run(1)
+    a.is_in_thread = False
+    a.finish()
+    assert cluster.run(6) == [("b", 2)]
+
+
+def test_lease_is_not_granted_while_holders_would_have_to_stop() -> None:
+    cluster = Cluster()
+    a = cluster.nodes[0]
+    a.host.on_view.clear()
+    a.leases.request("export", "a")
+    a.leases.advance(cluster.time, True)
+    cluster.run(0.5)
+    assert a.leases.advance(cluster.time, False) == []
+
+
+def test_token_is_not_granted_twice_before_the_release_is_committed() -> None:
+    cluster = Cluster()
+    a = cluster.nodes[0]
+    for contender in "first", "second":
+        a.leases.request("export", contender)
+    cluster.run(0.1)
+    a.finish()
+    assert a.leases.advance(cluster.time, True) == []
