@@ -21,7 +21,9 @@ import re
 import sys
 import time
 from collections.abc import Sequence
+from functools import cache, lru_cache
 from importlib import import_module
+from itertools import repeat
 from typing import TYPE_CHECKING, Any, Final
 
 import trio
@@ -50,21 +52,10 @@ _DRIVER: Final = "meshrt.entities.store.postgres_connection"
 SHORT_LOCK_TIMEOUT: Final = 100
 _LONG_LOCK_TIMEOUT: Final = 2000
 
-# The settings of a writing transaction. Below `on`, `synchronous_commit` would acknowledge a commit
-# that a crash or a failover loses. A warning is the only sign of a cancelled wait for the replica.
-_SETTINGS: Final = """
-SELECT set_config('lock_timeout', '{lock_timeout}', true),
-    set_config('client_min_messages', 'warning', true),
-    CASE WHEN current_setting('synchronous_commit') <> 'remote_apply'
-    THEN set_config('synchronous_commit', 'on', true) END"""
-
-# This condition makes the settings take effect before the statement touches a row.
-_CONFIGURED: Final = "EXISTS (SELECT FROM settings)"
-
 _JOIN: Final = f"""
-turn AS (
+WITH turn AS (
     {tables.CHANGE_CLAIMS}
-    WHERE claims_version = (SELECT claims_version FROM _mesh_store) AND {_CONFIGURED} RETURNING 1
+    WHERE claims_version = (SELECT claims_version FROM _mesh_store) RETURNING 1
 ), joined AS ({tables.JOIN.format(guard="EXISTS (SELECT FROM turn)")})
 SELECT (SELECT life FROM joined) FROM turn"""
 
@@ -72,7 +63,7 @@ SELECT (SELECT life FROM joined) FROM turn"""
 _JOIN_ATTEMPTS: Final = 20
 
 _EVICT: Final = f"""
-evicted AS ({tables.EVICT.format(guard=_CONFIGURED)})
+WITH evicted AS ({tables.EVICT.format(guard="true")})
 {tables.CHANGE_CLAIMS} WHERE EXISTS (SELECT FROM evicted)"""
 
 # Free space in its page lets an update be heap-only. LZ4 is several times as fast as the default
@@ -138,6 +129,7 @@ SELECT found.id FROM {wanted} AS wanted (id, checksum), LATERAL (
     SELECT id FROM _mesh_store_messages WHERE id = wanted.id AND checksum = wanted.checksum {lock}
     LIMIT 1) AS found"""
 
+_FENCE: Final = tables.FENCE.format(guard="true")
 _PASSED: Final = "EXISTS (SELECT FROM fence)"
 
 # The types of the columns in arrays of rows.
@@ -165,12 +157,19 @@ class _Parameters(list[Any]):
 
     def table(self, types: Sequence[type], rows: Sequence[Row]) -> str:
         """Add an array for each of the first columns of `rows`, and return a table expression."""
-        return f"unnest({', '.join(map(self.add, _arrays(types, rows)))})"
+        self += _arrays(types, rows)
+        return _unnest(len(self) - len(types) + 1, len(self))
 
 
-def _arrays(types: Sequence[type], rows: Sequence[Row]) -> list[tuple[type, list[Any]]]:
+@cache
+def _unnest(first: int, last: int) -> str:
+    return f"unnest({', '.join(f'${number}' for number in range(first, last + 1))})"
+
+
+def _arrays(types: Sequence[type], rows: Sequence[Row]) -> list[tuple[type, Sequence[Any]]]:
     """Return a parameter for each of the first columns of `rows`."""
-    return [(kind, [row[index] for row in rows]) for index, kind in enumerate(types)]
+    columns = zip(*rows, strict=True) if rows else repeat(())
+    return list(zip(types, columns, strict=False))
 
 
 class PostgresStore(SqlStore):
@@ -192,8 +191,14 @@ class PostgresStore(SqlStore):
         self._connection: Connection | None = None
 
     async def _run(
-        self, sql: str, parameters: Sequence[Any] | None, allowance: float = 0.0
+        self,
+        sql: str,
+        parameters: Sequence[Any] | None,
+        allowance: float = 0.0,
+        *,
+        waits: bool = False,
     ) -> list[Row]:
+        """Run a statement. `waits` selects the long lock timeout."""
         if self._connection is None:
             try:
                 # psycopg is optional, and its import is slow enough to stall other processes.
@@ -207,38 +212,30 @@ class PostgresStore(SqlStore):
             )
         verified, self._verified = self._verified, False
         await self._connection.connect()
-        rows = await self._within_deadline(sql, self._connection.run(sql, parameters), allowance)
+        operation = self._connection.run(sql, parameters, _LONG_LOCK_TIMEOUT * waits)
+        rows = await self._within_deadline(sql, operation, allowance)
         self._verified = verified
         return rows
 
-    def _with_settings(self, *, waits: bool = False) -> str:
-        """Return the start of a writing statement. `waits` selects the long lock timeout."""
-        timeout = max(self.lock_timeout, _LONG_LOCK_TIMEOUT * waits)
-        return f"WITH settings AS ({_SETTINGS.format(lock_timeout=timeout)})"
-
     async def _write(self, sql: str, *parameters: Any) -> list[Row]:
-        statement = sql.replace("{guard}", _CONFIGURED)
-        return await self._run(f"{self._with_settings(waits=True)} {statement}", parameters)
+        return await self._run(sql.replace("{guard}", "true"), parameters, waits=True)
 
     async def write_if(self, condition: Statement, *statements: Statement) -> bool:
         parameters = _Parameters()
-        parts = [f"fence AS ({parameters.statement(*condition)})".replace("{guard}", _CONFIGURED)]
+        parts = [f"fence AS ({parameters.statement(*condition)})"]
         for index, statement in enumerate(statements):
             part = parameters.statement(*statement).replace("{guard}", _PASSED)
             parts.append(f"part_{index} AS ({part})")
-        sql = f"{self._with_settings(waits=True)}, {', '.join(parts)} SELECT FROM fence"
-        return bool(await self.select(sql, *parameters))
+        return bool(await self.write(f"WITH {', '.join(parts)} SELECT FROM fence", *parameters))
 
     async def _select_durably(self, member: int, sql: str, *parameters: Any) -> list[Row]:
         if not member:
             return await self.select(sql, *parameters)
         # The update runs after the query, so a paused client that does not read holds no lock.
-        touch = f"""
-            UPDATE _mesh_store_members SET seq = seq
-            WHERE id = ${len(parameters) + 1} AND {_CONFIGURED} RETURNING 1"""
+        touch = f"UPDATE _mesh_store_members SET seq = seq WHERE id = ${len(parameters) + 1}"
         # An evicted member has no row, and a transaction that writes nothing does not wait.
         spare = "UPDATE _mesh_store SET package = package WHERE NOT EXISTS (SELECT FROM touched)"
-        statement = f"{self._with_settings()}, touched AS ({touch}), spare AS ({spare}) {sql}"
+        statement = f"WITH touched AS ({touch} RETURNING 1), spare AS ({spare}) {sql}"
         return await self.select(statement, *parameters, member)
 
     async def _query(self, sql: str, *parameters: Any) -> list[Row]:
@@ -267,21 +264,19 @@ class PostgresStore(SqlStore):
         await self._change_schema(f"{lock}; {statements}", tables.MIGRATION_TIMEOUT)
 
     async def _change_schema(self, statements: str, allowance: float) -> None:
-        settings = _SETTINGS.format(lock_timeout=max(self.lock_timeout, _LONG_LOCK_TIMEOUT))
-        unlimited = "SET LOCAL statement_timeout = 0"
-        await self._run(f"{settings}; {unlimited}; {statements}; {_STORAGE}", None, allowance)
+        sql = f"SET LOCAL statement_timeout = 0; {statements}; {_STORAGE}"
+        await self._run(sql, None, allowance, waits=True)
 
     async def join(self, member: Member) -> int | None:
-        sql = f"{self._with_settings(waits=True)}, {_JOIN}"
         for _ in range(_JOIN_ATTEMPTS):
             await self.open()
-            if rows := await self._query(sql, *tables.member_parameters(member)):
+            if rows := await self._write(_JOIN, *tables.member_parameters(member)):
                 life: int | None = rows[0][0]
                 return life
         raise StoreUnavailable(f"{self.name} is unavailable: its claims change too often")
 
     async def evict(self, member: int, seq: int) -> None:
-        await self.select(f"{self._with_settings()}, {_EVICT}", member, seq)
+        await self.select(_EVICT, member, seq)
 
     async def _apply(self, commit: Commit) -> Receipt | None:
         # `$1` is the member and `$6` is the age of the cluster. Empty parts are left out, because
@@ -291,8 +286,7 @@ class PostgresStore(SqlStore):
         for build in (_insertions, _message_changes, _purge, _claim_changes):
             parts |= build(commit, parameters)
         result = _new_ids(commit) if commit.wants_ids else "SELECT FROM fence"
-        sql = "".join(f", {name} AS ({part})" for name, part in parts.items())
-        statement = f"{self._with_settings()}{sql} {result}"
+        statement = _statement(result, *parts.items())
         rows = await self._run(statement, parameters, tables.allowance(commit))
         return Receipt([row[0] for row in rows if row]) if rows else None
 
@@ -322,16 +316,21 @@ class PostgresStore(SqlStore):
             self._connection.close()
 
 
+@lru_cache(maxsize=128)
+def _statement(result: str, *parts: tuple[str, str]) -> str:
+    return f"WITH {', '.join(f'{name} AS ({part})' for name, part in parts)} {result}"
+
+
 def _fence(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     if not commit.consumed:
-        return {"fence": tables.FENCE.format(guard=_CONFIGURED)}
+        return {"fence": _FENCE}
     # The lock keeps an operator from discarding a message between this check and its deletion.
     wanted = parameters.table(_PAIR, commit.consumed)
     existing = _EXISTING_MESSAGES.format(wanted=wanted, lock="FOR UPDATE")
     is_complete = f"(SELECT count(*) FROM handled) = {parameters.add(len(commit.consumed))}"
     return {
-        "handled": f"{existing} WHERE {_CONFIGURED}",
-        "fence": tables.FENCE.format(guard=f"{_CONFIGURED} AND {is_complete}"),
+        "handled": existing,
+        "fence": tables.FENCE.format(guard=is_complete),
     }
 
 
@@ -344,14 +343,19 @@ def _new_ids(commit: Commit) -> str:
         FROM messages AS new ORDER BY new.id"""
 
 
+@cache
+def _write_states(states: str) -> str:
+    # Most commits have only this part, so its text is worth keeping.
+    rows = f"""
+        SELECT new.*, life, $6, (state IS NULL)::int
+        FROM fence, {states} AS new ({tables.STATE_COLUMNS})"""
+    return tables.WRITE_STATES.format(rows=rows)
+
+
 def _insertions(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     parts = {}
     if commit.states:
-        states = parameters.table(_STATE, commit.states)
-        rows = f"""
-            SELECT *, {tables.LIFE}, $6, (state IS NULL)::int
-            FROM {states} AS new ({tables.STATE_COLUMNS}) WHERE {_PASSED}"""
-        parts["states"] = tables.WRITE_STATES.format(rows=rows)
+        parts["states"] = _write_states(parameters.table(_STATE, commit.states))
     if commit.requests:
         requests = parameters.table(_REQUEST, commit.requests)
         rows = f"SELECT *, {tables.EXPIRY.format(now=_NOW)} FROM {requests} WHERE {_PASSED}"

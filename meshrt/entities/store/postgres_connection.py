@@ -32,26 +32,30 @@ _DEFAULTS: Final = {
     "fallback_application_name": "mesh store",
 }
 
+# The settings that every transaction needs. Below `on`, `synchronous_commit` would acknowledge a
+# commit that a crash or a failover loses. A warning is the only sign of a cancelled wait for the
+# replica. A direct connection has them for its session. Through a pooler, that would affect other
+# clients, so they precede each statement in its transaction.
+_SETTINGS: Final = """
+SELECT set_config('lock_timeout', {lock_timeout}::text, {is_local}),
+    set_config('client_min_messages', 'warning', {is_local}),
+    set_config('synchronous_commit', CASE current_setting('synchronous_commit')
+        WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, {is_local})"""
+
 # A stricter isolation level would only add serialization failures, which are retried. JIT
 # compilation takes longer than any of the statements, and so does planning. A plan that was made
 # for an empty table is still used after the table has grown, so it must use only index lookups.
-# Through a pooler, the settings would affect other clients, so they are skipped. A pooler invents
-# its process ID.
-_CONFIGURE: Final = """
-SELECT set_config('default_transaction_isolation', 'read committed', false),
-    set_config('jit', 'off', false), set_config('lock_timeout', $2::text, false),
-    set_config('plan_cache_mode', 'force_generic_plan', false),
+# A pooler invents its process ID, so the statement has no effect there.
+_CONFIGURE: Final = f"""{_SETTINGS.format(lock_timeout="$2", is_local="false")},
+    set_config('default_transaction_isolation', 'read committed', false),
+    set_config('jit', 'off', false), set_config('plan_cache_mode', 'force_generic_plan', false),
     set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false),
     set_config('enable_hashjoin', 'off', false), set_config('enable_mergejoin', 'off', false)
 WHERE pg_backend_pid() = $1"""
 
-# Through a pooler, this precedes each statement in the same transaction. A statement cannot set its
-# own timeout for table locks, because it takes them before it runs.
-_LIMIT_LOCKS: Final = b"SELECT set_config('lock_timeout', '%d', true)"
-
 # A pooler can send any transaction to a standby, whatever it has reported at the login. A commit on
 # the primary would then overwrite newer states. The function raises a transient error on a standby.
-_REJECT_STANDBY: Final = b", CASE WHEN pg_is_in_recovery() THEN pg_current_wal_lsn() END"
+_REJECT_STANDBY: Final = ", CASE WHEN pg_is_in_recovery() THEN pg_current_wal_lsn() END"
 
 # Each combination of the parts of a commit is a statement. The rare ones are not worth keeping.
 _MAX_PREPARED: Final = 128
@@ -98,7 +102,7 @@ class Connection:
         self._connection: pq.abc.PGconn | None = None
         self._lock_timeout = lock_timeout
         self._rotation = 0
-        self._preamble = _LIMIT_LOCKS % lock_timeout + (b"" if read_only else _REJECT_STANDBY)
+        self._read_only = read_only
         # The names of the prepared statements, or None if the connection may be a pooler's.
         self._prepared: dict[tuple[str, tuple[int, ...]], bytes] | None = None
         self._is_unconfirmed = False
@@ -144,15 +148,16 @@ class Connection:
         if notice.error_field(pq.DiagnosticField.SOURCE_FUNCTION) == _REPLICA_WAIT:
             self._is_unconfirmed = True
 
-    async def run(self, sql: str, parameters: Any) -> list[tuple[Any, ...]]:
+    async def run(self, sql: str, parameters: Any, lock_timeout: int = 0) -> list[tuple[Any, ...]]:
         """Run a statement on the open connection, and return its rows. Raises `StoreError`.
 
         A parameter is an `int`, a `str`, `bytes`, or an array given as `(type, items)`. If
         `parameters` is None, `sql` may be several statements, which form one transaction.
+        `lock_timeout` raises the connection's lock timeout for this transaction.
         """
         self._is_unconfirmed = False
         try:
-            result = await self._execute(sql, parameters)
+            result = await self._execute(sql, parameters, lock_timeout)
             if result.status != pq.ExecStatus.FATAL_ERROR:
                 self._rows.set_pgresult(result)
                 rows = self._rows.load_rows(0, result.ntuples, tuple)
@@ -174,16 +179,22 @@ class Connection:
             raise StoreUnavailable(f"{self._name} is unavailable: its replica has not confirmed")
         return rows
 
-    async def _execute(self, sql: str, parameters: Any) -> pq.abc.PGresult:
+    def _preamble(self, lock_timeout: int) -> str:
+        """Return the statement that configures one transaction."""
+        timeout = max(lock_timeout, self._lock_timeout)
+        check = "" if self._read_only else _REJECT_STANDBY
+        return _SETTINGS.format(lock_timeout=timeout, is_local="true") + check
+
+    async def _execute(self, sql: str, parameters: Any, lock_timeout: int) -> pq.abc.PGresult:
         connection, prepared = self._connection, self._prepared
         assert connection is not None
         if parameters is None:
-            connection.send_query(sql.encode())
+            connection.send_query(f"{self._preamble(lock_timeout)}; {sql}".encode())
             return await self._result(connection)
         types, values = [*zip(*map(_encode, parameters), strict=True)] or [(), ()]
-        if prepared is None:
+        if prepared is None or lock_timeout:
             connection.enter_pipeline_mode()
-            connection.send_query_params(self._preamble, None)
+            connection.send_query_params(self._preamble(lock_timeout).encode(), None)
             connection.send_query_params(sql.encode(), values, types, [1] * len(types), 1)
             connection.pipeline_sync()
             return await self._result(connection)
@@ -251,15 +262,19 @@ def _is_lock_timeout(result: pq.abc.PGresult) -> bool:
 
 def _encode(value: Any) -> tuple[int, bytes]:
     """Return a parameter's type OID and binary format (`array_recv` in PostgreSQL's source)."""
-    if not isinstance(value, tuple):
-        return _OIDS[type(value)], _items(type(value), [value])[4:]
-    kind, items = value
-    return _ARRAY_OIDS[kind], _pack_header(1, 0, _OIDS[kind], len(items), 1) + _items(kind, items)
-
-
-def _items(kind: type, items: Any) -> bytes:
+    kind = value.__class__
     if kind is int:
-        return b"".join([_pack_integer(8, item) for item in items])
-    if kind is str:
-        items = map(str.encode, items)
-    return b"".join([_NULL if item is None else _pack_length(len(item)) + item for item in items])
+        return _OIDS[int], value.to_bytes(8, signed=True)
+    if kind is not tuple:
+        return _OIDS[kind], value.encode() if kind is str else value
+    kind, items = value
+    parts = [_pack_header(1, 0, _OIDS[kind], len(items), 1)]
+    for item in items:
+        if item is None:
+            parts.append(_NULL)
+        elif kind is int:
+            parts.append(_pack_integer(8, item))
+        else:
+            data = item.encode() if kind is str else item
+            parts += _pack_length(len(data)), data
+    return _ARRAY_OIDS[kind], b"".join(parts)

@@ -84,7 +84,7 @@ ON CONFLICT (id) DO UPDATE SET life = _mesh_store_members.life RETURNING life"""
 FENCE: Final = """
 UPDATE _mesh_store_members
 SET node = $2, types = $3, leaving = $4, seq = $5, age = $6, unreachable = $7, pins = $8
-WHERE id = $1 AND seq = $5 - 1 AND {guard} RETURNING 1"""
+WHERE id = $1 AND seq = $5 - 1 AND {guard} RETURNING life"""
 RESOLVE: Final = """
 UPDATE _mesh_store_members SET seq = CASE WHEN seq IN ($2 - 1, $2) THEN seq + 2 ELSE seq END
 WHERE id = $1 AND {guard} RETURNING seq"""

@@ -126,7 +126,20 @@ def test_commits_are_synchronous_although_the_server_is_not(
     trio.run(store.keys, "Cart", None, 1, 1)
     trio.run(store.evict, 1, 3)
     assert value(admin, "SELECT string_agg(setting, ' ') FROM seen") == "on on on on on"
-    assert trio.run(store.select, "SHOW synchronous_commit") == [("off",)]
+
+
+def test_settings_do_not_affect_the_other_clients_of_a_pooler(
+    admin: Any, connect: Any, postgres: str
+) -> None:
+    run(admin, f"ALTER DATABASE {admin.db.decode()} SET synchronous_commit = off")
+    with pgbouncer(postgres, "transaction") as url:
+        store = connect(url)
+        trio.run(store.join, MEMBER)
+        assert trio.run(store.select, "SHOW synchronous_commit") == [("on",)]
+        other = databases.connect(url)
+        # The pool has two connections, and uses them in turn.
+        assert [value(other, "SHOW synchronous_commit") for _ in range(2)] == ["off"] * 2
+        other.finish()
 
 
 def test_polls_are_not_jit_compiled(admin: Any, connect: Any) -> None:
