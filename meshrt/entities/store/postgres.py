@@ -293,8 +293,8 @@ class PostgresStore(SqlStore):
     async def missing_messages(self, messages: Sequence[tuple[int, int]]) -> Sequence[int]:
         parameters = _Parameters()
         sql = _EXISTING_MESSAGES.format(wanted=parameters.table(_PAIR, messages), lock="")
-        found = {id for (id,) in await self.select(sql, *parameters)}
-        return [id for id, _ in messages if id not in found]
+        stored_ids = {id for (id,) in await self.select(sql, *parameters)}
+        return [id for id, _ in messages if id not in stored_ids]
 
     async def _find(
         self, entities: Sequence[Address], requests: Sequence[tuple[str, bytes, bytes]]
