@@ -20,7 +20,6 @@ from meshc.types.environment.refs import (
     FunctionRef,
     LibraryRef,
     LocalRef,
-    MethodRef,
     PartialRef,
     Passed,
     SupervisorRef,
@@ -221,11 +220,8 @@ class Collector:
                 continue
             if kind is tree.Block:
                 local = self.declare(at, local)  # type: ignore[arg-type]
-            elif kind is tree.Call:
+            elif kind is tree.Call or kind is tree.Pipe:
                 self.call(at, facts, local, stack)  # type: ignore[arg-type]
-                continue
-            elif kind is tree.Pipe:
-                self.pipe(at, facts, local, stack)  # type: ignore[arg-type]
                 continue
             elif kind is tree.Receive:
                 facts.suspends = facts.is_local = True
@@ -252,7 +248,7 @@ class Collector:
                     elif not isinstance(part, str):
                         facts.may_call_impls |= self.may_call_impl(part)
             elif kind is tree.Binary or kind is tree.Unary or kind is tree.Try:
-                ref = self.module.refs.get(at) or self.module.conversions.get(at)  # type: ignore[call-overload]
+                ref = self.module.target(at)
                 if isinstance(ref, FunctionRef):
                     facts.calls.add((ref.module, ref.name, ref.arity))
                 elif kind is not tree.Try:
@@ -318,55 +314,22 @@ class Collector:
 
     def call(
         self,
-        call: tree.Call,
+        call: tree.Call | tree.Pipe,
         facts: Facts,
         local: dict[str, tree.FunctionDef],
         stack: list[tree.Node],
     ) -> None:
-        linked = self.module.linked_spawns.get(call)
-        if linked is not None:
+        if call in self.module.linked_spawns:
             facts.is_slow = True
-            self.spawn(linked, facts, stack)
+            self.spawn(self.module.linked_spawns[call], facts, stack)
             return
-        stack.extend(call.args)
-        stack.extend(init.value for init in call.keywords)
-        count = len(call.args) + bool(call.keywords)
-        remote = self.module.remote_starts.get(call)
-        if remote is not None:
+        ref, arguments = self.module.application(call)
+        stack.extend(arguments)
+        if call in self.module.remote_starts:
             facts.suspends = facts.is_local = True
             self.needs_processes(facts)
             return
-        self.callee(call.callee, count, facts, local, stack)
-
-    def pipe(
-        self,
-        pipe: tree.Pipe,
-        facts: Facts,
-        local: dict[str, tree.FunctionDef],
-        stack: list[tree.Node],
-    ) -> None:
-        stack.append(pipe.left)
-        right = pipe.right
-        if isinstance(right, tree.Call):
-            stack.extend(right.args)
-            stack.extend(init.value for init in right.keywords)
-            count = len(right.args) + bool(right.keywords) + 1
-            self.callee(right.callee, count, facts, local, stack)
-        else:
-            self.callee(right, 1, facts, local, stack)
-
-    def callee(
-        self,
-        callee: tree.Expr,
-        count: int,
-        facts: Facts,
-        local: dict[str, tree.FunctionDef],
-        stack: list[tree.Node],
-    ) -> None:
-        ref = self.module.refs.get(callee)
-        if isinstance(ref, MethodRef):
-            ref = ref.target
-            stack.append(callee.object)  # type: ignore[union-attr]
+        callee, count = call.callee, len(arguments)
         if isinstance(ref, FunctionRef):
             self.pass_dictionaries(callee, facts)
             facts.calls.add((ref.module, ref.name, ref.arity))
@@ -397,7 +360,6 @@ class Collector:
                 facts.is_slow |= ref.function.process or ref.function.parks
             facts.is_local |= not is_portable_stdlib_function(ref.function)
             self.program.uses_jobs |= ref.function.name.startswith("Job.")
-            # Be conservative: in a pipe, the argument types are not available here.
             facts.may_call_impls = True
             if ref.function.process:
                 self.needs_processes(facts)

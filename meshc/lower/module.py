@@ -48,12 +48,12 @@ from meshc.types.environment.refs import (
     DynamicMethodRef,
     FunctionRef,
     LibraryRef,
-    MethodRef,
     PartialRef,
     StaticRef,
     StructRef,
     TraitRef,
     VariantRef,
+    target_of,
 )
 from meshc.types.specialize import specialised
 from meshc.types.terms.print import show_result, show_signature
@@ -191,8 +191,7 @@ def _cycles(module: ModuleContext) -> list[Cycle]:
         called[own] = names["actor", node.name]
 
     def means(callee: tree.Expr) -> FunctionRef | ActorRef | None:
-        ref = typed.refs.get(callee)
-        ref = ref.target if isinstance(ref, MethodRef) else ref
+        ref = typed.target(callee)
         return ref if isinstance(ref, FunctionRef | ActorRef) else None
 
     found: list[Cycle] = []
@@ -251,13 +250,11 @@ def _claim_imports(module: ModuleContext) -> None:
     typed = module.typed
     passed = [ref for refs in typed.dictionaries.values() for ref in refs if ref is not None]
     for ref in (
-        *typed.refs.values(),
+        *map(target_of, typed.refs.values()),
         *typed.conversions.values(),
         *typed.interpolated.values(),
         *passed,
     ):
-        if isinstance(ref, MethodRef):
-            ref = ref.target
         if isinstance(ref, LibraryRef):
             if ref.function.name not in _LOWERED:
                 library_name(f, ref.function)

@@ -25,12 +25,12 @@ from dataclasses import dataclass, field
 
 from meshc.ranges.domain import ANYTHING, AbstractValue, Value, contents
 from meshc.ranges.equations import Unknowns
-from meshc.ranges.interpreter import Interpreter, Key, RangeFacts, applied_function, callee_of
+from meshc.ranges.interpreter import Interpreter, Key, RangeFacts, applied_function
 from meshc.ranges.intervals import FULL, Interval
 from meshc.syntax import tree
 from meshc.syntax.walk import children
 from meshc.types.declarations.declarations import pattern_names
-from meshc.types.environment.refs import FunctionRef, MethodRef, Ref
+from meshc.types.environment.refs import FunctionRef, Ref, target_of
 from meshc.types.typed import TypedModule
 
 _NARROWINGS = 3
@@ -124,7 +124,7 @@ class _Analysis:
         calls: dict[Key, dict[Key, None]] = {}
         for key, definitions in self._clauses.items():
             found = calls[key] = {}
-            for callee in _callees([d.clause for d in definitions], self.refs):
+            for callee in _callees([d.clause for d in definitions], self.module):
                 callees.add(callee)
                 target = self.key(self.refs.get(callee))
                 if target is not None:
@@ -132,8 +132,8 @@ class _Analysis:
         others: list[tree.Node] = [let.value for let in self.module.globals]
         others += [definition.clause for definition in self._definitions()]
         others += [definition for _, definition in self._blocks()]
-        callees.update(_callees(others, self.refs))
-        targets: list[object] = [r for n, r in self.refs.items() if n not in callees]
+        callees.update(_callees(others, self.module))
+        targets: list[Ref | None] = [r for n, r in self.refs.items() if n not in callees]
         targets += [remote.target for remote in self.module.remote_starts.values()]
         keys = {self.key(target) for target in targets}
         return {key for key in keys if key is not None}, calls
@@ -175,9 +175,8 @@ class _Analysis:
                 found.append(((), service.definition.terminate.body))
         return found
 
-    def key(self, ref: object) -> Key | None:
-        if isinstance(ref, MethodRef):
-            ref = ref.target
+    def key(self, ref: Ref | None) -> Key | None:
+        ref = target_of(ref)
         if isinstance(ref, FunctionRef) and ref.module == self.module.name:
             key = (ref.name, ref.arity)
             return key if key in self._clauses else None
@@ -305,15 +304,15 @@ class _Analysis:
         return found
 
 
-def _callees(nodes: Iterable[tree.Node], refs: dict[tree.Node, Ref]) -> list[tree.Node]:
+def _callees(nodes: Iterable[tree.Node], module: TypedModule) -> list[tree.Node]:
     """Return the callee nodes under `nodes`, including standard library callbacks."""
     found: list[tree.Node] = []
     stack = list(nodes)
     while stack:
         node = stack.pop()
         if isinstance(node, tree.Call | tree.Pipe):
-            found.append(callee_of(node))
-            function = applied_function(node, refs)
+            found.append(node.callee)
+            function = applied_function(node, module)
             if function is not None:
                 found.append(function)
         stack.extend(children(node))

@@ -34,7 +34,7 @@ from meshc.ranges.stdlib_summaries import (
 from meshc.ranges.trip_counts import full_lists
 from meshc.syntax import tree
 from meshc.syntax.walk import children
-from meshc.types.environment.refs import GlobalRef, LibraryRef, MethodRef, Ref, VariantRef
+from meshc.types.environment.refs import GlobalRef, LibraryRef, Ref, VariantRef
 from meshc.types.terms.term import TCon, TTuple, Type
 from meshc.types.typed import TypedModule
 from meshrt.library_types import LIBRARY_TYPES
@@ -75,7 +75,7 @@ class RangeFacts:
 class Solver(Protocol):
     """The interprocedural part of the analysis, as the interpreter sees it."""
 
-    def key(self, ref: object) -> Key | None:
+    def key(self, ref: Ref | None) -> Key | None:
         """Return the key of `ref` if it is an analysed function of this module, otherwise None."""
 
     def passed(self, key: Key, site: tree.Node, values: list[AbstractValue]) -> Value:
@@ -423,7 +423,7 @@ class Interpreter:
             inside[name] = of
         if node.pattern is not None:
             self.bind(node.pattern, of, inside)
-            if isinstance(node.pattern, tree.PTuple) and _is_numbered(source, self.refs):
+            if isinstance(node.pattern, tree.PTuple) and _is_numbered(source, self.module):
                 self.bind(node.pattern.items[0], AbstractValue(*SIZE), inside)
         if of.low <= of.high or not self.is_list_of_ints(source):
             runs = True
@@ -580,9 +580,9 @@ class Interpreter:
 
     def called(self, node: tree.Call | tree.Pipe, env: Env) -> Value:
         """Evaluate a call or pipe."""
-        ref, args = _application(node, self.refs)
+        ref, args = self.module.application(node)
         if ref is None:
-            self.value(callee_of(node), env)
+            self.value(node.callee, env)
         if isinstance(ref, LibraryRef):
             return self._library(node, ref.function.name, args, env)
         if _is_built_in(ref):
@@ -764,38 +764,9 @@ def _may_hold_ints(type_: Type) -> bool:
     return True
 
 
-def callee_of(node: tree.Call | tree.Pipe) -> tree.Expr:
-    """Return the callee expression of a call or pipe."""
-    if isinstance(node, tree.Call):
-        return node.callee
-    return node.right.callee if isinstance(node.right, tree.Call) else node.right
-
-
-def _application(
-    node: tree.Call | tree.Pipe, refs: dict[tree.Node, Ref]
-) -> tuple[Ref | None, list[tree.Expr]]:
-    """Return the resolved callee of a call or pipe, and one argument per parameter.
-
-    A method's receiver comes first. Keyword arguments are collected into a map, which comes last.
-    """
-    call = node if isinstance(node, tree.Call) else node.right
-    args = list(call.args) if isinstance(call, tree.Call) else []
-    if isinstance(node, tree.Pipe):
-        args.insert(min(node.slot - 1, len(args)), node.left)
-    if isinstance(call, tree.Call) and call.keywords:
-        entries = tuple((tree.String(k.name_span, k.name), k.value) for k in call.keywords)
-        args.append(tree.Map(call.span, entries))
-    callee = callee_of(node)
-    ref = refs.get(callee)
-    if isinstance(ref, MethodRef):
-        assert isinstance(callee, tree.Field)
-        return ref.target, [callee.object, *args]
-    return ref, args
-
-
-def applied_function(node: tree.Call | tree.Pipe, refs: dict[tree.Node, Ref]) -> tree.Expr | None:
+def applied_function(node: tree.Call | tree.Pipe, module: TypedModule) -> tree.Expr | None:
     """Return the callback argument if `node` calls a known higher-order function, or else None."""
-    ref, args = _application(node, refs)
+    ref, args = module.application(node)
     if isinstance(ref, LibraryRef) and ref.function.name in CALLBACKS:
         return args[-1] if len(args) == CALLBACKS[ref.function.name].arity else None
     return None
@@ -805,9 +776,9 @@ def _is_span(node: tree.Expr) -> bool:
     return isinstance(node, tree.Binary) and node.op == ".."
 
 
-def _is_numbered(node: tree.Expr, refs: dict[tree.Node, Ref]) -> bool:
+def _is_numbered(node: tree.Expr, module: TypedModule) -> bool:
     """Return whether `node` is a call to `List.enumerate`, whose pairs start with an index."""
-    ref = _application(node, refs)[0] if isinstance(node, tree.Call | tree.Pipe) else None
+    ref = module.target(node.callee) if isinstance(node, tree.Call | tree.Pipe) else None
     return isinstance(ref, LibraryRef) and ref.function.name == "List.enumerate"
 
 

@@ -52,14 +52,9 @@ def tail_callees(
                 stack.append((node.right, tail, looped))
             case tree.While() | tree.For():
                 stack.extend((child, False, True) for child in children(node))
-            case tree.Call():
+            case tree.Call() | tree.Pipe():
                 if tail:
                     yield node.callee
-                stack.extend((child, False, looped) for child in children(node))
-            case tree.Pipe():
-                right = node.right
-                if tail:
-                    yield right.callee if isinstance(right, tree.Call) else right
                 stack.extend((child, False, looped) for child in children(node))
             case _:
                 stack.extend((child, False, looped) for child in children(node))

@@ -19,12 +19,14 @@ from meshc.types.environment.refs import (
     Dictionary,
     FunctionRef,
     LibraryRef,
+    MethodRef,
     PartialRef,
     Passed,
     Ref,
     StructRef,
     SupervisorRef,
     VariantRef,
+    target_of,
 )
 from meshc.types.terms.term import Scheme, TCon, TFun, TVar, Type
 
@@ -190,6 +192,29 @@ class TypedModule:
     instances: dict[syntax.Node, dict[TVar, Type]] = field(default_factory=dict)
     foreign: dict[syntax.PythonCode, TFun] = field(default_factory=dict)
     inspected: set[str] = field(default_factory=set)
+
+    def target(self, node: syntax.Node) -> Ref | None:
+        """Return the definition that a name refers to, or that an operator or `?` calls."""
+        if isinstance(node, syntax.Try):
+            return self.conversions.get(node)
+        return target_of(self.refs.get(node))
+
+    def application(self, node: syntax.Call | syntax.Pipe) -> tuple[Ref | None, list[syntax.Expr]]:
+        """Return the target of a call or pipe, and one argument for each parameter.
+
+        `f(a, b)`, `a |> f(b)` and `a.f(b)` have the same result. Keyword arguments are collected
+        into a map, which comes last. The target is None if the callee is not a name, in which case
+        the callee is an expression that must be evaluated too.
+        """
+        callee, arguments = node.callee, list(node.args)
+        if node.keywords:
+            entries = tuple((syntax.String(k.name_span, k.name), k.value) for k in node.keywords)
+            arguments.append(syntax.Map(node.span, entries))
+        ref = self.refs.get(callee)
+        if isinstance(ref, MethodRef):
+            assert isinstance(callee, syntax.Field)
+            return ref.target, [callee.object, *arguments]
+        return ref, arguments
 
 
 RemoteOperation = Literal["spawn", "spawn_link", "call", "call_within"]

@@ -56,7 +56,6 @@ from meshc.types.environment.refs import (
     GlobalRef,
     LibraryRef,
     LocalRef,
-    MethodRef,
     StaticRef,
     SupervisorRef,
     TraitRef,
@@ -79,15 +78,13 @@ def call(f: Lowerer, node: tree.Call, out: Statements) -> ast.expr:
     route = f.module.typed.clustered_routes.get(node)
     if route is not None:
         return _clustered_route(f, node, route, out)
-    return f.record_constructor(
-        _invoke(f, node, node.callee, list(node.args), node.keywords, out), node
-    )
+    return f.record_constructor(_invoke(f, node, _operands(f, node), out), node)
 
 
 @into_rule(tree.Call)
 def call_into(f: Lowerer, node: tree.Call, dest: Destination, out: Statements) -> None:
     if dest is RETURN and _is_jump(f, node.callee):
-        _jump(f, node.callee, list(node.args), node.keywords, out)
+        _jump(f, node, _operands(f, node), out)
     else:
         _deliver(f, node.callee, call(f, node, out), dest, out)
 
@@ -102,8 +99,7 @@ def pipe(f: Lowerer, node: tree.Pipe, out: Statements) -> ast.expr:
     value: ast.expr = f.value(at, out)
     for i, stage in enumerate(reversed(stages), 1):
         before = f.py.at(stage.op_span)
-        callee, args, keywords = _piped(f, stage, value, out)
-        value = f.record_constructor(_invoke(f, stage, callee, args, keywords, out), stage)
+        value = f.record_constructor(_invoke(f, stage, _piped(f, stage, value, out), out), stage)
         if stage is not node and stage in f.module.typed.bodies:
             value = f.py.attribute(value, "body")
         else:
@@ -116,12 +112,10 @@ def pipe(f: Lowerer, node: tree.Pipe, out: Statements) -> ast.expr:
 
 @into_rule(tree.Pipe)
 def pipe_into(f: Lowerer, node: tree.Pipe, dest: Destination, out: Statements) -> None:
-    callee = node.right.callee if isinstance(node.right, tree.Call) else node.right
-    if dest is RETURN and _is_jump(f, callee):
-        _, args, keywords = _piped(f, node, f.value(node.left, out), out)
-        _jump(f, callee, args, keywords, out)
+    if dest is RETURN and _is_jump(f, node.callee):
+        _jump(f, node, _piped(f, node, f.value(node.left, out), out), out)
     else:
-        _deliver(f, callee, pipe(f, node, out), dest, out)
+        _deliver(f, node.callee, pipe(f, node, out), dest, out)
 
 
 def _deliver(
@@ -134,27 +128,26 @@ def _deliver(
         f.finish(value, dest, out)
 
 
-def _piped(
-    f: Lowerer, node: tree.Pipe, left: ast.expr, out: Statements
-) -> tuple[tree.Expr, Operands, tuple[tree.FieldInit, ...]]:
-    """Desugar a pipe stage to a callee, arguments and keywords, inserting the piped value.
+def _operands(f: Lowerer, node: tree.Call | tree.Pipe) -> Operands:
+    """Return the positional arguments of a call, including the receiver of a method."""
+    _, arguments = f.module.typed.application(node)
+    return list(arguments[:-1] if node.keywords else arguments)
+
+
+def _piped(f: Lowerer, node: tree.Pipe, left: ast.expr, out: Statements) -> Operands:
+    """Return the positional arguments of a pipe stage, with `left` as the piped value.
 
     The piped value is evaluated before the callee and the explicit arguments.
     """
-    right = node.right
-    callee = right.callee if isinstance(right, tree.Call) else right
-    args: Operands = list(right.args) if isinstance(right, tree.Call) else []
-    place = min(node.slot - 1, len(args))
-    earlier = list(args[:place])
-    ref = f.ref(callee)
-    if ref is None:
-        earlier.append(callee)
-    elif isinstance(ref, MethodRef):
-        earlier.append(callee.object)  # type: ignore[union-attr]
+    operands = _operands(f, node)
+    position = operands.index(node.left)
+    earlier = operands[:position]
+    if f.ref(node.callee) is None:
+        earlier.append(node.callee)
     if not all(isinstance(operand, _PURE_OPERANDS) for operand in earlier):
         left = f.saved(left, out)
-    args.insert(place, left)
-    return callee, args, right.keywords if isinstance(right, tree.Call) else ()
+    operands[position] = left
+    return operands
 
 
 # Operands whose evaluation has no side effects.
@@ -168,26 +161,10 @@ def _is_jump(f: Lowerer, callee: tree.Expr) -> bool:
     return f.tail is not None and not f.in_python_loop and refers_to(f, callee, f.tail.ref)
 
 
-def _with_receiver(f: Lowerer, callee: tree.Expr, args: Operands) -> Operands:
-    """Return the arguments of a call, with the receiver first if it is a method call."""
-    if isinstance(f.ref(callee), MethodRef):
-        assert isinstance(callee, tree.Field)
-        return [callee.object, *args]
-    return args
-
-
-def _jump(
-    f: Lowerer,
-    callee: tree.Expr,
-    args: Operands,
-    keywords: tuple[tree.FieldInit, ...],
-    out: Statements,
-) -> None:
+def _jump(f: Lowerer, node: tree.Call | tree.Pipe, operands: Operands, out: Statements) -> None:
     assert f.tail is not None
-    operands = _with_receiver(f, callee, args)
-    values = _arguments(f, operands, keywords, out)
-    ref = f.ref(callee)
-    method = ref.target if isinstance(ref, MethodRef) else ref
+    values = _arguments(f, operands, node.keywords, out)
+    method = f.module.typed.target(node.callee)
     if isinstance(method, TraitRef) and sole_implementation(f.module, method) is None:
         # Some impl overrides this default method, so jump only if the receiver inherits it.
         f.save(values, out)
@@ -230,18 +207,9 @@ def _arguments(
     return [*values[: len(args)], map_of(f, pairs)]
 
 
-def _invoke(
-    f: Lowerer,
-    node: tree.Expr,
-    callee: tree.Expr,
-    args: Operands,
-    keywords: tuple[tree.FieldInit, ...],
-    out: Statements,
-) -> ast.expr:
-    ref = f.ref(callee)
-    args = _with_receiver(f, callee, args)
-    if isinstance(ref, MethodRef):
-        ref = ref.target
+def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statements) -> ast.expr:
+    callee, keywords = node.callee, node.keywords
+    ref = f.module.typed.target(callee)
     if isinstance(ref, LocalRef):
         local = f.env[ref.name]
         values = _arguments(f, args, keywords, out)

@@ -46,7 +46,6 @@ from meshc.types.environment.refs import (
     ActorRef,
     FunctionRef,
     LocalRef,
-    MethodRef,
     TraitRef,
     local_keys,
 )
@@ -463,9 +462,7 @@ def refers_to(
     f: Lowerer, callee: tree.Expr, ref: FunctionRef | ActorRef | tree.FunctionDef
 ) -> bool:
     """Return whether a callee refers to the function `ref`."""
-    found = f.ref(callee)
-    if isinstance(found, MethodRef):
-        found = found.target
+    found = f.module.typed.target(callee)
     if isinstance(found, TraitRef):
         return isinstance(ref, FunctionRef) and _inherits(f, found, ref)
     if isinstance(ref, tree.FunctionDef):

@@ -19,7 +19,7 @@ from meshc.lower.pyast.rewriting import as_python, is_empty_list, is_name, only_
 from meshc.lower.stdlib_inliner import as_eager_iterable
 from meshc.syntax import tree
 from meshc.syntax.walk import children
-from meshc.types.environment.refs import LibraryRef, MethodRef
+from meshc.types.environment.refs import LibraryRef
 
 _LIST_BUILDERS = ("List.map", "List.filter", "List.filter_map", "List.flat_map", "Range.map")
 
@@ -31,9 +31,8 @@ def is_cons_step(f: Lowerer, node: tree.Binary) -> bool:
     """
     if node.op != "<>" or f.type_name(node) != "List":
         return node.op == "::"
-    if isinstance(node.left, tree.Call):
-        ref = f.ref(node.left.callee)
-        ref = ref.target if isinstance(ref, MethodRef) else ref
+    if isinstance(node.left, tree.Call | tree.Pipe):
+        ref = f.module.typed.target(node.left.callee)
         return isinstance(ref, LibraryRef) and ref.function.name in _LIST_BUILDERS
     return isinstance(node.left, tree.List | tree.For)
 

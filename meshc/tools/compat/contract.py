@@ -191,16 +191,12 @@ def _add_addresses(contract: Contract, modules: Sequence[TypedModule]) -> None:
 
 def _address_text(module: TypedModule, node: tree.Node, constructor: str) -> str | None:
     """Return the text that `node` passes to `constructor`, or None if it is no such call."""
-    match node:
-        case tree.Call(callee=callee, args=(argument,)):
-            ref = module.refs.get(callee)
-        case tree.Pipe(left=argument, right=right):
-            ref = module.refs.get(right.callee if isinstance(right, tree.Call) else right)
-        case _:
-            return None
-    if not isinstance(ref, LibraryRef) or ref.function.name != constructor:
+    if not isinstance(node, tree.Call | tree.Pipe):
         return None
-    match argument:
+    ref, arguments = module.application(node)
+    if not isinstance(ref, LibraryRef) or ref.function.name != constructor or not arguments:
+        return None
+    match arguments[0]:
         case tree.String(value=text):
             return text
         case tree.Interpolation(parts=parts):

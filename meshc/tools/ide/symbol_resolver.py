@@ -22,13 +22,13 @@ from meshc.types.environment.refs import (
     FunctionRef,
     GlobalRef,
     LibraryRef,
-    MethodRef,
     Ref,
     StaticRef,
     StructRef,
     SupervisorRef,
     TraitRef,
     VariantRef,
+    target_of,
 )
 from meshc.types.environment.traits import TraitInfo
 from meshc.types.terms.term import Scheme, TCon, Type, prune
@@ -51,8 +51,7 @@ class SymbolResolver:
 
     def of_ref(self, ref: Ref | None) -> Symbol | None:
         """Return the symbol of a reference, or None if it is local or anonymous."""
-        while ref.__class__ is MethodRef:
-            ref = ref.target
+        ref = target_of(ref)
         symbol = _SYMBOLS.get(ref.__class__)
         return symbol(self, ref) if symbol is not None else None
 

@@ -81,9 +81,7 @@ class Origins:
             node = node.operand
         if isinstance(node, tree.Name):
             return self._of_name(node, path)
-        if isinstance(node, tree.Pipe):
-            node = node.right
-        if isinstance(node, tree.Call):
+        if isinstance(node, tree.Call | tree.Pipe):
             return self._of_function(node.callee)
         return self._of_field(node) if isinstance(node, tree.Field) else None
 

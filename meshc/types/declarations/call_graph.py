@@ -50,21 +50,10 @@ class _Mentions:
             self.found.add(("." + node.name, None))
         self._stack.append((node.object, local))
 
-    def _call(self, node: tree.Call, local: frozenset[str]) -> None:
-        self._called(node, 0, local)
-
-    def _pipe(self, node: tree.Pipe, local: frozenset[str]) -> None:
-        self._stack.append((node.left, local))
-        if isinstance(node.right, tree.Call):
-            self._called(node.right, 1, local)
-        else:
-            self._meant(node.right, 1, local)
-
-    def _called(self, node: tree.Call, piped: int, local: frozenset[str]) -> None:
+    def _call(self, node: tree.Call | tree.Pipe, local: frozenset[str]) -> None:
         self._stack.extend((part, local) for part in (*node.args, *node.keywords))
         # All keyword arguments are passed as a single map.
-        count = len(node.args) + piped + bool(node.keywords)
-        self._meant(node.callee, count, local)
+        self._meant(node.callee, len(node.args) + bool(node.keywords), local)
 
     def _meant(self, callee: tree.Expr, count: int | None, local: frozenset[str]) -> None:
         if isinstance(callee, tree.Name):
@@ -115,7 +104,7 @@ _RULES: dict[type, Any] = {
     tree.Name: _Mentions._name,
     tree.Field: _Mentions._field,
     tree.Call: _Mentions._call,
-    tree.Pipe: _Mentions._pipe,
+    tree.Pipe: _Mentions._call,
     tree.Block: _Mentions._block,
     tree.Arm: _Mentions._arm,
     tree.For: _Mentions._for,

@@ -22,11 +22,11 @@ from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import (
     Dictionary,
     DynamicMethodRef,
-    MethodRef,
     PartialRef,
     Passed,
     TraitRef,
     TypeEvidence,
+    target_of,
 )
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.term import TCon, TVar, Type, children, prune
@@ -89,7 +89,7 @@ def settle_tables(cx: Context) -> None:
                 impl.undecided.add(name)
     uses: dict[tuple[str, str], Span] = {}
     for node, ref in cx.refs.items():
-        meant = ref.target if isinstance(ref, MethodRef) else ref
+        meant = target_of(ref)
         looked_up = meant.traits if isinstance(meant, DynamicMethodRef) else (meant,)
         for trait in looked_up:
             if isinstance(trait, TraitRef):

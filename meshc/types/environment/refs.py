@@ -207,3 +207,8 @@ Ref = (
     | DynamicMethodRef
     | MethodRef
 )
+
+
+def target_of(ref: Ref | None) -> Ref | None:
+    """Return the function of a method call, or any other reference unchanged."""
+    return ref.target if isinstance(ref, MethodRef) else ref

@@ -132,7 +132,7 @@ def _field(cx: Context, env: Env, node: tree.Field, hint: Type | None) -> Type:
 
 @rule(tree.Pipe)
 def _pipe(cx: Context, env: Env, node: tree.Pipe, hint: Type | None) -> Type:
-    cx.result_hints[node.right.callee if isinstance(node.right, tree.Call) else node.right] = hint
+    cx.result_hints[node.callee] = hint
     spine = [node]
     left = node.left
     while isinstance(left, tree.Pipe):
@@ -173,8 +173,7 @@ def _pipe_into(cx: Context, env: Env, node: tree.Pipe, piped: Argument) -> Type:
         infer_all(cx, env, arguments_of(right))
         return unknown_result(cx, operation)
     arguments = arguments_of(right)
-    positional = len(right.args)
-    arguments.insert(min(node.slot - 1, positional), piped)
+    arguments.insert(node.position, piped)
     if node.slot > 1 and _slot_out_of_range(cx, env, node, right.callee, len(arguments)):
         infer_all(cx, env, arguments)
         return cx.fresh()

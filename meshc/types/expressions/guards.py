@@ -9,7 +9,7 @@ from __future__ import annotations
 from meshc.syntax import tree
 from meshc.syntax.walk import children
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.refs import ClientRef, LibraryRef, MethodRef
+from meshc.types.environment.refs import ClientRef, LibraryRef
 
 _EFFECTS: dict[type, str] = {
     tree.Send: "sending a message",
@@ -60,9 +60,7 @@ def _check(cx: Context, guard: tree.Expr, of_clause: bool) -> None:
 
 
 def _effect_of_use(cx: Context, node: tree.Node) -> str | None:
-    ref = cx.refs.get(node)
-    if isinstance(ref, MethodRef):
-        ref = ref.target
+    ref = cx.typed.target(node)
     if isinstance(ref, ClientRef):
         return "a request to a service"
     if isinstance(ref, LibraryRef):

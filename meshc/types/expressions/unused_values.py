@@ -12,7 +12,7 @@ from meshc.diagnostics.diagnostic import Fix
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.refs import LibraryRef, MethodRef, Ref, VariantRef
+from meshc.types.environment.refs import LibraryRef, Ref, VariantRef, target_of
 from meshc.types.terms.term import UNIT, TCon, Type, prune
 
 UNUSED = TCon("<unused>")
@@ -103,10 +103,7 @@ def _warn(
 
 def _called(cx: Context, node: tree.Node) -> Ref | None:
     """Return the function or variant that a call, a pipe or a bare name refers to."""
-    while isinstance(node, tree.Pipe):
-        node = node.right
-    ref = cx.refs.get(node.callee if isinstance(node, tree.Call) else node)
-    return ref.target if isinstance(ref, MethodRef) else ref
+    return target_of(cx.refs.get(node.callee if isinstance(node, tree.Call | tree.Pipe) else node))
 
 
 def _changing_function(cx: Context, node: tree.Node, type_name: str) -> str | None:

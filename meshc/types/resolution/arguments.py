@@ -25,7 +25,9 @@ from meshc.types.environment.refs import (
     FunctionRef,
     LibraryRef,
     MethodRef,
+    Ref,
     VariantRef,
+    target_of,
 )
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.conversions import coerce_to_body
@@ -246,10 +248,10 @@ def note_arguments(cx: Context, env: Env, arguments: Sequence[Argument]) -> None
 
 
 def _check_choices(
-    cx: Context, ref: object, arguments: Sequence[Argument], parameters: Sequence[Type]
+    cx: Context, ref: Ref | None, arguments: Sequence[Argument], parameters: Sequence[Type]
 ) -> None:
     """Check an atom literal against the values that the library function accepts."""
-    target = ref.target if isinstance(ref, MethodRef) else ref
+    target = target_of(ref)
     if not isinstance(target, LibraryRef) or not target.function.choices:
         return
     choices = target.function.choices
@@ -271,9 +273,9 @@ def _check_choices(
         )
 
 
-def _check_literals(cx: Context, ref: object, arguments: Sequence[Argument]) -> None:
+def _check_literals(cx: Context, ref: Ref | None, arguments: Sequence[Argument]) -> None:
     """Check string literal arguments with the library function's validators."""
-    target = ref.target if isinstance(ref, MethodRef) else ref
+    target = target_of(ref)
     if not isinstance(target, LibraryRef):
         return
     checks = target.function.literals
@@ -292,8 +294,8 @@ def _check_literals(cx: Context, ref: object, arguments: Sequence[Argument]) -> 
             )
 
 
-def _is_map_get(ref: object) -> bool:
-    target = ref.target if isinstance(ref, MethodRef) else ref
+def _is_map_get(ref: Ref | None) -> bool:
+    target = target_of(ref)
     return isinstance(target, LibraryRef) and target.function.name == "Map.get"
 
 
@@ -373,7 +375,7 @@ _SCALARS = frozenset({"Int", "Float", "String", "Bool"})
 def _heading(cx: Context, callee: tree.Expr, parameter: Type) -> list[str]:
     """Return help with a library function's signature if the argument is probably misplaced."""
     ref = cx.refs.get(callee)
-    target = ref.target if isinstance(ref, MethodRef) else ref
+    target = target_of(ref)
     if not isinstance(target, LibraryRef) or _head(parameter) in _SCALARS:
         return []
     heading = target.function.heading
@@ -436,7 +438,7 @@ def report_count(
         label = f"{count(needed - found, 'argument')} missing"
     ref = cx.refs.get(callee)
     is_method = isinstance(ref, MethodRef)
-    target = ref.target if isinstance(ref, MethodRef) else ref
+    target = target_of(ref)
     helps = [advice]
     overload = overload_of(cx.world, ref)
     if overload is not None:
@@ -488,9 +490,7 @@ def _definition_label(cx: Context, callee: tree.Expr) -> list[Label]:
 
 def _parameter_label(cx: Context, callee: tree.Expr, at: int) -> list[Label]:
     """Return a label for the annotation or use that determined the type of parameter `at`."""
-    ref = cx.refs.get(callee)
-    if isinstance(ref, MethodRef):
-        ref = ref.target
+    ref = cx.typed.target(callee)
     overload = overload_of(cx.world, ref)
     params: tuple[tree.Param, ...] = ()
     source = None

@@ -17,7 +17,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.syntax.walk import children, descendants
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.refs import FunctionRef, LibraryRef, LocalRef, MethodRef
+from meshc.types.environment.refs import FunctionRef, LibraryRef, LocalRef
 
 # The library modules whose callbacks all run in the process of a connection, a stream or a job.
 _MODULES: Final = frozenset({"HTTP", "Http", "Job", "Ws"})
@@ -25,7 +25,7 @@ _MODULES: Final = frozenset({"HTTP", "Http", "Job", "Ws"})
 
 def runs_callbacks_in_process(cx: Context, callee: tree.Expr) -> bool:
     """Return whether `callee` runs its function arguments in another process."""
-    target = _target(cx, callee)
+    target = cx.typed.target(callee)
     return isinstance(target, LibraryRef) and target.function.name.partition(".")[0] in _MODULES
 
 
@@ -72,12 +72,8 @@ def _callbacks(cx: Context) -> Iterator[tree.Node]:
 
 def _passed(cx: Context, node: tree.Node) -> Sequence[tree.Node]:
     """Return the arguments that a call or pipe passes to a function with process callbacks."""
-    if isinstance(node, tree.Call) and runs_callbacks_in_process(cx, node.callee):
+    if isinstance(node, tree.Call | tree.Pipe) and runs_callbacks_in_process(cx, node.callee):
         return node.args
-    if isinstance(node, tree.Pipe):
-        callee = node.right.callee if isinstance(node.right, tree.Call) else node.right
-        if runs_callbacks_in_process(cx, callee):
-            return [node.left]
     return ()
 
 
@@ -97,15 +93,10 @@ def _refers_to(cx: Context, node: tree.Node, name: str, *, is_local: bool) -> bo
     """Return whether `node` uses a local or module-level definition called `name`."""
     if not isinstance(node, tree.Name | tree.Field) or node.name != name:
         return False
-    target = _target(cx, node)
+    target = cx.typed.target(node)
     if isinstance(node, tree.Name):
         return isinstance(target, LocalRef) == is_local
     return not is_local and isinstance(target, FunctionRef) and target.module == cx.scope.name
-
-
-def _target(cx: Context, node: tree.Node) -> object:
-    ref = cx.refs.get(node)
-    return ref.target if isinstance(ref, MethodRef) else ref
 
 
 def _is_within(span: Span, nodes: Sequence[tree.Node]) -> bool:

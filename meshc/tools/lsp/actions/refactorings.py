@@ -23,7 +23,7 @@ from meshc.tools.lsp.actions.quick_fixes import whole_lines, written_type
 from meshc.tools.lsp.actions.state_field import add_state_field
 from meshc.tools.lsp.projects import View
 from meshc.types.declarations.services import client_name
-from meshc.types.environment.refs import ClientRef
+from meshc.types.environment.refs import ClientRef, MethodRef
 from meshc.types.terms.term import Scheme, TFun, prune
 
 
@@ -95,10 +95,8 @@ def _to_pipe(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAct
     call = next((n for n in nodes if isinstance(n, tree.Call)), None)
     if call is None or not call.args or call.trailing or call.keywords:
         return
-    if isinstance(call.callee, tree.Field) and call.callee in view.analysis.typed.refs:
-        ref = view.analysis.typed.refs[call.callee]
-        if type(ref).__name__ == "MethodRef":
-            return
+    if isinstance(view.analysis.typed.refs.get(call.callee), MethodRef):
+        return
     text = view.text
     steps: list[str] = []
     inner: tree.Expr = call
