@@ -1,6 +1,6 @@
 """The loader, which imports and starts a compiled program.
 
-Mesh modules are Python modules in the package `mesh` (`Types.User` is `mesh.types.user`), so
+Mesh modules are Python modules in the package `mesh` (`Types.User` is `mesh.types__user`), so
 imports, tracebacks and debuggers work as for any Python code. A finder on `sys.meta_path` serves
 them from memory. A built program contains ordinary `.pyc` files, which it reads at start-up.
 
@@ -44,8 +44,9 @@ class ProgramFinder:
     """A finder and loader for the code objects of one program.
 
     It serves the modules in `mesh`, and any wrapper modules through which Python code calls them.
-    Every module is a package, because `types.mpl` may exist alongside `types/user.mpl`. A directory
-    without a corresponding file is an empty package.
+    It also serves their aliases (`meshrt.module_aliases`). Every module is a package, because
+    `types.mpl` may exist alongside `types/user.mpl`. A directory without a corresponding file is an
+    empty package.
     """
 
     def __init__(self, codes: Mapping[str, CodeType]) -> None:
@@ -68,7 +69,7 @@ class ProgramFinder:
     ) -> ModuleSpec | None:
         """Return the spec for a module of the program, or None for any other module."""
         code = self._codes.get(name)
-        if code is None and name not in self._packages:
+        if code is None and name not in self._packages and self._alias(name) is None:
             return None
         origin = code.co_filename if code is not None else None
         spec = ModuleSpec(name, self, origin=origin, is_package=True)  # type: ignore[arg-type]
@@ -82,11 +83,25 @@ class ProgramFinder:
 
     def get_code(self, name: str) -> CodeType | None:
         """Return the code object of a module, like `importlib.abc.InspectLoader.get_code`."""
-        return self._codes.get(name)
+        return self._codes.get(name) or self._alias(name)
+
+    def _alias(self, name: str) -> CodeType | None:
+        """Return the code of an alias, or of a directory of aliases. Otherwise return None."""
+        if not name.startswith(f"{PACKAGE}."):
+            return None
+        from meshrt.module_aliases import SEPARATOR, alias_code, aliases
+
+        # `from mesh.a.b import c` asks for `mesh.a__b.c`.
+        name = name.replace(SEPARATOR, ".")
+        targets = aliases(self._codes)
+        if name in targets:
+            return alias_code(targets[name])
+        is_directory = any(alias.startswith(f"{name}.") for alias in targets)
+        return compile("", "<package>", "exec") if is_directory else None
 
     def exec_module(self, module: ModuleType) -> None:
         """Execute the code of `module`, if it has any."""
-        code = self._codes.get(module.__name__)
+        code = self.get_code(module.__name__)
         if code is not None:
             exec(code, module.__dict__)
 

@@ -47,18 +47,33 @@ def compile_package(inputs: Inputs, package: str) -> Program:
 def bindings(analysis: Analysis, inputs: Inputs, package: str) -> Iterator[Binding]:
     """Yield the wrapper modules: blocking ones in `package`, and async ones in `package.aio`."""
     relative = {file.shown: file.relative for file in inputs.files}
-    places = {
-        module.name: "" if module.name == ENTRY else module_path("", relative[module.source.path])
-        for module in analysis.modules
-    }
+    unique = Globals()
+    places = {ENTRY: ""}
+    for module in analysis.modules:
+        if module.name != ENTRY:
+            places[module.name] = "." + unique.claim(module_path(relative[module.source.path]))
     bound = bound_to_processes(analysis.modules, analysis.effects)
     paths = {name: package + place for name, place in places.items()}
     for module in analysis.modules:
         made = _Module(analysis, module, paths)
-        yield Binding(paths[module.name], made.source(bound))
-        waiting = _Module(analysis, module, paths)
-        source = waiting.source(bound, made.exported)
-        yield Binding(f"{package}.aio{places[module.name]}", source)
+        blocking = made.source(bound)
+        asynchronous = _Module(analysis, module, paths).source(bound, made.exported)
+        for root, source in ((package, blocking), (f"{package}.aio", asynchronous)):
+            if module.name == ENTRY:
+                _import_submodules(source, root, [places[m.name] for m in analysis.modules])
+            yield Binding(root + places[module.name], source)
+
+
+def _import_submodules(source: ast.Module, root: str, places: list[str]) -> None:
+    """Make the package `root` import its modules, whose `places` are in dependency order."""
+    at = places.index("")
+    # The docstring and the `__future__` import must come first.
+    for position, group in ((len(source.body), places[at + 1 :]), (2, places[:at])):
+        if group:
+            source.body[position:position] = ast.parse(
+                "from meshrt.python.name_lookup import import_wrappers as __mesh_import__\n"
+                f"__mesh_import__({[root + place for place in group]!r})"
+            ).body
 
 
 class _Module:
@@ -72,7 +87,10 @@ class _Module:
         self.names = Globals()
         own = public_names(typed)
         taken = {*own.values(), *_parameters(typed)}
-        self.names.used |= taken
+        # An import must not hide a submodule.
+        prefix = f"{paths[typed.name]}."
+        below = (path.removeprefix(prefix) for path in paths.values() if path.startswith(prefix))
+        self.names.used |= taken | {path.partition(".")[0] for path in below}
         self.hidden = hidden_builtins(self.names, taken)
         self.module = BindingContext(
             typed=typed,

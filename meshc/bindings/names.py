@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import ast
 import builtins
+import re
 from collections import Counter
 from collections.abc import Iterable, Mapping
 
@@ -28,9 +29,11 @@ def public_name(name: str) -> str:
     return slot_name(name.replace(".", "_"))
 
 
-def module_path(package: str, relative: str) -> str:
-    """Return the name of the wrapper module for the source file at the path `relative`."""
-    return ".".join([package, *map(public_name, relative.removesuffix(".mpl").split("/"))])
+def module_path(relative: str) -> str:
+    """Return the name, within its package, of the wrapper module for the file at `relative`."""
+    first, *others = relative.removesuffix(".mpl").split("/")
+    path = ".".join([_definition_name(first), *map(public_name, others)])
+    return re.sub(r"(?:^|(?<=\.))(?=\d)", "_", path)
 
 
 def _definition_name(name: str) -> str:

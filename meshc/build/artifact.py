@@ -26,6 +26,7 @@ from types import CodeType
 from meshc.build.program import ENTRY_MODULE, Program
 from meshc.confinement import writable
 from meshc.discovery import ProjectError
+from meshrt.module_aliases import alias_code, aliases
 from meshrt.system.ownership import is_shared
 
 _MAIN = """\
@@ -72,9 +73,12 @@ _EPOCH = (1980, 1, 1, 0, 0, 0)
 def files_of(program: Program) -> dict[str, bytes]:
     """Return the contents of a program's `.pyc` files and `__main__.py`, keyed by path.
 
-    A module that has submodules becomes the `__init__.pyc` of its directory.
+    The files include the modules' aliases (`meshrt.module_aliases`). A module that has submodules
+    becomes the `__init__.pyc` of its directory.
     """
-    names = set(program.codes)
+    codes = {alias: alias_code(name) for alias, name in aliases(program.codes).items()}
+    codes.update(program.codes)
+    names = set(codes)
     packages = {"mesh"}
     for name in names:
         parts = name.split(".")
@@ -84,10 +88,10 @@ def files_of(program: Program) -> dict[str, bytes]:
     paths: dict[str, str] = {}
     for name in sorted(names | packages):
         paths[name] = name.replace(".", "/") + ("/__init__.pyc" if name in packages else ".pyc")
-        files[paths[name]] = pyc(program.codes.get(name, empty))
+        files[paths[name]] = pyc(codes.get(name, empty))
     files["__main__.py"] = _MAIN.format(
         version=tuple(sys.version_info[:2]),
-        paths=paths,
+        paths={name: path for name, path in paths.items() if name in program.codes},
         entry=ENTRY_MODULE,
         uses_processes=program.uses_processes,
     ).encode()

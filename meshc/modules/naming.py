@@ -2,6 +2,12 @@
 
 from __future__ import annotations
 
+import re
+from functools import cache
+from keyword import iskeyword
+
+from meshrt.module_aliases import SEPARATOR
+
 ENTRY = "Main"
 
 INPUT = "input of repl"
@@ -21,6 +27,20 @@ def _pascal(part: str) -> str:
     return "".join(word[:1].upper() + word[1:] for word in part.split("_"))
 
 
+@cache
 def python_name(mesh_name: str) -> str:
-    """Return the name of the Python module that a Mesh module compiles to."""
-    return "mesh." + mesh_name.lower()
+    """Return the name of the Python module that a Mesh module compiles to.
+
+    `Stock.PriceList` becomes `mesh.stock__price_list`, which is a direct child of `mesh` (see
+    `meshrt.module_aliases`). The last component is always an identifier and never a keyword.
+    """
+    words = "".join(map(_escaped, re.sub(r"(?<=[^.])(?=[A-Z])", "_", mesh_name).lower()))
+    if not words.isidentifier() or mesh_name[:1].islower():
+        words = f"_{words}"
+    return f"mesh.{words}_" if iskeyword(words) else f"mesh.{words}"
+
+
+def _escaped(character: str) -> str:
+    if character == ".":
+        return SEPARATOR
+    return character if f"_{character}".isidentifier() else f"_{ord(character):x}_"

@@ -9,7 +9,7 @@ from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.discovery import MAIN, MANIFEST, InputFile, Inputs, ProjectError, discover
 from meshc.modules.desugar_tests import rewrite_tests
 from meshc.modules.lifting import lift_definitions
-from meshc.modules.naming import ENTRY, module_name
+from meshc.modules.naming import ENTRY, module_name, python_name
 from meshc.source import Source, SourceError, decode_source
 from meshc.syntax import parse
 from meshc.syntax.item_cache import ItemCache
@@ -177,14 +177,14 @@ def index_modules(modules: list[ProjectModule]) -> dict[str, ProjectModule]:
             raise ProjectError(f"{_both(other, module)} are both module '{module.path_name}'")
         if module.name == ENTRY and not module.entry:
             module.name = f"{ENTRY}.{ENTRY}"
-    # Python module names are lower-cased, so `MyMod` and `Mymod` would collide.
+    # Only unusual file names collide, such as `a.b.mpl` and `a/b.mpl`.
     python_names: dict[str, ProjectModule] = {}
     for module in modules:
-        other = python_names.setdefault(module.name.lower(), module)
+        other = python_names.setdefault(python_name(module.name), module)
         if other is not module:
             raise ProjectError(
-                f"{_both(other, module)} have module names that differ only in case: "
-                f"'{other.path_name}' and '{module.path_name}'"
+                f"{_both(other, module)} both compile to the Python module "
+                f"'{python_name(module.name)}'; rename one of them"
             )
     return by_path_name
 

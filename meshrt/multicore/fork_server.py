@@ -167,7 +167,8 @@ def _program() -> tuple[list[str], dict[str, CodeType], list[tuple[str, str, byt
     lets: list[tuple[str, str, bytes]] = []
     for name, module in list(sys.modules.items()):
         names = getattr(module, "__dict__", {})
-        if "__mesh__" not in names or module.__spec__ is None:
+        # An alias is another entry for the same module.
+        if "__mesh__" not in names or module.__spec__ is None or module.__name__ != name:
             continue
         loader: Any = module.__spec__.loader
         codes[name] = loader.get_code(name)

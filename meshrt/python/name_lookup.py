@@ -10,8 +10,9 @@ import os
 import sys
 from importlib import import_module
 from importlib.machinery import all_suffixes
+from importlib.util import module_from_spec
 
-from meshrt.loader import EVALUATING_LETS
+from meshrt.loader import EVALUATING_LETS, ProgramFinder
 from meshrt.python.exception_mapping import HOSTED, text_of
 from meshrt.python.module_path import add_project
 from meshrt.values.panic import Panic
@@ -19,6 +20,7 @@ from meshrt.values.panic import Panic
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Sequence
+    from types import ModuleType
     from typing import Any
 
 
@@ -60,6 +62,27 @@ def load_program(modules: Sequence[str]) -> None:
                 initialise()
     finally:
         EVALUATING_LETS.pop()
+
+
+def import_wrappers(names: Sequence[str]) -> None:
+    """Import wrapper modules in the order of `names`, which has dependencies first.
+
+    Python would execute a package before its submodules, although it may depend on them. It would
+    also overwrite a function of the package with a submodule of the same name.
+    """
+    finder = next(finder for finder in sys.meta_path if isinstance(finder, ProgramFinder))
+
+    def create(name: str) -> ModuleType:
+        if name not in sys.modules:
+            spec = finder.find_spec(name)
+            assert spec is not None
+            sys.modules[name] = module_from_spec(spec)
+            package, _, attribute = name.rpartition(".")
+            vars(create(package)).setdefault(attribute, sys.modules[name])
+        return sys.modules[name]
+
+    for name in names:
+        finder.exec_module(create(name))
 
 
 def _module(name: str) -> Any:

@@ -102,8 +102,8 @@ def test_two_files_with_the_same_module_name_are_rejected(tmp_path: Path) -> Non
         ProjectError, match=r"'MyMod\.mpl' and 'my_mod\.mpl' are both module 'MyMod'"
     ):
         load(write_files(tmp_path, {"main.mpl": "", "my_mod.mpl": "", "MyMod.mpl": ""}))
-    with pytest.raises(ProjectError, match="differ only in case"):
-        load(write_files(tmp_path / "b", {"main.mpl": "", "mymod.mpl": "", "my_mod.mpl": ""}))
+    with pytest.raises(ProjectError, match="both compile to the Python module"):
+        load(write_files(tmp_path / "b", {"main.mpl": "", "a.b.mpl": "", "a/b.mpl": ""}))
 
 
 # ----------------------------------------------------------------------------- entry module
