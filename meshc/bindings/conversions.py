@@ -87,7 +87,7 @@ class InboundConversions(Conversions):
         The generated code raises `MeshError` for an `Err`.
         """
         type_ = prune(type_)
-        if not (isinstance(type_, TCon) and type_.module is None and type_.name == "Result"):
+        if not (isinstance(type_, TCon) and type_.built_in == "Result"):
             return self._copy_for_thread(type_, self.to_python(type_, value))
         ok, error = (
             self._copy_for_thread(part, self.to_python(part, f"{value}._0")) for part in type_.args

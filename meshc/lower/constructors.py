@@ -67,6 +67,6 @@ def _is(type_: Type, info: SumInfo) -> bool:
 
 def has_parts(type_: Type) -> bool:
     """Return whether values of a type may contain something that could be updated in place."""
-    if isinstance(type_, TCon) and type_.module is None and type_.name in LIBRARY_TYPES:
-        return not LIBRARY_TYPES[type_.name].is_scalar
+    if isinstance(type_, TCon) and type_.built_in in LIBRARY_TYPES:
+        return not LIBRARY_TYPES[type_.built_in].is_scalar
     return True

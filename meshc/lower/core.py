@@ -197,8 +197,7 @@ class ModuleContext:
         """Return whether a type is a map or set whose keys can be used directly as dict keys."""
         return (
             isinstance(type_, TCon)
-            and type_.module is None
-            and type_.name in ("Map", "Set")
+            and type_.built_in in ("Map", "Set")
             and is_plain_key(type_.args[0], self.effects.modules)
         )
 
@@ -333,7 +332,7 @@ class Lowerer:
     def _may_fail(self, node: tree.Expr) -> bool:
         """Return whether a value may be an `Err`, which an actor must not discard on exit."""
         type_ = self.types.get(node)
-        return isinstance(type_, TVar) or (isinstance(type_, TCon) and type_.name == "Result")
+        return isinstance(type_, TVar) or (isinstance(type_, TCon) and type_.built_in == "Result")
 
     def finish(self, value: ast.expr, dest: Destination, out: Statements) -> None:
         """Deliver an expression to a destination."""
@@ -468,7 +467,7 @@ class Lowerer:
     def type_name(self, node: tree.Node | ast.expr) -> str | None:
         """Return the name of a node's type if the type is built in, otherwise None."""
         type_ = self.type_of(node)
-        return type_.name if isinstance(type_, TCon) and type_.module is None else None
+        return (type_.built_in or None) if isinstance(type_, TCon) else None
 
     def runtime(self, module: str, name: str) -> str:
         return self.module.runtime(module, name)

@@ -272,7 +272,7 @@ class Interpreter:
         if of is None or index is None:
             return None
         type_ = self.module.types.get(node.object)
-        is_list = isinstance(type_, TCon) and type_.name == "List" and type_.module is None
+        is_list = isinstance(type_, TCon) and type_.built_in == "List"
         if not is_list or node in self.refs:
             return ANYTHING
         self.assume_index(node.index, env)
@@ -442,7 +442,7 @@ class Interpreter:
         if not isinstance(type_, TCon) or type_.module is not None:
             return False
         of = type_.args[0] if len(type_.args) == 1 else None
-        return type_.name == "Range" or (isinstance(of, TCon) and of.name == "Int")
+        return type_.built_in == "Range" or (isinstance(of, TCon) and of.built_in == "Int")
 
     # -- closures
 
@@ -468,7 +468,7 @@ class Interpreter:
     def is_int(self, node: tree.Node) -> bool:
         """Return whether a node has type Int."""
         type_ = self.module.types.get(node)
-        return isinstance(type_, TCon) and type_.name == "Int"
+        return isinstance(type_, TCon) and type_.built_in == "Int"
 
     def may_hold_ints(self, node: tree.Node) -> bool:
         """Return whether the values of a node may contain Ints."""

@@ -42,7 +42,7 @@ def _decided(
             ):
                 type_ = types.get(receiver)
                 for name, function in functions:
-                    if isinstance(type_, TCon) and (type_.module, type_.name) == (None, name):
+                    if isinstance(type_, TCon) and type_.built_in == name:
                         yield node, MethodRef(LibraryRef(function))
 
 
@@ -65,7 +65,7 @@ def _is_built_in(type_: Type | None) -> TypeGuard[Type]:
     The checker did not resolve the operators of a generic function, so they must not depend on an
     impl of the program."""
     if isinstance(type_, TCon):
-        return type_.module is None and type_.name in _BUILT_IN
+        return type_.built_in in _BUILT_IN
     return isinstance(type_, TTuple | TFun)
 
 

@@ -87,7 +87,7 @@ def _tables(f: Lowerer) -> Statements:
     for impl in module.typed.impls:
         # If two types share a class and both have impls, the type that owns the class wins. The
         # shared class is always first in a type's list of classes.
-        skipped = int(_has_impl(f, impl.trait, SHARED_CLASSES.get(impl.target.name, "")))
+        skipped = int(_has_impl(f, impl.trait, SHARED_CLASSES.get(impl.target.built_in, "")))
         for method, ref in impl.methods.items():
             if (impl.trait, method) in effects.dispatched:
                 function = target(f, PartialRef(ref, impl.passed.get(method, [])))
@@ -120,7 +120,7 @@ def _has_impl_with_subclasses(f: Lowerer, trait: str) -> bool:
 def _has_impl(f: Lowerer, trait: str, name: str) -> bool:
     """Return whether the program implements a trait for the built-in type `name`."""
     return any(
-        impl.trait == trait and impl.target.module is None and impl.target.name == name
+        impl.trait == trait and impl.target.built_in == name
         for typed in f.module.effects.modules.values()
         for impl in typed.impls
     )

@@ -98,7 +98,7 @@ def zero(f: Lowerer, type_: Type | None) -> ast.expr | None:
         return f.py.name(f.dictionary_scope.zeros[type_])
     if not isinstance(type_, TCon) or type_.module is not None:
         return None
-    if type_.name == "Decimal":
+    if type_.built_in == "Decimal":
         made = f.module.names.import_name("meshrt.values.decimal", "decimal_of", "Decimal_of")
         return f.py.call(made, [f.py.constant(0)])
-    return f.py.constant(ZEROS[type_.name]) if type_.name in ZEROS else None
+    return f.py.constant(ZEROS[type_.built_in]) if type_.built_in in ZEROS else None

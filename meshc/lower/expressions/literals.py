@@ -131,7 +131,7 @@ def field(f: Lowerer, node: tree.Field, out: Statements) -> ast.expr:
 def index(f: Lowerer, node: tree.Index, out: Statements) -> ast.expr:
     values = f.values([node.object, node.index], out)
     type_ = f.type_of(node.object)
-    if isinstance(type_, TCon) and type_.name == "Map":
+    if isinstance(type_, TCon) and type_.built_in == "Map":
         return map_get(f, values, f.type_of(node), type_.args[1])
     get = f.module.names.import_name("meshrt.std.list", "get", "List_get")
     return f.py.call(get, values)

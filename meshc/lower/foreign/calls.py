@@ -51,11 +51,7 @@ class _Call:
         self.conversions = Conversions(f, self.function, crosses_threads=self.crosses_threads)
         self.result = self.signature.result
         self.error: Type | None = None
-        if (
-            isinstance(self.result, TCon)
-            and self.result.module is None
-            and self.result.name == "Result"
-        ):
+        if isinstance(self.result, TCon) and self.result.built_in == "Result":
             self.result, self.error = self.result.args
 
     def lower(self, out: Statements) -> None:
@@ -192,7 +188,7 @@ class _Call:
         """
         assert isinstance(error, TCon)
         if error.module is None:
-            return ", Exception" if error.name == "Python" else ""
+            return ", Exception" if error.built_in == "Python" else ""
         python = class_of(self.f.module, error)
         assert python is not None
         return f", {resolve_dotted(self.f, python)}"

@@ -64,7 +64,7 @@ class Conversions:
             return self.callback(type_, value)
         if isinstance(type_, TVar) or type_.module is not None:
             return value
-        match type_.name:
+        match type_.built_in:
             case "Option":
                 some = self.to_python(type_.args[0], f"{value}._0")
                 return f"(None if {value} is {self.f.runtime('meshrt.values', 'NONE')} else {some})"
@@ -99,7 +99,7 @@ class Conversions:
         converted = self.to_python(type_.args[0], key), self.to_python(type_.args[1], item)
         if converted == (key, item):
             known = prune(type_.args[0])
-            is_plain = isinstance(known, TCon) and known.module is None and known.name in _PLAIN
+            is_plain = isinstance(known, TCon) and known.built_in in _PLAIN
             return f"dict({value}.{'ordered' if is_plain else 'pairs'}())"
         return f"{{{converted[0]}: {converted[1]} for {key}, {item} in {value}.pairs()}}"
 
@@ -150,7 +150,7 @@ class Conversions:
         if not isinstance(type_, TCon) or type_.module is not None:
             return "object"
         parts = [*map(self._hint, type_.args)]
-        match type_.name:
+        match type_.built_in:
             case "List" | "Set" | "Map":
                 cls = "dict" if type_.name == "Map" else type_.name.lower()
                 return f"{cls}[{', '.join(parts)}]"
@@ -176,7 +176,7 @@ class Conversions:
         assert isinstance(type_, TCon), "the type checker rejects function results"
         if type_.module is not None:
             return self._own(type_, value)
-        match type_.name:
+        match type_.built_in:
             case "Python":
                 return value
             case "Int":
@@ -212,8 +212,8 @@ class Conversions:
         if (
             isinstance(item, TCon)
             and item.module is None
-            and item.name in _CLASSES
-            and item.name != "Bytes"
+            and item.built_in in _CLASSES
+            and item.built_in != "Bytes"
         ):
             return f"{self.runtime(f'to_{_CLASSES[item.name]}s')}({value})"
         name = self.f.names.claim("item")
@@ -223,7 +223,7 @@ class Conversions:
         classes = [
             _CLASSES[known.name]
             for known in map(prune, type_.args)
-            if isinstance(known, TCon) and known.module is None and known.name in _CLASSES
+            if isinstance(known, TCon) and known.built_in in _CLASSES
         ]
         if len(classes) == 2 and classes[0] != "float" and "bytes" not in classes:
             return f"{self.runtime('to_plain_map')}({value}, {', '.join(classes)})"
@@ -356,7 +356,7 @@ def holds_object(module: ModuleContext, type_: Type) -> bool:
         if at in seen:
             continue
         seen.add(at)
-        if isinstance(at, TCon) and at.module is None and at.name in ("Python", "Iter"):
+        if isinstance(at, TCon) and at.built_in in ("Python", "Iter"):
             return True
         if isinstance(at, TCon) and at.module is not None:
             if class_of(module, at) is not None:

@@ -51,7 +51,7 @@ def distinct_kind(module: ModuleContext, type_: Type | None) -> str | None:
             payload = prune(first)
             if isinstance(payload, TTuple) or (
                 isinstance(payload, TCon)
-                and payload.name not in (kind, "Any", "Ptr", "Python")
+                and payload.built_in not in (kind, "Any", "Ptr", "Python")
                 and not class_of(module, payload)
             ):
                 return kind

@@ -163,9 +163,9 @@ def _needs_temporary(type_: Type | None, value: ast.expr) -> bool:
     This is the case if the encoder evaluates it twice or not at all, or would put a `:=` in the
     iterable of a comprehension, which Python forbids.
     """
-    if isinstance(type_, TCon) and type_.name in ("List", "Map"):
+    if isinstance(type_, TCon) and type_.built_in in ("List", "Map"):
         return contains_walrus(value)
-    return isinstance(type_, TTuple) or (isinstance(type_, TCon) and type_.name == "Option")
+    return isinstance(type_, TTuple) or (isinstance(type_, TCon) and type_.built_in == "Option")
 
 
 def encoding_call(

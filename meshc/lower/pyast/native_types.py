@@ -23,7 +23,7 @@ def is_plain_type(type_: Type | None, *, ordered: bool = False) -> bool:
         return bool(type_.items) and all(is_plain_type(t, ordered=ordered) for t in type_.items)
     if not isinstance(type_, TCon) or type_.module is not None:
         return False
-    return type_.name in _ORDERED or (type_.name == "Atom" and not ordered)
+    return type_.built_in in _ORDERED or (type_.built_in == "Atom" and not ordered)
 
 
 def has_plain_fields(info: StructInfo) -> bool:
@@ -38,7 +38,8 @@ def is_plain_sum(info: SumInfo, modules: Mapping[str, TypedModule]) -> bool:
         and "Eq" in info.derives
         and not any(variant.payload for variant in info.variants.values())
         and not any(
-            impl.trait == "Hash" and impl.target.name == info.name
+            impl.trait == "Hash"
+            and (impl.target.module, impl.target.name) == (info.module, info.name)
             for module in modules.values()
             for impl in module.impls
         )

@@ -110,7 +110,7 @@ def library_call(
         unify(shapes.of(wanted, outermost, is_given=True), given)
     result = shapes.of(type_.result, outermost)
     *arguments, made = (
-        shape if isinstance(of, TCon) and of.name in ("List", "Map", "Set") else None
+        shape if isinstance(of, TCon) and of.built_in in ("List", "Map", "Set") else None
         for of, shape in zip((*type_.params, type_.result), (*operands, result), strict=True)
     )
     return Site(arguments, made), result

@@ -201,7 +201,7 @@ class _Comparison:
                     arguments.setdefault(id(variable), []).append(argument)
                     if (id(variable), _Use.KEY) in seen:
                         stack.append((argument, _Use.KEY))
-            elif isinstance(type_, TCon) and type_.name in ("Map", "Set"):
+            elif isinstance(type_, TCon) and type_.built_in in ("Map", "Set"):
                 stack += [(part, _Use.KEY) for part in type_.args[:1]]
             elif use is _Use.KEY:
                 parts += arguments.get(id(type_), ())

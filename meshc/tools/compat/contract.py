@@ -174,7 +174,7 @@ def _add_addresses(contract: Contract, modules: Sequence[TypedModule]) -> None:
         for node, type_ in sorted(module.types.items(), key=lambda item: item[0].span):
             if not isinstance(type_, TCon) or type_.module is not None:
                 continue
-            if type_.name not in ("Name", "Group") or free_variables([type_]):
+            if type_.built_in not in ("Name", "Group") or free_variables([type_]):
                 continue
             kind, endpoint = type_.name.lower(), _value(module, node.span, type_.args[0])
             text = _address_text(module, node, f"{type_.name}.of")

@@ -156,5 +156,5 @@ def _check_start(cx: Context, env: Env, name: str, start: tree.Expr) -> None:
 
 def _is_pid(cx: Context, result: Type, span: Span) -> bool:
     if isinstance(result, TCon):
-        return result.name in {"Pid", *ANYTHING}
+        return result.built_in in {"Pid", *ANYTHING}
     return result is not UNIT and cx.unify(PID, result, span) is None

@@ -33,7 +33,7 @@ class DataBound(Obligation):
         return ()
 
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
-        if isinstance(type_, TCon) and type_.module is None and type_.name in _DATA:
+        if isinstance(type_, TCon) and type_.built_in in _DATA:
             return
         at = self.span or span or Span(0, 0)
         failure = cx.unify(STRING, type_, at)

@@ -33,7 +33,7 @@ class CallbackBound(Obligation):
 
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
         at = self.span or span or Span(0, 0)
-        if isinstance(type_, TCon) and type_.name in (ERROR.name, "Never"):
+        if isinstance(type_, TCon) and type_.built_in in (ERROR.built_in, "Never"):
             return
         count = len(type_.params) if isinstance(type_, TFun) else -1
         for option in self.options:

@@ -141,7 +141,7 @@ class MethodBound(Obligation):
 
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
         at = self.span or span or Span(0, 0)
-        if isinstance(type_, TCon) and type_.name in ANYTHING:
+        if isinstance(type_, TCon) and type_.built_in in ANYTHING:
             cx.unify(self.result, ERROR, at)
             return
         name = self.ref.name

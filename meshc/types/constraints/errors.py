@@ -106,9 +106,9 @@ def number_help(expected: Type, text: str) -> list[str]:
     type_ = prune(expected)
     if not whole.isdecimal() or not isinstance(type_, TCon):
         return []
-    if type_.name == "Float" and not dot:
+    if type_.built_in == "Float" and not dot:
         return [change(f"write `{text}.0`", f"{text}.0")]
-    if type_.name == "Int" and fraction and not fraction.strip("0"):
+    if type_.built_in == "Int" and fraction and not fraction.strip("0"):
         return [change(f"write `{text.partition('.')[0]}`", text.partition(".")[0])]
     return []
 
@@ -129,13 +129,13 @@ def conversion_help(expected: Type, found: Type) -> list[str]:
         return []
     if isinstance(found, TTuple) and not found.items:
         return ["this evaluates to `()`, as do `println`, loops, and `if` without `else`"]
-    if expected.name == "Option" and expected.args and _alike(expected.args[0], found):
+    if expected.built_in == "Option" and expected.args and _alike(expected.args[0], found):
         return [change("wrap the value in `Some(...)`", "Some({})")]
-    if expected.name == "Result" and expected.args and _alike(expected.args[0], found):
+    if expected.built_in == "Result" and expected.args and _alike(expected.args[0], found):
         return [change("wrap the value in `Ok(...)`", "Ok({})")]
     if not isinstance(found, TCon):
         return []
-    match expected.name, found.name:
+    match expected.built_in, found.built_in:
         case _, "Option" | "Result" if found.args and _alike(expected, found.args[0]):
             return [UNWRAP]
         case "Float", "Int":
@@ -165,5 +165,5 @@ def _alike(left: Type, right: Type) -> bool:
     if isinstance(left, TVar) or isinstance(right, TVar):
         return True
     if isinstance(left, TCon) and isinstance(right, TCon):
-        return left.name == right.name
+        return (left.module, left.name) == (right.module, right.name)
     return type(left) is type(right)

@@ -89,7 +89,7 @@ def field_type(cx: Context, type_: Type, name: str) -> Type | None:
     type_ = prune(type_)
     if not isinstance(type_, TCon):
         return None
-    if type_.name in ANYTHING:
+    if type_.built_in in ANYTHING:
         return ERROR
     info = cx.world.struct(type_)
     if info is None:
@@ -120,7 +120,7 @@ def arguments(cx: Context, con: TCon, info: StructInfo) -> tuple[Type, ...]:
 
 
 def _name_of(type_: Type) -> str:
-    return type_.name if isinstance(type_, TCon) else ""
+    return type_.built_in if isinstance(type_, TCon) else ""
 
 
 def _library_method(owner: str, name: str) -> list[str]:

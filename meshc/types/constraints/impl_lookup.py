@@ -64,19 +64,17 @@ def fits(pattern: Type, type_: Type) -> bool:
         if left is right or left.__class__ is TVar or right.__class__ is TVar:
             continue
         if left.__class__ is TCon and right.__class__ is TCon:
-            if left.name in ANYTHING or right.name in ANYTHING:
+            if left.built_in in ANYTHING or right.built_in in ANYTHING:
                 continue
-            if left.name != right.name:
-                if {left.name, right.name} == {"Json", "String"}:
+            if left.name != right.name or left.module != right.module:
+                if {left.built_in, right.built_in} == {"Json", "String"}:
                     continue
-                return False
-            if left.module != right.module and left.module and right.module:
                 return False
             if len(left.args) != len(right.args):
                 continue
         elif left.__class__ is not right.__class__:
             con, other = (left, right) if left.__class__ is TCon else (right, left)
-            if isinstance(con, TCon) and con.name == "Tuple" and isinstance(other, TTuple):
+            if isinstance(con, TCon) and con.built_in == "Tuple" and isinstance(other, TTuple):
                 continue
             return False
         elif len(children(left)) != len(children(right)):

@@ -26,7 +26,7 @@ def item_type(cx: Context, type_: Type) -> Type | None:
     """
     if not isinstance(type_, TCon):
         return None
-    if type_.name in ANYTHING:
+    if type_.built_in in ANYTHING:
         return ERROR
     for trait in ("Iterable", "Iterator"):
         impl = impl_with(cx, trait, type_, ())
@@ -35,13 +35,13 @@ def item_type(cx: Context, type_: Type) -> Type | None:
             return associated_type(cx, impl, mapping, "Item")
     if type_.module is not None:
         return None
-    if type_.name in _OF_ONE_TYPE:
+    if type_.built_in in _OF_ONE_TYPE:
         return type_.args[0] if type_.args else cx.fresh()
-    if type_.name == "Map":
+    if type_.built_in == "Map":
         return TTuple(type_.args or (cx.fresh(), cx.fresh()))
-    if type_.name == "Range":
+    if type_.built_in == "Range":
         return INT
-    return cx.fresh() if type_.name == "Ptr" else None
+    return cx.fresh() if type_.built_in == "Ptr" else None
 
 
 class ItemBound(Obligation):

@@ -26,7 +26,7 @@ def json_parts(cx: Context, type_: TCon | TTuple, trait: str) -> list[tuple[Type
         has_form = trait in LIBRARY_TYPES[type_.name].traits
     else:
         has_form = "Json" in derives and trait != "JsonKey"
-    if has_form and type_.module is None and type_.name == "Map":
+    if has_form and type_.built_in == "Map":
         key, value = type_.args
         return [(key, "JsonKey"), (value, trait)]
     return [(arg, trait) for arg in type_.args] if has_form else None
@@ -36,7 +36,7 @@ def json_help(cx: Context, type_: Type) -> list[str]:
     """Return help for a type that is not JSON-serializable."""
     if isinstance(type_, TCon) and cx.world.derives(type_) is not None:
         return [f"add `Json` to the `deriving(…)` clause of `{type_.name}`"]
-    if isinstance(type_, TCon) and type_.name == "Map":
+    if isinstance(type_, TCon) and type_.built_in == "Map":
         return ["the keys of a JSON object must be Strings"]
     return [
         "the JSON-serializable types are Int, Float, Decimal, Bool, String, DateTime, Json, "

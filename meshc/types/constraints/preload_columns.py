@@ -38,7 +38,7 @@ def shape(type_: Type | None) -> tuple[str, ...] | None:
     known = prune(type_) if type_ is not None else None
     if known in (STRING, ANY):
         return (known.name,)
-    if isinstance(known, TCon) and known.module is None and known.name in ("List", "Map"):
+    if isinstance(known, TCon) and known.built_in in ("List", "Map"):
         inner = shape(known.args[-1])
         return None if inner is None else (known.name, *inner)
     return None
@@ -57,12 +57,14 @@ def _decide(cx: Context, type_: Type, span: Span) -> None:
         waiting.late = True
         cx.open.append(waiting)
         cx.bound(known, waiting, span)
-    elif isinstance(known, TCon) and known.module is None and known.name == "List":
+    elif isinstance(known, TCon) and known.built_in == "List":
         _decide(cx, known.args[0], span)
-    elif isinstance(known, TCon) and known.module is None and known.name == "Map":
+    elif isinstance(known, TCon) and known.built_in == "Map":
         cx.unify(known.args[0], STRING, span)
         _decide(cx, known.args[1], span)
-    elif known not in (STRING, ANY) and not (isinstance(known, TCon) and known.name in ANYTHING):
+    elif known not in (STRING, ANY) and not (
+        isinstance(known, TCon) and known.built_in in ANYTHING
+    ):
         cx.error(
             "E0001",
             f"expected String, Map or List, found {show(known)}",

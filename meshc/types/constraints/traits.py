@@ -262,7 +262,7 @@ def find_missing_trait(
             if lacking is not None:
                 return lacking
         elif part.__class__ is TCon:
-            if part.name in ANYTHING:
+            if part.built_in in ANYTHING:
                 continue
             impls = impls_for(cx, trait, part)
             if impls:
@@ -300,7 +300,7 @@ def _find_missing_json(
                 TraitBound(wanted, span, origin).attach(cx, part, span)
         elif isinstance(part, TFun):
             return part, trait
-        elif not (isinstance(part, TCon) and part.name in ANYTHING):
+        elif not (isinstance(part, TCon) and part.built_in in ANYTHING):
             parts = json_parts(cx, part, wanted)
             if parts is None:
                 return keyed or part, trait

@@ -62,9 +62,9 @@ class ComponentBound(Obligation):
         if isinstance(type_, TTuple):
             if self.component is not None:
                 self._settle_as(cx, type_, self.component, at)
-        elif isinstance(type_, TCon) and type_.name in ANYTHING:
+        elif isinstance(type_, TCon) and type_.built_in in ANYTHING:
             self._fail(cx, at)
-        elif not (isinstance(type_, TCon) and type_.name == "Tuple"):
+        elif not (isinstance(type_, TCon) and type_.built_in == "Tuple"):
             self._report(cx, f"expected Tuple, found {show(type_)}", "this is not a tuple", at)
 
     def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:

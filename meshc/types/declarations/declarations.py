@@ -257,7 +257,7 @@ def expected_variant(info: VariantInfo, expected: Type | None) -> VariantInfo:
     one of these types is expected, its variant takes precedence.
     """
     known = None if expected is None else prune(expected)
-    if isinstance(known, TCon) and known.module is None and known.name.endswith("Error"):
+    if isinstance(known, TCon) and known.built_in.endswith("Error"):
         sum_ = BUILT_IN_SUMS.get(known.name)
         return info if sum_ is None else sum_.variants.get(info.ref.name, info)
     return info

@@ -70,11 +70,11 @@ def column_type(type_: Type) -> tuple[str, bool] | None:
     """Return (type name, is optional) for a valid column type, or None for any other type."""
     known = prune(type_)
     if isinstance(known, TCon) and known.module is None:
-        if known.name in _COLUMNS:
+        if known.built_in in _COLUMNS:
             return known.name, False
         if known == ERROR:
             return "String", False
-        if known.name == "Option":
+        if known.built_in == "Option":
             inner = column_type(known.args[0])
             return (inner[0], True) if inner is not None and not inner[1] else None
     return None

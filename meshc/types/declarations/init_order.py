@@ -140,7 +140,7 @@ class _Order:
             types = self._cx.types
             result = prune(types[node]) if node in types else None
             # Iterator adapters are lazy, so they do not call their arguments yet.
-            if not (isinstance(result, TCon) and result.name == "Iter"):
+            if not (isinstance(result, TCon) and result.built_in == "Iter"):
                 functions = [a for a in args if a in types and isinstance(prune(types[a]), TFun)]
                 return [callee, *functions]
         elif isinstance(ref, FunctionRef) and self._is_own(ref):

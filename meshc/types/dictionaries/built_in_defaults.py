@@ -31,7 +31,7 @@ def built_in_default(known: Type) -> LibraryRef | None:
     known = prune(known)
     if not isinstance(known, TCon):
         return None
-    function = _FUNCTIONS.get(known.name)
+    function = _FUNCTIONS.get(known.built_in)
     if function is None:
         library = library_function(f"{known.name}.new")
         function = library.function if library is not None else None

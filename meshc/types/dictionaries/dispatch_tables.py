@@ -123,7 +123,7 @@ def _check_encoded_instants(cx: Context, impl: ImplInfo, name: str, overload: Ov
     for node, type_ in cx.types.items():
         for part in _named_parts(type_):
             if impl_with(cx, impl.trait.key, part, ()) is impl and any(
-                (inner.module, inner.name) == (None, "DateTime")
+                inner.built_in == "DateTime"
                 for evidence in receiver_evidence(overload, part)
                 if isinstance(evidence, TypeEvidence) and evidence.trait == "ToJson"
                 for inner in _named_parts(evidence.type)

@@ -51,7 +51,7 @@ def decides(type_: Type, trait: str, matters: Callable[[TVar], bool]) -> bool:
         if isinstance(part, TVar):
             if matters(part):
                 return True
-        elif isinstance(part, TCon) and part.module is None and part.name in decisive:
+        elif isinstance(part, TCon) and part.built_in in decisive:
             return True
         if trait == "ToJson":
             stack.extend(children(part))

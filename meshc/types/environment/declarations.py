@@ -85,7 +85,7 @@ class StructInfo:
 
 
 def _is_option(type_: Type) -> bool:
-    return isinstance(type_, TCon) and (type_.module, type_.name) == (None, "Option")
+    return isinstance(type_, TCon) and type_.built_in == "Option"
 
 
 def parameter_names(definition: tree.StructDef | tree.SumDef) -> tuple[str, ...]:

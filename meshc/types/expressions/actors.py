@@ -123,7 +123,7 @@ def _report_count(
 def _expect_pid(cx: Context, node: tree.Expr, type_: Type) -> Type | None:
     """Require a pid and return its message type, or None if it is untyped or an error."""
     known = prune(type_)
-    if isinstance(known, TCon) and known.name in {"Pid", *ANYTHING}:
+    if isinstance(known, TCon) and known.built_in in {"Pid", *ANYTHING}:
         known = expand_pid(known)
         return known.args[0] if known.args else None
     if isinstance(known, TVar):
@@ -188,7 +188,7 @@ def _spawn(cx: Context, env: Env, node: tree.Spawn, hint: Type | None) -> Type:
     known = prune(type_)
     if not isinstance(known, TFun | TVar):
         infer_all(cx, env, arguments)
-        if not (isinstance(known, TCon) and known.name in ANYTHING):
+        if not (isinstance(known, TCon) and known.built_in in ANYTHING):
             _report_no_function(cx, node.target, known)
         return PID
     check_arguments(cx, env, node.target, type_, arguments)

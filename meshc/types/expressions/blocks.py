@@ -236,7 +236,7 @@ def unify_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
 def is_wrapped_unit(result: Type) -> bool:
     """Return whether a type is `()!E` or `()?`."""
     known = prune(result)
-    return isinstance(known, TCon) and known.name in SUCCESS and prune(known.args[0]) == UNIT
+    return isinstance(known, TCon) and known.built_in in SUCCESS and prune(known.args[0]) == UNIT
 
 
 def is_unit(cx: Context, end: ExitPoint) -> bool:

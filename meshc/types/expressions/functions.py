@@ -49,7 +49,7 @@ def parameter_types(
             if earlier is not param and earlier.annotation is not None:
                 labels = [Label(earlier.annotation.span, "the first clause declares it here")]
             declared = written_type(cx, param.annotation, frame.type_params)
-            if isinstance(declared, TCon) and declared.name == "Tuple":
+            if isinstance(declared, TCon) and declared.built_in == "Tuple":
                 declared = any_tuple(cx, param.annotation.span)
             failure = cx.unify(type_, declared, param.annotation.span)
             if failure is not None:

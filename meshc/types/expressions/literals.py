@@ -139,7 +139,7 @@ def _map(cx: Context, env: Env, node: tree.Map, hint: Type | None) -> Type:
 
 def _argument_hint(hint: Type | None, name: str, at: int) -> Type | None:
     known = prune(hint) if hint is not None else None
-    if isinstance(known, TCon) and known.name == name and len(known.args) > at:
+    if isinstance(known, TCon) and known.built_in == name and len(known.args) > at:
         return known.args[at]
     return None
 
@@ -186,13 +186,13 @@ def _index(cx: Context, env: Env, node: tree.Index, hint: Type | None) -> Type:
 
 def _resume_index(cx: Context, node: tree.Index, known: Type, index: Type, result: TVar) -> None:
     if isinstance(known, TCon):
-        if known.name == "List" and known.args:
+        if known.built_in == "List" and known.args:
             wanted: Type = INT
             item = known.args[0]
-        elif known.name == "Map" and known.args:
+        elif known.built_in == "Map" and known.args:
             wanted, item = known.args
             require(cx, item, ZERO, node.span)
-        elif known is ERROR or known.name == "Never":
+        elif known is ERROR or known.built_in == "Never":
             cx.unify(result, ERROR, node.span)
             return
         else:

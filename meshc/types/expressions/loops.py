@@ -81,7 +81,7 @@ def _for(cx: Context, env: Env, node: tree.For, hint: Type | None) -> Type:
 
 def _is_iterable_but_map(iterable: Type) -> bool:
     known = prune(iterable)
-    return isinstance(known, TCon) and known.name != "Map"
+    return isinstance(known, TCon) and known.built_in != "Map"
 
 
 def _has_iterable_bound(iterable: Type) -> bool:
@@ -98,7 +98,7 @@ def _iterate(cx: Context, node: tree.For, known: Type, items: Sequence[Type]) ->
     """Unify the types of the loop variables with the item type of the now known iterable."""
     span = node.iterable.span
     element: Type | None = None
-    if isinstance(known, TCon) and known.name == "Map" and known.args and node.pattern is None:
+    if isinstance(known, TCon) and known.built_in == "Map" and known.args and node.pattern is None:
         element = known.args[0]
     else:
         element = item_type(cx, known)

@@ -91,7 +91,7 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     if op == "::":
         return _prepended(cx, node, left, right)
     known = prune(left)
-    if isinstance(known, TCon) and known.name == "Never":
+    if isinstance(known, TCon) and known.built_in == "Never":
         left, right = right, left
     failure, left = cx.join(left, right, node.right.span)
     if (
@@ -131,7 +131,7 @@ def _prepended(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
         return wanted
     first, rest = (cx.source.text[n.span.start : n.span.end] for n in (node.left, node.right))
     known = prune(right)
-    is_list = isinstance(known, TCon) and known.name == "List"
+    is_list = isinstance(known, TCon) and known.built_in == "List"
     cx.mismatch(
         failure,
         wanted,
@@ -150,7 +150,7 @@ def _help_lines(cx: Context, node: tree.Binary, left: Type, right: Type) -> list
     if op == "<>" and isinstance(node.right, tree.Binary) and node.right.op == "::":
         return ['`::` binds tighter than `<>`: write `("a" <> s) :: rest`']
     types = [prune(left), prune(right)]
-    names = {type_.name for type_ in types if isinstance(type_, TCon)}
+    names = {type_.built_in for type_ in types if isinstance(type_, TCon)}
     if names == {"Int", "Float"}:
         for operand in (node.left, node.right):
             advice = number_help(FLOAT, cx.source.text[operand.span.start : operand.span.end])
@@ -162,7 +162,7 @@ def _help_lines(cx: Context, node: tree.Binary, left: Type, right: Type) -> list
     if names == {"Float", "Decimal"}:
         return [READ_DECIMAL]
     for type_, other in (types, reversed(types)):
-        if isinstance(type_, TCon) and type_.name in ("Option", "Result") and type_.args:
+        if isinstance(type_, TCon) and type_.built_in in ("Option", "Result") and type_.args:
             inner = prune(type_.args[0])
             if isinstance(inner, TCon) and isinstance(other, TCon) and inner.name == other.name:
                 return [UNWRAP]

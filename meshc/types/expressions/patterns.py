@@ -196,7 +196,7 @@ def _help_lines(expected: Type, found: Type) -> list[str]:
     value, pattern = prune(expected), prune(found)
     if (value, pattern) == (TCon("CallError"), TCon("EntityError")):
         return ["if an earlier pattern is `Overloaded`, write it as `EntityError.Overloaded`"]
-    if isinstance(value, TCon) and value.name in ("Option", "Result") and value.args:
+    if isinstance(value, TCon) and value.built_in in ("Option", "Result") and value.args:
         inner = prune(value.args[0])
         if isinstance(inner, TCon) and isinstance(pattern, TCon) and inner.name == pattern.name:
             return [f"match it inside `{'Some' if value.name == 'Option' else 'Ok'}(…)`"]
@@ -208,7 +208,7 @@ def _help_lines(expected: Type, found: Type) -> list[str]:
 def _item_type(cx: Context, span: Span, expected: Type, origin: Origin | None) -> Type:
     """Require `expected` to be a list, and return its element type."""
     known = prune(expected)
-    if isinstance(known, TCon) and known.name == "List" and known.args:
+    if isinstance(known, TCon) and known.built_in == "List" and known.args:
         return known.args[0]
     item = cx.fresh()
     return item if _expect_type(cx, span, expected, list_of(item), origin) else ERROR

@@ -62,7 +62,7 @@ def entity_options(handler: tree.Handler) -> tuple[str, ...]:
 def _ends_with_map(client: Type) -> bool:
     known = prune(client)
     last = prune(known.params[-1]) if isinstance(known, TFun) else None
-    return isinstance(last, TCon) and last.name == "Map"
+    return isinstance(last, TCon) and last.built_in == "Map"
 
 
 def _check_names(

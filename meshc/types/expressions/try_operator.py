@@ -60,7 +60,7 @@ def _operand(cx: Context, node: tree.Try, operand: Type, kind: _Kind) -> TCon | 
     if isinstance(known, TVar):
         known = _wrap(cx, kind, cx.fresh())
         cx.unify(operand, known, node.operand.span)
-    if isinstance(known, TCon) and known.name in ANYTHING:
+    if isinstance(known, TCon) and known.built_in in ANYTHING:
         return None
     if _kind_of(known) is None or not isinstance(known, TCon) or not known.args:
         cx.error(
@@ -77,9 +77,9 @@ def _operand(cx: Context, node: tree.Try, operand: Type, kind: _Kind) -> TCon | 
 def _kind_of(type_: Type) -> _Kind | None:
     known = prune(type_)
     if isinstance(known, TCon):
-        if known.name == "Option":
+        if known.built_in == "Option":
             return "Option"
-        if known.name == "Result":
+        if known.built_in == "Result":
             return "Result"
     return None
 
@@ -97,12 +97,12 @@ def _mark(node: tree.Try) -> Span:
 def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon) -> None:
     """Check that the function's result type accepts the `Err` or `None` that `?` propagates."""
     result = prune(frame.result)
-    if isinstance(result, TCon) and result.name in ANYTHING:
+    if isinstance(result, TCon) and result.built_in in ANYTHING:
         return
     labels = result_origin(frame)
     if not labels and frame.ends:
         labels = [labelled(frame.ends[0].span, "the function returns {} here", result)]
-    if not isinstance(result, TCon) or result.name != operand.name:
+    if not isinstance(result, TCon) or result.built_in != operand.built_in:
         helps = [f"make the function return `{operand.name}<…>`, or handle the value with `case`"]
         if frame.kind == "handler":
             helps = ["a handler must return the new state: handle the value with `case`"]
@@ -122,7 +122,7 @@ def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon
             helps=helps,
         )
         return
-    if operand.name == "Result":
+    if operand.built_in == "Result":
         if not fits(result.args[1], operand.args[1]):
             found_conversion = conversion(cx, node, operand.args[1], result.args[1])
             if found_conversion is not None:
@@ -150,7 +150,7 @@ def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon
 
 def _is_response(type_: Type) -> bool:
     known = prune(type_)
-    return isinstance(known, TCon) and known.name == "Response" and known.module is None
+    return isinstance(known, TCon) and known.built_in == "Response"
 
 
 def _response_help(kind: str) -> str:
@@ -227,7 +227,7 @@ def _ends_as(cx: Context, frame: Frame, end: ExitPoint, kind: _Kind) -> bool:
     if is_unit(cx, end) or unused:
         cx.typed.endings[end.node] = SUCCESS[kind]
         return cx.unify(frame.result, _wrap(cx, kind, UNIT), end.span) is None
-    if isinstance(found, TVar) or (isinstance(found, TCon) and found.name in ANYTHING):
+    if isinstance(found, TVar) or (isinstance(found, TCon) and found.built_in in ANYTHING):
         found = _wrap(cx, kind, cx.fresh())
     if _kind_of(found) != kind:
         return False

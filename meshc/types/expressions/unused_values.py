@@ -41,9 +41,9 @@ def check_use(cx: Context, node: tree.Node, type_: Type) -> None:
     known = prune(type_)
     if not isinstance(known, TCon) or known.module is not None:
         return
-    if known.name in _MUST_USE:
+    if known.built_in in _MUST_USE:
         advice = "return the value or pass it on; functions that update it return a new value"
-    elif (changing := _changing_function(cx, node, known.name)) is not None:
+    elif (changing := _changing_function(cx, node, known.built_in)) is not None:
         advice = f"values are immutable: `{changing}` returns a new value, so bind it with `let`"
     else:
         return
@@ -71,7 +71,7 @@ def check_discarded(cx: Context) -> None:
             elif _is_result(known):
                 advice = "add `?` to return an error, or write `let _ = …` to ignore it"
                 _warn(cx, node, "Result", advice, label="an `Err` here would be ignored")
-            elif known.name == "List" and known.args and _is_result(known.args[0]):
+            elif known.built_in == "List" and known.args and _is_result(known.args[0]):
                 advice = "use `?` in a `for` loop to return the first error"
                 _warn(
                     cx,
@@ -85,7 +85,7 @@ def check_discarded(cx: Context) -> None:
 
 def _is_result(type_: Type) -> bool:
     known = prune(type_)
-    return isinstance(known, TCon) and known.name == "Result" and known.module is None
+    return isinstance(known, TCon) and known.built_in == "Result"
 
 
 def _warn(

@@ -68,7 +68,7 @@ def _takes_body(params: list[Type], result: Type) -> bool:
     if not isinstance(body, TFun) or len(body.params) != 1:
         return False
     result = resolve(result)
-    is_result = isinstance(result, TCon) and result.module is None and result.name == "Result"
+    is_result = isinstance(result, TCon) and result.built_in == "Result"
     return body.result == result or (is_result and body.result == result.args[0])  # type: ignore[union-attr]
 
 
@@ -156,7 +156,7 @@ def _class_of(type_: Type | None) -> type | None:
     if isinstance(type_, TTuple):
         return tuple if type_.items else None
     if isinstance(type_, TCon) and type_.module is None:
-        return _CLASSES.get(type_.name)
+        return _CLASSES.get(type_.built_in)
     return None
 
 
@@ -167,7 +167,7 @@ def _check_types(
     given = {variable for type_ in params for variable in given_variables(type_)}
     crossing = Marshalling(declared, not {"trio", "asyncio"}.isdisjoint(node.options), given)
     wanted = prune(result)
-    if isinstance(wanted, TCon) and wanted.module is None and wanted.name == "Result":
+    if isinstance(wanted, TCon) and wanted.built_in == "Result":
         wanted, error = wanted.args
         if not _is_caught(cx, error):
             _report(cx, node, Unmarshallable(error, ERROR_TYPE))
@@ -188,7 +188,7 @@ def _is_caught(cx: Context, error: Type) -> bool:
     if not isinstance(error, TCon):
         return False
     if error.module is None:
-        return error.name in ("String", "Python") or error.name in ANYTHING
+        return error.built_in in ("String", "Python") or error.built_in in ANYTHING
     info = cx.world.type_of(error)
     return isinstance(info, SumInfo) and info.python is not None
 

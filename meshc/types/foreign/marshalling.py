@@ -53,7 +53,7 @@ class Marshalling:
     def find_unmarshallable(self, type_: Type, *, to_python: bool) -> Unmarshallable | None:
         """Return the part of `type_` that cannot be converted in this direction, or None."""
         type_ = prune(type_)
-        if isinstance(type_, TCon) and type_.name in ANYTHING:
+        if isinstance(type_, TCon) and type_.built_in in ANYTHING:
             return None
         if isinstance(type_, TVar):
             if type_ not in self.declared:
@@ -68,13 +68,13 @@ class Marshalling:
             return found or self.find_unmarshallable(type_.result, to_python=to_python)
         if isinstance(type_, TTuple):
             return self.first(type_.items, to_python=to_python)
-        if type_.module is not None or type_.name == "Result":
+        if type_.module is not None or type_.built_in == "Result":
             # A user-defined type is passed as an object, regardless of its contents.
             return None
         reason = self._of_library(type_, to_python)
         if reason:
             return Unmarshallable(type_, reason)
-        if type_.name == "Pid":
+        if type_.built_in == "Pid":
             # Python can send messages to the pid. If the message type is generic, they are not
             # converted.
             messages = [t for t in type_.args if not isinstance(prune(t), TVar)]
@@ -89,15 +89,15 @@ class Marshalling:
         )
 
     def _of_library(self, type_: TCon, to_python: bool) -> str:
-        if type_.name not in CONVERTIBLE:
+        if type_.built_in not in CONVERTIBLE:
             return NO_EQUIVALENT
-        if type_.name == "Iter":
+        if type_.built_in == "Iter":
             if to_python:
                 return ITERATOR_PARAMETER
             return ASYNC_ITERATOR if self.is_async else ""
-        if type_.name == "Option":
+        if type_.built_in == "Option":
             item = prune(type_.args[0])
-            if item == UNIT or (isinstance(item, TCon) and item.name == "Option"):
+            if item == UNIT or (isinstance(item, TCon) and item.built_in == "Option"):
                 return AMBIGUOUS_NONE
         return ""
 

@@ -92,7 +92,7 @@ def _keyword_map(
 ) -> Type:
     known = prune(hint) if hint is not None else None
     wanted: Type | None = None
-    if isinstance(known, TCon) and known.name == "Map" and len(known.args) == 2:
+    if isinstance(known, TCon) and known.built_in == "Map" and len(known.args) == 2:
         wanted = known.args[1]
     check_keys(cx, ((keyword.name, keyword.name_span) for keyword in keywords))
     first = infer(cx, env, keywords[0].value, wanted)
@@ -164,7 +164,7 @@ def check_arguments(
             cx.mismatch(failure, wanted, known, callee.span, "this is called")
             return ERROR
         return result
-    if not (isinstance(known, TCon) and known.name in ANYTHING):
+    if not (isinstance(known, TCon) and known.built_in in ANYTHING):
         _report_no_function(cx, callee, known, arguments)
     return ERROR
 

@@ -55,7 +55,7 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
     def resume(known: Type) -> None:
         found = conversion(cx, callee, receiver, known, trait)
         if found is None:
-            if not (isinstance(known, TCon) and known.name in ANYTHING):
+            if not (isinstance(known, TCon) and known.built_in in ANYTHING):
                 _report_none(cx, span, receiver, known, trait)
             return
         ref, type_ = found
@@ -147,8 +147,8 @@ def built_in(source: Type, target: Type) -> LibraryInfo | None:
     """Return the library function for a built-in conversion between two types, or None."""
     source, target = prune(source), prune(target)
     if isinstance(source, TCon) and isinstance(target, TCon):
-        entry = _BUILT_IN.get(target.name)
-        if entry is not None and source.name in entry[1]:
+        entry = _BUILT_IN.get(target.built_in)
+        if entry is not None and source.built_in in entry[1]:
             return library_function(f"{target.name}.from")
     return None
 
@@ -169,7 +169,12 @@ def only_source(cx: Context, name: str, result: Type) -> Type | None:
     count as having several.
     """
     wanted = prune(result)
-    if name == "try_into" and isinstance(wanted, TCon) and wanted.name == "Result" and wanted.args:
+    if (
+        name == "try_into"
+        and isinstance(wanted, TCon)
+        and wanted.built_in == "Result"
+        and wanted.args
+    ):
         wanted = prune(wanted.args[0])
     if not isinstance(wanted, TCon) or wanted.module is None:
         return None

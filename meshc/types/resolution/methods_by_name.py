@@ -167,7 +167,7 @@ class _Use:
         ]
         arity = len(self.type.params)
         found = [(i, o) for i in impls if (o := i.method(node.name, arity)) is not None]
-        if isinstance(known, TCon) and known.name in ANYTHING:
+        if isinstance(known, TCon) and known.built_in in ANYTHING:
             self._fit(ERROR)
         elif len({impl.trait.key for impl in impls}) > 1:
             is_ambiguous(cx, node, known, impls)

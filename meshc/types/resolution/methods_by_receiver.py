@@ -45,7 +45,7 @@ def call_on(
 ) -> Type:
     """Check a method call on a receiver of known type, and return the result type."""
     name = callee.name
-    if isinstance(known, TCon) and known.name in ANYTHING:
+    if isinstance(known, TCon) and known.built_in in ANYTHING:
         infer_all(cx, env, arguments)
         return ERROR
     field = field_type(cx, known, name)
@@ -152,7 +152,9 @@ def takes(function: LibraryInfo, receiver: TCon) -> bool:
     if not params:
         return False
     first = prune(params[0])
-    return isinstance(first, TVar) or (isinstance(first, TCon) and first.name == receiver.name)
+    return isinstance(first, TVar) or (
+        isinstance(first, TCon) and first.built_in == receiver.built_in
+    )
 
 
 def parameters_of(function: LibraryInfo) -> tuple[Type, ...]:

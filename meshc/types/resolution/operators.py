@@ -65,7 +65,7 @@ def _resolve(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> None:
     """Record the impl method that an operator calls, if its operand type has an impl."""
     operand = node.left if isinstance(node, tree.Binary) else node.operand
     known = prune(cx.types[operand])
-    if isinstance(known, TCon) and known.name == "Never" and isinstance(node, tree.Binary):
+    if isinstance(known, TCon) and known.built_in == "Never" and isinstance(node, tree.Binary):
         known = prune(cx.types[node.right])
     if isinstance(known, TVar):
         return

@@ -119,11 +119,11 @@ def _holds_iterator(world: GlobalEnv, type_: Type) -> tuple[bool, bool]:
             # An unquantified variable has no values.
             is_open = is_open or part.level == GENERIC
         elif isinstance(part, TCon):
-            if part.module is None and part.name == "Iter":
+            if part.built_in == "Iter":
                 if certain:
                     return True, is_open
                 is_open = True
-            is_open = is_open or part.name == "Ptr"
+            is_open = is_open or part.built_in == "Ptr"
             if not is_address(part):
                 stack.extend((arg, certain) for arg in part.args)
             if part.module is not None and (part.module, part.name) not in entered:
@@ -152,7 +152,7 @@ def _python_objects(world: GlobalEnv, type_: Type) -> Iterator[tuple[TCon, tree.
             entered.add((part.module, part.name))
             info = world.type_of(part)
             code = info.python if isinstance(info, SumInfo) else None
-            if part.name == "Python" or code is not None:
+            if part.built_in == "Python" or code is not None:
                 yield part, code
             stack.extend(_types_inside(info, part))
 
@@ -196,7 +196,7 @@ def find_unsendable(world: GlobalEnv, type_: Type) -> str | None:
         if isinstance(at, TVar) or (isinstance(at, TCon) and is_address(at)):
             continue
         if isinstance(at, TCon) and at.module is None:
-            known = LIBRARY_TYPES.get(at.name)
+            known = LIBRARY_TYPES.get(at.built_in)
             if known is not None and known.unsendable:
                 return known.unsendable
         if isinstance(at, TCon) and at.module is not None and (at.module, at.name) not in seen:
@@ -228,11 +228,11 @@ def find_unstorable(world: GlobalEnv, type_: Type) -> str | None:
         if isinstance(at, TVar) and at not in own:
             return f"a value of unknown type{place}"
         if isinstance(at, TCon) and at.module is None:
-            known = LIBRARY_TYPES.get(at.name)
-            problem = _UNSTORABLE.get(at.name) or (known and known.unsendable)
+            known = LIBRARY_TYPES.get(at.built_in)
+            problem = _UNSTORABLE.get(at.built_in) or (known and known.unsendable)
             if problem:
                 return f"{problem}{place}"
-            if at.name in ("Name", "Group"):
+            if at.built_in in ("Name", "Group"):
                 # These values hold only the name of their type argument.
                 continue
         elif isinstance(at, TCon) and (at.module, at.name) not in entered:

@@ -64,7 +64,7 @@ def widen(type_: Type, other: Type, *, mixes: bool = True) -> Type:
             if part is not other and same_shape(part, other):
                 new = rebuilt(part, tuple(map(visit, children(part), children(other))))
             if isinstance(new, TCon) and new.services and isinstance(other, TCon):
-                if other.name == "Pid" and not other.services and not is_open_address(other):
+                if other.built_in == "Pid" and not other.services and not is_open_address(other):
                     new = replace(new, services=frozenset())
                 elif mixes and not other.services <= new.services:
                     new = replace(new, services=new.services | other.services)

@@ -68,6 +68,14 @@ class TCon:
     services: frozenset[TCon] = field(default=frozenset(), compare=False)
     pid: TCon | None = field(default=None, compare=False)
 
+    @property
+    def built_in(self) -> str:
+        """The name of a built-in type, or "" for a project's type.
+
+        A project may define its own `Result` or `List`, so `name` does not identify a type.
+        """
+        return self.name if self.module is None else ""
+
 
 @dataclass(slots=True, unsafe_hash=True)
 class TTuple:
@@ -141,7 +149,7 @@ NEVER = TCon("Never")
 # The type of an expression with an already reported error. It unifies with every type.
 ERROR = TCon("<error>")
 ANYTHING = frozenset({ERROR.name, NEVER.name})
-"""The names of the types that unify with every type."""
+"""The `built_in` names of the types that unify with every type."""
 
 CONCRETE = "Concrete"
 """The pseudo-trait of a type whose printed form is needed at run time. Every type satisfies it."""
@@ -181,20 +189,20 @@ def service_type(pid: TCon) -> TCon:
 
 def expand_pid(con: TCon) -> TCon:
     """Return the service's pid type if `con` is `Pid<T>` for a `service_type`, or else `con`."""
-    argument = prune(con.args[0]) if con.name == "Pid" and con.args else None
+    argument = prune(con.args[0]) if con.built_in == "Pid" and con.args else None
     return argument.pid if isinstance(argument, TCon) and argument.pid is not None else con
 
 
 def is_open_address(con: TCon) -> bool:
     """Return whether `con` is the `Pid<T>` of a name or group whose `T` is not inferred yet."""
-    argument = prune(con.args[0]) if con.name == "Pid" and con.args else None
+    argument = prune(con.args[0]) if con.built_in == "Pid" and con.args else None
     bounds = argument.bounds if isinstance(argument, TVar) else None
     return any(getattr(bound, "trait", None) == CONCRETE for bound in bounds or ())
 
 
 def is_address(con: TCon) -> bool:
     """Return whether values of a type refer to processes, and so do not contain its argument."""
-    return con.module is None and con.name in ("Pid", "Name", "Group")
+    return con.built_in in ("Pid", "Name", "Group")
 
 
 def prune(type_: Type) -> Type:

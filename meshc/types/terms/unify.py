@@ -115,7 +115,7 @@ def _unify_heads(
 ) -> Failure | None:
     """Compare two known head constructors, and push their argument pairs onto `stack`."""
     if left.__class__ is TCon and right.__class__ is TCon:
-        if left.name == right.name == "Pid":
+        if left.built_in == right.built_in == "Pid":
             left, right = expand_pid(left), expand_pid(right)
             if _names_service(left, right, stack) or _names_service(right, left, stack):
                 return None
@@ -142,7 +142,7 @@ def _unify_heads(
     elif left.__class__ is TCon or right.__class__ is TCon:
         con, other = (left, right) if left.__class__ is TCon else (right, left)
         if con.__class__ is TCon and (
-            con.name in ANYTHING or (con.name == "Tuple" and other.__class__ is TTuple)
+            con.built_in in ANYTHING or (con.built_in == "Tuple" and other.__class__ is TTuple)
         ):
             return None
     return Failure("mismatch", left, right)
@@ -172,17 +172,15 @@ def same_module(left: TCon, right: TCon) -> bool:
 
 
 def _agree_by_name(left: TCon, right: TCon) -> bool:
-    names = {left.name, right.name}
+    names = {left.built_in, right.built_in}
     if not names.isdisjoint(ANYTHING):
         return True
-    if left.module is not None or right.module is not None:
-        return False
     return names in (_JSON_TEXT, _DATABASES) or ("Ptr" in names and names <= _POINTERS)
 
 
 def _bind(variable: TVar, type_: Type, triggered: Triggered, span: Span | None) -> Failure | None:
     if type_.__class__ is TCon:
-        if type_.name == "Never":
+        if type_.built_in == "Never":
             # Unreachable code must not constrain the type of reachable code.
             return None
         if not type_.args:

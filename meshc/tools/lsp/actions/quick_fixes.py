@@ -122,7 +122,7 @@ def written_type(type_: Type | None) -> str | None:
     stack = [type_]
     while stack:
         part = prune(stack.pop())
-        if isinstance(part, TVar) or (isinstance(part, TCon) and part.name == "<error>"):
+        if isinstance(part, TVar) or (isinstance(part, TCon) and part.built_in == "<error>"):
             return None
         if isinstance(part, TCon):
             stack.extend(part.args)
@@ -216,7 +216,7 @@ def _write_fields(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     for name, type_ in info.fields.items():
         if name not in written:
             head = prune(type_)
-            zero = _ZEROS.get(head.name, PLACEHOLDER) if isinstance(head, TCon) else PLACEHOLDER
+            zero = _ZEROS.get(head.built_in, PLACEHOLDER) if isinstance(head, TCon) else PLACEHOLDER
             missing.append(f"{name}: {zero}")
     at = literal.fields[-1].span.end if literal.fields else literal.span.end - 1
     before = ", " if literal.fields else " "

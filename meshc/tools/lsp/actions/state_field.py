@@ -27,7 +27,8 @@ def add_state_field(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[
         return
     head = prune(type_)
     structs = (i for i in view.analysis.module.tree.items if isinstance(i, tree.StructDef))
-    struct = next((s for s in structs if isinstance(head, TCon) and s.name == head.name), None)
+    name = head.name if isinstance(head, TCon) and head.module == view.analysis.typed.name else ""
+    struct = next((s for s in structs if s.name == name), None)
     if struct is not None:
         edits = _more_fields(view, service, struct)
     elif service.is_entity:
