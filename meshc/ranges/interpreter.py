@@ -27,9 +27,9 @@ from meshc.ranges.stdlib_summaries import (
     CALLBACKS,
     INDEXED,
     RESULTS,
-    SOURCES,
     TRANSFER_FUNCTIONS,
     or_zero,
+    source_positions,
 )
 from meshc.ranges.trip_counts import full_lists
 from meshc.syntax import tree
@@ -623,7 +623,7 @@ class Interpreter:
                     if value is not None
                 ]
             )
-        at = SOURCES.get(name)
+        at = source_positions(name)
         if at is None or len(values) <= max(at, default=-1):
             return ANYTHING
         parts = [

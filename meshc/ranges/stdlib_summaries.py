@@ -7,10 +7,13 @@ receives. A function without a summary may return anything.
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import cache
 from typing import NamedTuple
 
 from meshc.ranges.domain import ANYTHING, AbstractValue, Value, join, negative
 from meshc.ranges.intervals import SIZE
+from meshc.types.constraints.stdlib_signatures import library_signature
+from meshc.types.terms.term import TFun, free_variables
 from meshrt.library_types import LIBRARY_TYPES
 
 _A_SIZE = AbstractValue(*SIZE)
@@ -41,55 +44,61 @@ RESULTS = {
 INDEXED = frozenset({"List.get", "List.nth"})
 """Functions that panic if the second argument is not a valid index into the list."""
 
-SOURCES: dict[str, tuple[int, ...]] = {
-    "List.new": (),
-    "List.append": (0, 1),
-    "List.concat": (0, 1),
-    "List.zip": (0, 1),
-    "List.find": (0,),
-    "List.sort": (0,),
-    "List.sort_by": (0,),
-    "List.filter": (0,),
-    **dict.fromkeys(
-        (
-            *("List.head", "List.tail", "List.last", "List.get", "List.nth", "List.reverse"),
-            *("List.sort/1", "List.flatten", "List.take", "List.drop", "List.at", "List.chunk"),
-            *("List.dedup", "List.max", "List.min", "List.repeat", "List.slice", "List.uniq"),
-            *("List.unzip", "List.windows", "head", "tail", "filter"),
-        ),
-        (0,),
-    ),
-    "List.prepend": (0, 1),
-    "List.set": (0, 2),
-    "Map.new": (),
-    "Map.put": (0, 1, 2),
-    "Map.merge": (0, 1),
-    "Map.get_or": (0, 2),
-    **dict.fromkeys(
-        (
-            *("Map.get", "Map.find", "Map.delete", "Map.keys", "Map.values", "Map.to_list"),
-            *("Map.from_list", "Map.take"),
-        ),
-        (0,),
-    ),
-    "Set.new": (),
-    **dict.fromkeys(("Set.add", "Set.insert", "Set.union"), (0, 1)),
-    **dict.fromkeys(
-        ("Set.remove", "Set.intersection", "Set.difference", "Set.to_list", "Set.from_list"), (0,)
-    ),
-    "Queue.new": (),
-    "Queue.push": (0, 1),
-    **dict.fromkeys(("Queue.pop", "Queue.try_pop", "Queue.peek"), (0,)),
+PARAMETRIC = frozenset(
+    {
+        *(f"List.{name}" for name in (
+            "append", "at", "chunk", "concat", "dedup", "drop", "filter", "find", "flatten", "get",
+            "head", "last", "max", "min", "new", "nth", "prepend", "repeat", "reverse", "set",
+            "slice", "sort", "sort/1", "sort_by", "tail", "take", "uniq", "unzip", "windows", "zip",
+        )),
+        *(f"Map.{name}" for name in (
+            "delete", "find", "from_list", "get", "get_or", "keys", "merge", "new", "put", "take",
+            "to_list", "values",
+        )),
+        *(f"Set.{name}" for name in (
+            "add", "difference", "from_list", "insert", "intersection", "new", "remove", "to_list",
+            "union",
+        )),
+        *(f"Queue.{name}" for name in ("new", "peek", "pop", "push", "try_pop")),
+        *(f"Option.{name}" for name in ("expect", "ok_or", "unwrap", "unwrap_or")),
+        *(f"Result.{name}" for name in ("expect", "unwrap", "unwrap_or")),
+        *("filter", "head", "tail"),
+    }
+)  # fmt: skip
+"""Functions whose result contains only values of a type parameter that they received.
+
+The signature does not prove this, because `List.sum` also has the type `(List<T>) -> T`.
+"""
+
+MONOMORPHIC_SOURCES = {
     "Range.new": (0, 1),
-    "Range.filter": (0,),
-    "Range.step": (0,),
-    **dict.fromkeys(("Option.expect", "Option.unwrap", "Result.expect", "Result.unwrap"), (0,)),
-    **dict.fromkeys(("Option.unwrap_or", "Result.unwrap_or", "Option.ok_or"), (0, 1)),
-    "Tuple.first": (0,),
-    "Tuple.second": (0,),
-    "Tuple.nth": (0,),
+    **dict.fromkeys(("Range.filter", "Range.step"), (0,)),
+    **dict.fromkeys(("Tuple.first", "Tuple.second", "Tuple.nth"), (0,)),
 }
-"""For each function, the positions of the arguments that all Ints in its result come from."""
+"""The `source_positions` of functions whose signatures do not relate arguments to the result."""
+
+
+@cache
+def source_positions(name: str) -> tuple[int, ...] | None:
+    """Return the positions of the arguments that all Ints in a function's result come from.
+
+    For a function in `PARAMETRIC`, these are the arguments that can supply a value of one of the
+    result's type variables (Wadler, "Theorems for free!", 1989). Return None for a function without
+    a summary.
+    """
+    signature = library_signature(name) if name in PARAMETRIC else None
+    if signature is None:
+        return MONOMORPHIC_SOURCES.get(name)
+    returned = set(free_variables([signature.result]))
+    positions = []
+    for at, parameter in enumerate(signature.params):
+        if isinstance(parameter, TFun):
+            # The abstract value of a function does not describe its results.
+            if returned.intersection(free_variables([parameter.result])):
+                return None
+        elif returned.intersection(free_variables([parameter])):
+            positions.append(at)
+    return tuple(positions)
 
 
 def or_zero(name: str, result: Value) -> Value:

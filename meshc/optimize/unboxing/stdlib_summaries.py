@@ -23,8 +23,8 @@ from meshc.optimize.unboxing.shapes import (
     table,
     unify,
 )
-from meshc.types.constraints.stdlib_signatures import library, library_function
-from meshc.types.terms.term import Scheme, TCon, TFun, TTuple, TVar, Type
+from meshc.types.constraints.stdlib_signatures import library, library_signature
+from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type
 from meshrt.library import LibraryFunction
 
 RESULT = "result"
@@ -100,9 +100,8 @@ def library_call(
     Return a site with the shapes of the arguments and result that may be unboxed, and the full
     shape of the result.
     """
-    info = library_function(function.name)
-    type_ = info and (info.type.type if isinstance(info.type, Scheme) else info.type)
-    if not isinstance(type_, TFun) or len(type_.params) != len(operands):
+    type_ = library_signature(function.name)
+    if type_ is None or len(type_.params) != len(operands):
         return None
     shapes = _Instance(function.name)
     outermost = 0 if function.name in _COPYING else BOXED

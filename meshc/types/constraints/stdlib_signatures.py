@@ -80,6 +80,13 @@ def library_function(name: str, arity: int | None = None) -> LibraryInfo | None:
     return None if function is None else _info(function)
 
 
+def library_signature(name: str) -> TFun | None:
+    """Return the type of a function with its quantified variables, or None if there is none."""
+    info = library_function(name)
+    type_ = info and (info.type.type if isinstance(info.type, Scheme) else info.type)
+    return type_ if isinstance(type_, TFun) else None
+
+
 def in_library(name: str) -> bool:
     """Return whether the standard library has a function with this qualified name."""
     return name in library()
