@@ -79,3 +79,16 @@ def final_statements(start: tree.Node) -> Iterator[tree.Node]:
                 stack.append(node.after_body)
         else:
             yield node
+
+
+def results_of(body: tree.Node) -> list[tree.Node]:
+    """Return the final statements of a function's body, and the operands of its `return`s."""
+    results = list(final_statements(body))
+    stack = [body]
+    while stack:
+        node = stack.pop()
+        if isinstance(node, tree.Return) and node.value is not None:
+            results += final_statements(node.value)
+        if not isinstance(node, tree.Closure | tree.FunctionDef):
+            stack += children(node)
+    return [node for node in results if not isinstance(node, tree.Return)]

@@ -1,13 +1,10 @@
 """Rules for entities that are checked after type inference.
 
-The rules follow direct calls, and the functions that the standard library calls back in the same
-process. The search for cycles cannot see other function values, dynamic dispatch or other
-processes.
+The rules apply to the code that `meshc.types.declarations.reachable_code` can see.
 """
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Iterable, Mapping
 from itertools import pairwise
 
@@ -16,6 +13,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
+from meshc.types.declarations.call_cycles import shortest_cycle, synchronous_calls
 from meshc.types.declarations.handler_results import find_new_state
 from meshc.types.declarations.reachable_code import Modules, Use, uses
 from meshc.types.environment.declarations import ServiceInfo
@@ -41,9 +39,10 @@ def check_entities(cx: Context, others: Mapping[str, TypedModule]) -> None:
         for function in service.definition.functions:
             _check_never_waits(cx, function, modules)
     _check_turn_operations(cx)
-    cyclic = _check_cycles(cx, entities)
+    cyclic = _check_cycles(cx, entities, modules)
     for service in entities:
         _check_changing_calls(cx, service, modules, cyclic)
+    cx.typed.inspected |= modules.inspected
 
 
 def _check_members(cx: Context, service: ServiceInfo) -> None:
@@ -98,7 +97,7 @@ def _check_never_waits(cx: Context, function: tree.FunctionDef, modules: Modules
     # A state cannot hold a function, so these functions mention one only to call it.
     for use in uses(cx.typed, [function.clause], modules, with_values=True):
         if _may_wait(cx, use):
-            first, *rest = (*use.path, Label(use.node.span, "this may wait", use.module.source))
+            first, *rest = use.labels("this may wait")
             cx.error(
                 "E0058",
                 f"`{function.name}` of an entity cannot wait",
@@ -168,27 +167,20 @@ def _check_operations(cx: Context, roots: Iterable[tree.Node], entity: str | Non
 # ---------------------------------------------------------------- call cycles
 
 
-def _check_cycles(cx: Context, entities: list[ServiceInfo]) -> set[tuple[str, str]]:
-    """Report each cycle of calls once, and return the caller and the callee of each of its steps.
-
-    Imports are acyclic, so a cycle lies within one module.
-    """
-    own = Modules(cx.typed, {})
+def _check_cycles(
+    cx: Context, entities: list[ServiceInfo], modules: Modules
+) -> set[tuple[str, str]]:
+    """Report each cycle of calls once, and return the caller and the callee of its steps."""
     reported: set[tuple[str, str]] = set()
-    calls: dict[str, dict[str, list[Label]]] = {service.name: {} for service in entities}
-    for service in entities:
-        for use in uses(cx.typed, service.definition.handlers, own):
-            ref = use.ref
-            if isinstance(ref, ClientRef) and ref.module in own and ref.service in calls:
-                handler = cx.world.service(ref).clients[ref.name].handler
-                if handler is not None and handler.kind == "call":
-                    text = f"`{service.name}` waits for `{ref.service}.{ref.name}` here"
-                    steps = [*use.path, Label(use.node.span, text)]
-                    calls[service.name].setdefault(ref.service, steps)
-    for name in list(calls):
-        cycle = _shortest_cycle(name, calls)
+    calls = synchronous_calls(modules, [service.definition for service in entities])
+    for name in calls:
+        cycle = shortest_cycle(name, calls[name], calls)
         if cycle is not None:
-            first, *rest = (step for a, b in pairwise(cycle) for step in calls[a][b])
+            first, *rest = (
+                label
+                for caller, callee in pairwise(cycle)
+                for label in _waiting_labels(caller, calls[caller][callee][0])
+            )
             cx.error(
                 "E0060",
                 f"entities call each other in a cycle: {' -> '.join(cycle)}"
@@ -205,18 +197,9 @@ def _check_cycles(cx: Context, entities: list[ServiceInfo]) -> set[tuple[str, st
     return reported
 
 
-def _shortest_cycle(start: str, calls: Mapping[str, Iterable[str]]) -> list[str] | None:
-    seen: set[str] = set()
-    paths = deque([[start]])
-    while paths:
-        path = paths.popleft()
-        for callee in calls[path[-1]]:
-            if callee == start:
-                return [*path, start]
-            if callee not in seen:
-                seen.add(callee)
-                paths.append([*path, callee])
-    return None
+def _waiting_labels(caller: str, call: Use) -> list[Label]:
+    assert isinstance(call.ref, ClientRef)
+    return call.labels(f"`{caller}` waits for `{call.ref.service}.{call.ref.name}` here")
 
 
 # ---------------------------------------------------------------- calls that change an entity
@@ -234,7 +217,7 @@ def _check_changing_calls(
     # is repeated together with the handler that starts it.
     for use in uses(cx.typed, service.definition.handlers, modules, with_values=True):
         node, ref = use.node, use.ref
-        if isinstance(node, tree.Call) and node.callee in use.module.timed_calls:
+        if isinstance(node, tree.Call | tree.Pipe) and node.callee in use.module.timed_calls:
             with_id.update(node.callee for keyword in node.keywords if keyword.name == "id")
         handler = _entity_handler(cx, ref)
         if handler is None or handler.kind != "call" or node in with_id:
@@ -246,7 +229,7 @@ def _check_changing_calls(
         if change is None:
             continue
         callee = f"`{ref.service}.{ref.name}`"
-        first, *rest = *use.path, Label(node.span, "this call has no `id:`", use.module.source)
+        first, *rest = use.labels("this call has no `id:`")
         cx.error(
             "E0061",
             f"a handler of `{service.name}` changes another entity by calling {callee}",

@@ -7,14 +7,12 @@ evidence, because `(0, "empty")` may be the branch for the state 0.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
-from meshc.syntax.tail_calls import final_statements
+from meshc.syntax.tail_calls import final_statements, results_of
 from meshc.syntax.walk import children
-from meshc.types.declarations.declarations import pattern_names
-from meshc.types.declarations.reachable_code import Modules, clauses_of, target
+from meshc.types.declarations.local_bindings import Binding, local_bindings
+from meshc.types.declarations.reachable_code import Modules, definitions_of
 from meshc.types.environment.refs import FunctionRef, LibraryRef, VariantRef
 from meshc.types.typed import TypedModule
 
@@ -30,14 +28,11 @@ _UPDATES = frozenset(
 _OPERATORS = frozenset({"+", "-", "*", "/", "%", "<>", "::"})
 _CONSTRUCTORS = (tree.Tuple, tree.StructLiteral, tree.StructUpdate, tree.Interpolation)
 
-_Scope = Mapping[str, tree.Node | None]
-
 
 def find_new_state(modules: Modules, module: TypedModule, handler: tree.Handler) -> Label | None:
     """Return a label for a result of the handler that evidently has a new state, or None."""
     analysis = _Analysis(modules)
-    arguments = {name: param for param in handler.params for name in pattern_names(param.pattern)}
-    for result in analysis.results(handler.body, arguments):
+    for result in analysis.results(handler, handler.body):
         if analysis.is_new(module, result, is_pair=True, in_handler=True):
             state = result.items[0] if isinstance(result, tree.Tuple) else result
             return Label(state.span, f"`{handler.name}` returns a new state here", module.source)
@@ -49,32 +44,13 @@ class _Analysis:
 
     def __init__(self, modules: Modules) -> None:
         self._modules = modules
-        # The value of the `let`, or the handler's parameter, that each name refers to.
-        self._origins: dict[tree.Node, tree.Node | None] = {}
+        self._bindings: dict[tree.Node, Binding] = {}
         self._known: dict[tuple[object, bool], bool] = {}
 
-    def results(self, body: tree.Block, scope: _Scope) -> list[tree.Node]:
-        """Resolve the names in a body, and return the expressions that it can return."""
-        found = list(final_statements(body))
-        stack: list[tuple[tree.Node, _Scope]] = [(body, scope)]
-        while stack:
-            node, scope = stack.pop()
-            match node:
-                case tree.Closure() | tree.FunctionDef():
-                    continue
-                case tree.Name():
-                    self._origins[node] = scope.get(node.name)
-                case tree.Return() if node.value is not None:
-                    found += final_statements(node.value)
-                case tree.Arm():
-                    scope = _bind(scope, node.pattern, None)
-                case tree.For():
-                    scope = _bind({**scope, **dict.fromkeys(node.names)}, node.pattern, None)
-            for child in children(node):
-                stack.append((child, scope))
-                if isinstance(child, tree.Let):
-                    scope = _bind(scope, child.pattern, child.value)
-        return [node for node in found if not isinstance(node, tree.Return)]
+    def results(self, scope: tree.Node, body: tree.Block) -> list[tree.Node]:
+        """Resolve the names that `scope` binds, and return the results of its body."""
+        self._bindings.update(local_bindings(scope))
+        return results_of(body)
 
     def is_new(
         self, module: TypedModule, expression: tree.Node, *, is_pair: bool, in_handler: bool
@@ -96,13 +72,12 @@ class _Analysis:
         self, module: TypedModule, node: tree.Node, is_pair: bool, in_handler: bool
     ) -> bool:
         if isinstance(node, tree.Name):
-            origin = self._origins.get(node)
-            if origin is None or isinstance(origin, tree.Param):
-                return origin is not None
-            return self.is_new(module, origin, is_pair=is_pair, in_handler=in_handler)
+            binding = self._bindings.get(node)
+            if binding is None or isinstance(binding, tree.Param | list):
+                return isinstance(binding, tree.Param)
+            return self.is_new(module, binding, is_pair=is_pair, in_handler=in_handler)
         if isinstance(node, tree.Call | tree.Pipe):
-            call = node.right if isinstance(node, tree.Pipe) else node
-            ref = target(module, call.callee if isinstance(call, tree.Call) else call)
+            ref = module.target(node.callee)
             if isinstance(ref, FunctionRef):
                 return ref.module in self._modules and self._returns_new(ref, is_pair)
             if isinstance(ref, LibraryRef):
@@ -126,20 +101,9 @@ class _Analysis:
             # A recursive call is not evidence.
             self._known[key] = False
             module = self._modules[ref.module]
-            results = [
-                result
-                for clause in clauses_of(module, ref)
-                for result in self.results(clause.body, {})
-            ]
+            bodies = [definition.clause.body for definition in definitions_of(module, ref)]
+            results = [result for body in bodies for result in self.results(body, body)]
             self._known[key] = bool(results) and all(
                 self.is_new(module, result, is_pair=is_pair, in_handler=False) for result in results
             )
         return self._known[key]
-
-
-def _bind(scope: _Scope, pattern: tree.Pattern | None, value: tree.Expr | None) -> _Scope:
-    """Return `scope` with the names of `pattern`. Only a plain name has a known value."""
-    if pattern is None:
-        return scope
-    origin = value if isinstance(pattern, tree.PName) else None
-    return {**scope, **dict.fromkeys(pattern_names(pattern), origin)}

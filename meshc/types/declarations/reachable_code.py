@@ -1,39 +1,86 @@
-"""Reachability: the code that a handler runs, in its own module and in others."""
+"""Reachability: the code that a body runs before it returns, in its own module and in others.
+
+The search follows direct calls, operators, conversions and dictionary arguments. It enters a
+function value only if the value is called. To decide that, it traces each callee back through
+`let` bindings, parameters, branches and results, as a demand-driven control-flow analysis does
+(O. Shivers, "Control-Flow Analysis of Higher-Order Languages", 1991). An iterator is lazy, so it is
+treated as a function that its consumer calls.
+
+The search does not see functions that are stored in data, dynamic dispatch, or other processes.
+"""
 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
-from meshc.syntax.walk import children, descendants
-from meshc.types.environment.refs import ClientRef, FunctionRef, LibraryRef, MethodRef, Ref
+from meshc.syntax.tail_calls import final_statements, results_of
+from meshc.syntax.walk import children
+from meshc.types.declarations.local_bindings import Binding, local_bindings
+from meshc.types.environment.refs import (
+    ClientRef,
+    DynamicMethodRef,
+    FunctionRef,
+    GlobalRef,
+    LibraryRef,
+    LocalRef,
+    PartialRef,
+    Passed,
+    Ref,
+    TraitRef,
+)
+from meshc.types.terms.term import TCon, TFun, TVar, Type, prune
 from meshc.types.typed import TypedModule
 
-# The library modules that run their callbacks in the calling process. "" is the prelude.
-_CALLING_MODULES = ("", "Iter", "List", "Map", "Set", "Range", "Option", "Result")
+# A library function that needs a process hands its callbacks to another process, except for these.
+_RUNS_CALLBACKS = frozenset(
+    {
+        *("Entity.attempt", "Service.attempt", "Trace.span", "Trace.resume"),
+        *("Pg.query_as", "Pool.query_as", "Pg.transaction", "Repo.transaction"),
+    }
+)
+_FUNCTIONS = (FunctionRef, ClientRef, LibraryRef, TraitRef, DynamicMethodRef)
+
+
+class Step(NamedTuple):
+    """A call on the way to some code: the node that makes it, and the name of the callee."""
+
+    node: tree.Node
+    name: str
+    module: TypedModule
+
+    @property
+    def label(self) -> Label:
+        return Label(self.node.span, f"this calls `{self.name}`", self.module.source)
 
 
 class Use(NamedTuple):
-    """A node that some code runs. `path` has a label for each function call that leads to it."""
+    """A node that some code runs. If `ref` is a function, the code calls it."""
 
     node: tree.Node
     ref: Ref | None
     module: TypedModule
-    path: tuple[Label, ...]
+    path: tuple[Step, ...]
+
+    def labels(self, text: str) -> list[Label]:
+        """Return a label for each call that leads here, and then one with `text` for the node."""
+        last = Label(self.node.span, text, self.module.source)
+        return [*(step.label for step in self.path), last]
 
 
 class Modules:
-    """The modules whose function bodies the check of the module `own` can read.
+    """The modules whose function bodies a search from the module `own` can read.
 
-    Each access to one of `others` is recorded in `own.inspected`, because the result of the check
-    then depends on more than that module's interface.
+    `inspected` records the accesses to `others`, because a result then depends on more than the
+    interface of that module.
     """
 
     def __init__(self, own: TypedModule, others: Mapping[str, TypedModule]) -> None:
         self.own = own
+        self.inspected: set[str] = set()
         self._others = others
 
     def __contains__(self, name: str) -> bool:
@@ -42,23 +89,14 @@ class Modules:
     def __getitem__(self, name: str) -> TypedModule:
         if name == self.own.name:
             return self.own
-        self.own.inspected.add(name)
+        self.inspected.add(name)
         return self._others[name]
 
 
-def target(module: TypedModule, node: tree.Node) -> Ref | None:
-    """Return the definition that a node refers to or calls implicitly, or None."""
-    ref = module.refs.get(node)
-    if isinstance(node, tree.Try):
-        ref = module.conversions.get(node)
-    return ref.target if isinstance(ref, MethodRef) else ref
-
-
-def clauses_of(module: TypedModule, ref: FunctionRef) -> list[tree.Clause]:
+def definitions_of(module: TypedModule, ref: FunctionRef) -> Sequence[tree.FunctionDef]:
     """Return the clauses of a function or method that `module` defines."""
     overload = module.interface.methods.get((ref.name, ref.arity))
-    overload = overload or module.interface.functions[ref.name].overloads[ref.arity]
-    return [each.clause for each in overload.clauses]
+    return (overload or module.interface.functions[ref.name].overloads[ref.arity]).clauses
 
 
 def uses(
@@ -68,67 +106,248 @@ def uses(
     *,
     with_values: bool = False,
     enters: Callable[[list[tree.Clause]], bool] | None = None,
+    also_calls: Callable[[Use], Iterable[FunctionRef]] | None = None,
 ) -> Iterator[Use]:
-    """Yield the nodes that `roots` run in their own process, nearest first.
+    """Yield the nodes that `roots` run, nearest first. A call precedes its callee.
+
+    The cost is linear in the size of the code that is reached.
 
     Args:
         start: The module that contains `roots`.
         modules: The modules whose functions are followed.
         with_values: Whether to assume that the code calls every function that it mentions.
         enters: Selects the functions to follow by their clauses. The default is all of them.
+        also_calls: Returns further functions that a node calls.
     """
-    seen: set[FunctionRef] = set()
-    pending: deque[tuple[tree.Node, TypedModule, tuple[Label, ...]]]
-    pending = deque((root, start, ()) for root in roots)
-    while pending:
-        root, module, path = pending.popleft()
-        for node in descendants(root) if with_values else _executed(module, root):
-            ref = target(module, node)
-            yield Use(node, ref, module, path)
-            if isinstance(ref, FunctionRef) and ref not in seen and ref.module in modules:
-                seen.add(ref)
-                owner = modules[ref.module]
-                clauses = clauses_of(owner, ref)
-                if enters is None or enters(clauses):
-                    step = Label(node.span, f"this calls `{ref.name}`", module.source)
-                    pending += [(clause, owner, (*path, step)) for clause in clauses]
+    search = _Search(modules, with_values, enters, also_calls)
+    for root in roots:
+        search.enter(_Site(root, start, ()))
+    return search.run()
 
 
-def _executed(module: TypedModule, root: tree.Node) -> Iterator[tree.Node]:
-    """Yield the descendants of `root`, without the function values that may run elsewhere."""
-    called: set[tree.Node] = set()
-    # The local functions that have not been called so far.
-    local: dict[str, list[tree.Node]] = {}
-    stack = [root]
-    while stack:
-        node = stack.pop()
-        if isinstance(node, tree.Pipe):
-            called.add(node.right)
-        elif isinstance(node, tree.Call):
-            called.add(node.callee)
-            ref = target(module, node.callee)
-            if isinstance(ref, LibraryRef) and _runs_callbacks_here(ref):
-                called.update(node.args)
+class _Site(NamedTuple):
+    """A node, and the path on which the search has reached it."""
+
+    node: tree.Node
+    module: TypedModule
+    path: tuple[Step, ...]
+
+    def at(self, node: tree.Node) -> _Site:
+        return _Site(node, self.module, self.path)
+
+
+class _Call(NamedTuple):
+    """A call of the value of `callee`, and of the function that it returns if `calls_result`."""
+
+    callee: _Site
+    arguments: Sequence[_Site] = ()
+    calls_result: bool = False
+
+
+class _Search:
+    def __init__(
+        self,
+        modules: Modules,
+        with_values: bool,
+        enters: Callable[[list[tree.Clause]], bool] | None,
+        also_calls: Callable[[Use], Iterable[FunctionRef]] | None,
+    ) -> None:
+        self._modules = modules
+        self._with_values = with_values
+        self._enters = enters
+        self._also_calls = also_calls
+        # The stack has the work within one function, and the queue has the functions that follow.
+        self._stack: list[_Site | _Call] = []
+        self._queue: deque[_Site | _Call] = deque()
+        self._entered: set[tree.Node] = set()
+        self._resolved: set[tree.Node] = set()
+        self._called: set[tuple[tree.Node, tuple[tree.Node, ...], bool]] = set()
+        self._bindings: dict[tree.Node, Binding] = {}
+        self._arguments: dict[tree.Param, list[_Site]] = {}
+        self._called_parameters: set[tree.Param] = set()
+
+    def enter(self, root: _Site) -> None:
+        """Schedule a body that is not nested in another, unless it is scheduled already."""
+        self._resolve(root.node)
+        if root.node not in self._entered:
+            self._entered.add(root.node)
+            self._queue.append(root)
+
+    def run(self) -> Iterator[Use]:
+        while self._stack or self._queue:
+            work = self._stack.pop() if self._stack else self._queue.popleft()
+            use = self._call(work) if isinstance(work, _Call) else self._evaluate(work)
+            if use is not None:
+                yield use
+                for ref in self._implicit_callees(use):
+                    self._call_function(ref, _Call(_Site(use.node, use.module, use.path)))
+
+    def _resolve(self, root: tree.Node) -> None:
+        if root not in self._resolved:
+            self._resolved.add(root)
+            self._bindings.update(local_bindings(root))
+
+    def _evaluate(self, site: _Site) -> Use | None:
+        """Schedule the parts of a node. Return its use, unless it only denotes a function."""
+        node, module, path = site
+        ref = module.target(node)
+        if isinstance(node, tree.Closure | tree.FunctionDef) or _names_function(node, ref):
+            if self._with_values:
+                self._stack.append(_Call(site))
+            return None
+        if isinstance(node, tree.Call | tree.Pipe):
+            callee, arguments = _application(site)
+            self._stack.append(_Call(site.at(node.callee), arguments))
+            if not _is_iterator(site):
+                self._stack += map(_Call, _callbacks(callee, arguments))
+            self._stack += reversed(arguments)
+            if not isinstance(callee, _FUNCTIONS):
+                self._stack.append(site.at(node.callee))
+        else:
+            if isinstance(node, tree.For) and _may_be_iterator(site.at(node.iterable)):
+                self._stack.append(_Call(site.at(node.iterable)))
+            self._stack += map(site.at, reversed(children(node)))
+        return Use(node, ref, module, path)
+
+    def _call(self, call: _Call) -> Use | None:
+        """Trace a callee one step towards its definition. Return its use if it names a function."""
+        node, module, path = site = call.callee
+        key = node, tuple(argument.node for argument in call.arguments), call.calls_result
+        if key in self._called:
+            return None
+        self._called.add(key)
+        ref = module.target(node)
+        if isinstance(node, tree.Closure):
+            self._call_local(node.clauses, call)
         elif isinstance(node, tree.FunctionDef):
-            local.setdefault(node.name, []).append(node.clause)
-        elif isinstance(node, tree.Let) and isinstance(node.pattern, tree.PName):
-            local[node.pattern.name] = [node.value] if _is_function(module, node.value) else []
-        elif isinstance(node, tree.Name) and node in called:
-            bodies = local.pop(node.name, [])
-            called.update(bodies)
-            stack += bodies
-        if node in called or not _is_function(module, node):
-            yield node
-            stack.extend(reversed(children(node)))
+            self._call_local([node.clause], call)
+        elif isinstance(node, tree.Call | tree.Pipe):
+            callee, arguments = _application(site)
+            self._stack.append(_Call(site.at(node.callee), arguments, calls_result=True))
+            if _is_iterator(site):
+                self._stack += map(_Call, _callbacks(callee, arguments))
+        elif isinstance(node, tree.Block | tree.If | tree.Case | tree.Receive):
+            self._stack += (call._replace(callee=site.at(last)) for last in final_statements(node))
+        elif isinstance(ref, LocalRef):
+            self._call_variable(self._bindings.get(node), call)
+        elif isinstance(ref, GlobalRef):
+            self._call_global(ref, call)
+        elif _names_function(node, ref):
+            if isinstance(ref, FunctionRef | ClientRef):
+                self._call_function(ref, call)
+            return Use(node, ref, module, path)
+        return None
+
+    def _call_variable(self, binding: Binding | None, call: _Call) -> None:
+        if isinstance(binding, list):
+            self._call_local([definition.clause for definition in binding], call)
+        elif isinstance(binding, tree.Param):
+            if binding not in self._called_parameters:
+                self._called_parameters.add(binding)
+                self._stack += map(_Call, self._arguments.get(binding, ()))
+        elif binding is not None:
+            self._stack.append(call._replace(callee=call.callee.at(binding)))
+
+    def _call_global(self, ref: GlobalRef, call: _Call) -> None:
+        if ref.module not in self._modules:
+            return
+        node, module, path = call.callee
+        owner = self._modules[ref.module]
+        for let in owner.globals:
+            if isinstance(let.pattern, tree.PName) and let.pattern.name == ref.name:
+                self._resolve(let.value)
+                value = _Site(let.value, owner, (*path, Step(node, ref.name, module)))
+                self._queue.append(call._replace(callee=value))
+
+    def _call_function(self, ref: FunctionRef | ClientRef, call: _Call) -> None:
+        if ref.module not in self._modules or (isinstance(ref, ClientRef) and ref.name != "start"):
+            return
+        node, module, path = call.callee
+        owner = self._modules[ref.module]
+        if isinstance(ref, FunctionRef):
+            definitions = definitions_of(owner, ref)
+            name = definitions[0].name
+        else:
+            # The caller waits for `init`, whichever process runs it.
+            service = owner.interface.services[ref.service]
+            definitions, name = () if service.entity else service.init, ref.name
+        clauses = [definition.clause for definition in definitions]
+        if self._enters is None or self._enters(clauses):
+            for clause in clauses:
+                body = _Site(clause, owner, (*path, Step(node, name, module)))
+                self.enter(body)
+                self._pass_arguments(clause, body, call)
+
+    def _call_local(self, clauses: Iterable[tree.Clause], call: _Call) -> None:
+        for clause in clauses:
+            if call.arguments and len(call.arguments) != len(clause.params):
+                continue
+            body = call.callee.at(clause)
+            if clause not in self._entered:
+                self._entered.add(clause)
+                self._stack.append(body)
+            self._pass_arguments(clause, body, call)
+
+    def _pass_arguments(self, clause: tree.Clause, body: _Site, call: _Call) -> None:
+        """Connect a call to the parameters and the results of a clause, whose site is `body`."""
+        for param, argument in zip(clause.params, call.arguments, strict=False):
+            self._arguments.setdefault(param, []).append(argument)
+            if param in self._called_parameters:
+                self._stack.append(_Call(argument))
+        if call.calls_result:
+            self._queue += (_Call(body.at(result)) for result in results_of(clause.body))
+
+    def _implicit_callees(self, use: Use) -> Iterator[FunctionRef]:
+        """Yield the functions that a node calls without naming them."""
+        if isinstance(use.ref, FunctionRef) and not _names_function(use.node, use.ref):
+            yield use.ref
+        passed: list[Passed | None] = [*use.module.dictionaries.get(use.node, ())]
+        if isinstance(use.node, tree.Interpolation):
+            parts = (part for part in use.node.parts if not isinstance(part, str))
+            passed += map(use.module.interpolated.get, parts)
+        for argument in passed:
+            if isinstance(argument, PartialRef):
+                passed += (argument.function, *argument.passed)
+            elif isinstance(argument, FunctionRef):
+                yield argument
+        if self._also_calls is not None:
+            yield from self._also_calls(use)
 
 
-def _is_function(module: TypedModule, node: tree.Node) -> bool:
-    return isinstance(node, tree.Closure | tree.FunctionDef) or (
-        isinstance(node, tree.Name | tree.Field)
-        and isinstance(module.refs.get(node), FunctionRef | ClientRef | LibraryRef)
-    )
+def _application(site: _Site) -> tuple[Ref | None, list[_Site]]:
+    assert isinstance(site.node, tree.Call | tree.Pipe)
+    callee, arguments = site.module.application(site.node)
+    return callee, [site.at(argument) for argument in arguments]
 
 
-def _runs_callbacks_here(ref: LibraryRef) -> bool:
-    owner, _, name = ref.function.name.rpartition(".")
-    return name == "attempt" or owner in _CALLING_MODULES
+def _names_function(node: tree.Node, ref: Ref | None) -> bool:
+    return isinstance(node, tree.Name | tree.Field) and isinstance(ref, _FUNCTIONS)
+
+
+def _callbacks(ref: Ref | None, arguments: list[_Site]) -> Iterator[_Site]:
+    """Yield the functions and iterators that a library function runs in the calling process."""
+    functions = [ref.function] if isinstance(ref, LibraryRef) else []
+    if isinstance(ref, DynamicMethodRef):
+        functions = [function for _, function in ref.functions]
+    for function in functions:
+        if function.process and function.name not in _RUNS_CALLBACKS:
+            continue
+        # A function such as `Map.put` accepts a function too, but it only stores it.
+        if function.signature.count("->") > 1:
+            yield from (site for site in arguments if isinstance(_type_of(site), TFun))
+        if "Iter" in function.signature:
+            yield from filter(_may_be_iterator, arguments)
+
+
+def _type_of(site: _Site) -> Type | None:
+    type_ = site.module.types.get(site.node)
+    return None if type_ is None else prune(type_)
+
+
+def _is_iterator(site: _Site) -> bool:
+    type_ = _type_of(site)
+    return isinstance(type_, TCon) and type_.built_in == "Iter"
+
+
+def _may_be_iterator(site: _Site) -> bool:
+    return _is_iterator(site) or isinstance(_type_of(site), TVar)

@@ -1,0 +1,50 @@
+"""Cycles of synchronous calls between services or entities.
+
+Both handle one request at a time, so a cycle can deadlock. Imports are acyclic, so all members of a
+cycle are in one module.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Iterable, Mapping, Sequence
+
+from meshc.syntax import tree
+from meshc.types.declarations.reachable_code import Modules, Use, uses
+from meshc.types.environment.refs import ClientRef
+
+Calls = dict[str, dict[str, list[Use]]]
+"""The calls that wait for a reply, by the names of the calling and the called service."""
+
+
+def synchronous_calls(modules: Modules, services: Sequence[tree.ServiceDef]) -> Calls:
+    """Return the calls among `services`, which are defined in `modules.own`."""
+    module = modules.own
+    calls: Calls = {}
+    names = {service.name for service in services}
+    for service in services:
+        callees = calls[service.name] = {}
+        roots = filter(None, (*service.handlers, service.messages))
+        for use in uses(module, roots, modules):
+            ref = use.ref
+            if isinstance(ref, ClientRef) and ref.module == module.name and ref.service in names:
+                handler = module.interface.services[ref.service].clients[ref.name].handler
+                if handler is not None and handler.kind == "call":
+                    callees.setdefault(ref.service, []).append(use)
+    return calls
+
+
+def shortest_cycle(
+    start: str, callees: Iterable[str], calls: Mapping[str, Iterable[str]]
+) -> list[str] | None:
+    """Return the shortest path from `start` through one of `callees` back to `start`, or None."""
+    paths = deque([start, callee] for callee in callees)
+    seen: set[str] = set()
+    while paths:
+        path = paths.popleft()
+        if path[-1] == start:
+            return path
+        if path[-1] not in seen:
+            seen.add(path[-1])
+            paths += ([*path, callee] for callee in calls[path[-1]])
+    return None
