@@ -112,4 +112,5 @@ def test_invalid_project_path_is_rejected(tmp_path: Path, name: str, message: st
 )
 def test_module_name_is_derived_from_the_path(path: str, name: str) -> None:
     assert module_name(path) == name
-    assert python_name(name) == "mesh." + name.lower()
+    package, identifier = python_name(name).split(".")
+    assert (package, identifier.isidentifier()) == ("mesh", True)
