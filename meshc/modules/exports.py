@@ -28,8 +28,8 @@ class Exports:
 def exports_of(module: tree.Module) -> Exports:
     """Collect the exports of a parsed module.
 
-    Actors and services are always exported. Interfaces are visible everywhere, so importing one is
-    allowed. Supervisors and inline modules are never exported.
+    Actors, services and supervisors are always exported. Interfaces are visible everywhere, so
+    importing one is allowed. Inline modules are never exported.
     """
     public: set[str] = set()
     private: set[str] = set()
@@ -42,7 +42,7 @@ def exports_of(module: tree.Module) -> Exports:
                 (public if item.public else private).add(item.name)
                 if item.public:
                     variants.update((variant.name, item.name) for variant in item.variants)
-            case tree.ActorDef() | tree.ServiceDef() | tree.InterfaceDef():
+            case tree.ActorDef() | tree.ServiceDef() | tree.SupervisorDef() | tree.InterfaceDef():
                 public.add(item.name)
             case _:
                 pass

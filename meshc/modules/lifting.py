@@ -224,7 +224,7 @@ class _Lifter:
             if scope.prefix:
                 scope.import_(item)
         elif item.names is None:
-            scope.modules.setdefault(item.path[-1], module)
+            scope.modules.setdefault(item.qualifier, module)
         else:
             for name, span in item.names:
                 self.import_name(name, span, module, scope)
@@ -458,13 +458,18 @@ class _Lifter:
             if isinstance(found, tuple) and "." in found[1].name:
                 qualifier = found[1].name
         else:
-            module = lookup_module(frame, qualifier)
+            path = tuple(qualifier.split("."))
+            outermost = lookup_module(frame, path[0])
+            module = outermost.find(path[1:]) if outermost is not None else None
             member = module.variants.get(node.name) if module is not None else None
             if module is not None and member is not None:
                 self.check_public(module, member, node.name, node.span, frame)
                 qualifier = member.name
             else:
-                qualifier = self.type_path((qualifier,), node.span, frame)[0]
+                lifted = self.type_path(path, node.span, frame)
+                if len(path) == 1 and lifted == path:
+                    lifted = (lookup_qualifier(frame, qualifier),)
+                qualifier = ".".join(lifted)
         args = self.each(node.args, frame) if node.args is not None else None
         return self.changed(node, qualifier=qualifier, args=args)
 

@@ -91,7 +91,7 @@ class LocalScope:
         Whether an imported name is a value or a type is not known yet, so it is declared as both.
         """
         if item.names is None:
-            self.qualifiers.add(item.path[-1])
+            self.qualifiers.add(item.qualifier)
             return
         for name, _ in item.names:
             self.values[name] = self.types[name] = Member(self.prefix + name, False)

@@ -4,9 +4,9 @@ An import refers to the project module with exactly that name, if one exists. Ot
 segment of `import A.B`, or the first segment of `from A.B import x`, may name a standard library
 module. If neither matches, the module is not found.
 
-`import A.B` makes the module available as `B`. If two imports bind the same qualifier or name, the
-later one wins. The names of a failed import are recorded as unresolved, so that their uses cause no
-further errors.
+`import A.B` makes the module available as `B`, and `import A.B as C` as `C`. If two imports bind
+the same qualifier or name, the later one wins. The names of a failed import are recorded as
+unresolved, so that their uses cause no further errors.
 """
 
 from __future__ import annotations
@@ -86,11 +86,15 @@ def _resolve_import(
         if module.name not in scope.visible:
             scope.visible = (*scope.visible, module.name)
         if item.names is None:
-            scope.qualifiers[item.prefix + item.path[-1]] = module.name
+            scope.qualifiers[item.prefix + item.qualifier] = module.name
             return []
         return _import_names(item, item.names, module.name, scope, importables.exports[written])
     if item.names is None:
-        if item.path[-1] in importables.library:
+        if item.path[-1] in importables.library and item.alias is not None:
+            _leave_unresolved(item, scope)
+            if len(item.path) == 1:
+                return [_renamed_library_module(scope.source, item)]
+        elif item.path[-1] in importables.library:
             # Standard modules need no import. This one only overrides an earlier import of a
             # project module under the same qualifier.
             if not item.prefix:
@@ -106,7 +110,7 @@ def _leave_unresolved(item: tree.Import, scope: ModuleScope) -> None:
     """Record the names of a failed import, so that their uses are not reported too."""
     scope.incomplete = True
     if item.names is None:
-        scope.unresolved.add(item.prefix + item.path[-1])
+        scope.unresolved.add(item.prefix + item.qualifier)
     else:
         scope.unresolved.update(item.prefix + name for name, _ in item.names)
 
@@ -206,6 +210,18 @@ def _not_exported(
         label="not exported",
         helps=[suggestion_for(near)] if near else [],
         notes=[f"available exports: {listing}"],
+    )
+
+
+def _renamed_library_module(source: Source, item: tree.Import) -> Diagnostic:
+    name = item.path[-1]
+    return Diagnostic(
+        "E0031",
+        f"the standard library module `{name}` cannot be renamed",
+        source,
+        item.path_span,
+        label="not a module of the project or its dependencies",
+        helps=[f"remove the import, and write `{name}` instead of `{item.alias}`"],
     )
 
 

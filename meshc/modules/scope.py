@@ -18,8 +18,8 @@ class ModuleScope:
         entry: Whether this is the entry module.
         qualifiers: The project module for each qualifier, such as the `B` of `import A.B`.
         names: The module and original name for each name from `from A.B import name`. A name may
-            denote functions of several arities, an actor, a service, a struct, a sum type, an alias
-            or an interface.
+            denote functions of several arities, an actor, a service, a supervisor, a struct, a sum
+            type, an alias or an interface.
         library_names: The standard library function for each unqualified name. For example, `from
             String import length` adds `{"length": "String.length"}`.
         visible: All imported project modules, in import order. Their public types are in scope
@@ -41,3 +41,7 @@ class ModuleScope:
     unresolved: set[str] = field(default_factory=set)
     incomplete: bool = False
     offers: Mapping[str, tuple[str, str]] = field(default_factory=dict)
+
+    def module_of(self, qualifier: str, member: str) -> str | None:
+        """Return the project module in which to look up `qualifier.member`, or None."""
+        return self.qualifiers.get(qualifier)

@@ -11,6 +11,7 @@ syntax match meshDeclaration +\<\%(actor\|alias\|call\|cast\|def\|fn\|impl\|inte
 syntax match meshOperator +\<\%(and\|or\|not\|in\|where\|with\|spawn\|send\|receive\|self\|link\|monitor\|terminate\|trap\|after\)\>+
 syntax match meshConstant +\<\%(true\|false\|nil\)\>+
 syntax match meshControl +^\s*\zsfrom\ze\s\+\u+
+syntax match meshControl +\<as\ze\s\+\u+
 syntax match meshDeclaration +\<deriving\ze\s*(+
 syntax match meshDeclaration +^\s*\zs\%(test\|describe\)\ze\s*(.*)\s*do\>+
 syntax match meshDeclaration +^\s*\zs\%(setup\|teardown\)\ze\s\+do\>+

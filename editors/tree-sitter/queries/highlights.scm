@@ -23,7 +23,7 @@
 ((identifier) @keyword . (block) (#any-of? @keyword "setup" "teardown"))
 ((identifier) @keyword . (identifier) . (block) (#any-of? @keyword "child"))
 ((identifier) @keyword . (parentheses) (#any-of? @keyword "deriving"))
-((identifier) @keyword . (type) (#any-of? @keyword "from"))
+((identifier) @keyword . (type) (#any-of? @keyword "from" "as"))
 ((identifier) @keyword . (identifier) (#any-of? @keyword "as"))
 (comment) @comment
 (block_comment) @comment

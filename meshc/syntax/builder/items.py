@@ -74,10 +74,20 @@ def _return(cx: TreeBuilder, n: Node) -> Return:
 
 @rule("import")
 def _import(cx: TreeBuilder, n: Node) -> Import:
-    _, path, star = n.children
+    _, path, star, as_part = n.children
     if star.children:
         _glob_import(cx, star, cx.path(path))
-    return Import(cx.span(n), cx.path(path), cx.span(path), None)
+    if not as_part.children:
+        return Import(cx.span(n), cx.path(path), cx.span(path), None)
+    at = as_part.start
+    alias = cx.word(at + 1)
+    if cx.word(at) != "as":
+        message = f"unexpected `{cx.word(at)}` after an import"
+        cx.problem_at(at, message, help="to rename the module, write `as` and the new name")
+    elif not alias[:1].isupper():
+        message = f"`{alias}` cannot name a module: module names begin with a capital letter"
+        cx.problem_at(at + 1, message, help=f"write `{alias.lstrip('_').capitalize() or 'Name'}`")
+    return Import(cx.span(n), cx.path(path), cx.span(path), None, "", alias, cx.token_span(at + 1))
 
 
 @rule("from_import")

@@ -176,19 +176,13 @@ def _pat_name(cx: TreeBuilder, n: Node) -> Pattern:
         if ending.expr.name == "pat_fields":
             return _struct_pattern(cx, n, names, ending)
         args = tuple(cx.optional_spread(ending.children[1]))
-    if len(names) > 2:
-        cx.problem(
-            path,
-            "a constructor in a pattern has at most one qualifier",
-            help=f"write `{names[-2]}.{names[-1]}`",
-        )
     if args is not None and len(names) == 1 and not names[0][:1].isupper():
         cx.problem(
             path,
             f"`{names[0]}` cannot be a constructor: constructors begin with a capital letter",
             help="a pattern cannot call a function",
         )
-    return PConstructor(span, names[-2] if len(names) > 1 else None, names[-1], args)
+    return PConstructor(span, ".".join(names[:-1]) or None, names[-1], args)
 
 
 def _struct_pattern(cx: TreeBuilder, n: Node, names: tuple[str, ...], end: Node) -> Pattern:

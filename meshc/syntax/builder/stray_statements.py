@@ -12,7 +12,7 @@ from meshc.syntax.tree import Call, Import, Name, Statement
 
 
 def check_stray_words(text: str, statements: Sequence[Statement], problems: SyntaxErrors) -> None:
-    """Report `import A as B` and `clustered(work) fn …`.
+    """Report `from A import f as g` and `clustered(work) fn …`.
 
     The first would parse as an import and two names. The second is the obsolete form of `@cluster`.
     """
@@ -23,12 +23,18 @@ def check_stray_words(text: str, statements: Sequence[Statement], problems: Synt
         )
         if isinstance(statement, Import):
             if adjacent and isinstance(following, Name) and following.name == "as":
+                module = ".".join(statement.path)
+                message = "expected a module name after `as`"
+                advice = f"write `import {module} as Name`"
+                if statement.names is not None:
+                    message = "an imported name cannot be renamed"
+                    advice += ", and qualify the name with `Name.`"
                 problems.report(
-                    "an import cannot be renamed",
+                    message,
                     following.span.start,
                     following.span.end,
-                    label="`as` has no meaning here",
-                    help="remove `as` and the new name",
+                    label="`as` renames a module",
+                    help=advice,
                 )
             continue
         callee = statement.callee if isinstance(statement, Call) else statement

@@ -43,8 +43,9 @@ class PTuple(Node):
 
 @dataclass(slots=True, eq=False)
 class PConstructor(Node):
-    """A variant pattern, such as `Some(x)` or `Parcel.Empty`. `args` is None without
-    parentheses.
+    """A variant pattern, such as `Some(x)`, `Parcel.Empty` or `Post.Parcel.Empty`.
+
+    `qualifier` is everything before the last dot. `args` is None without parentheses.
     """
 
     qualifier: str | None

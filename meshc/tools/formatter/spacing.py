@@ -31,7 +31,7 @@ SPACING: Final[dict[str, str]] = {
     "type_ann": "__",
     "path": "..",
     "path_more": "..",
-    "import": "___",
+    "import": "____",
     "from_import": "____",
     "member": "___",
     "field_default": "__",

@@ -49,7 +49,7 @@ class MeshLexer(RegexLexer):  # type: ignore[misc]
             (rf"(?:{'|'.join(known.TESTS)})(?=\s*\(.*\)\s*do\b)", Keyword.Declaration),
             (rf"(?:{'|'.join(known.AROUND_TESTS)})(?=\s+do\b)", Keyword.Declaration),
             (r"deriving(?=\s*\()", Keyword.Declaration),
-            (r"from(?=\s+[A-Z])", Keyword.Namespace),
+            (r"(?:from|as)(?=\s+[A-Z])", Keyword.Namespace),
             (r"\.\.", Operator),
             (r"(\.)([a-z_]\w*)(?=\s*\()", bygroups(Punctuation, Name.Function)),
             (r"(\.)([a-z_]\w*)", bygroups(Punctuation, Name.Attribute)),

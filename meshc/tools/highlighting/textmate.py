@@ -125,7 +125,7 @@ def _declarations() -> list[Rule]:
         _parts(r"^\s*(child)(?=\s+[a-z_]\w*\s+do\b)", "keyword.declaration"),
         _parts(r"\b(deriving)(?=\s*\()", "keyword.declaration"),
         _parts(r"^\s*(from)(?=\s+[A-Z])", "keyword.control"),
-        _parts(r"\b(as)(?=\s+[a-z_])", "keyword.operator"),
+        _parts(r"\b(as)(?=\s+[A-Za-z_])", "keyword.operator"),
     ]
 
 

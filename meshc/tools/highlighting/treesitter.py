@@ -15,7 +15,7 @@ _SOFT_KEYWORDS: Final = {
     "(block)": token_classes.AROUND_TESTS,
     "(identifier) . (block)": ("child",),
     "(parentheses)": ("deriving",),
-    "(type)": ("from",),
+    "(type)": ("from", "as"),
     "(identifier)": ("as",),
 }
 """The soft keywords, keyed by the query pattern that must follow them."""

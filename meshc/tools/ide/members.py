@@ -38,6 +38,18 @@ def members_of_module(analysis: Analysis, name: str) -> list[Member] | None:
         for function, overloads in meanings.modules[module].functions.items():
             if public_functions(overloads) is not None and "." not in function:
                 found += _members(analysis, Symbol("function", module, function), "function")
+        interface = meanings.modules[module]
+        exports = {
+            "actor": [*interface.actors],
+            "supervisor": [*interface.supervisors],
+            "service": [*interface.services],
+            "type": [type_name for type_name, _ in interface.public_types()],
+            "variant": [variant.ref.name for variant in interface.constructors()],
+        }
+        for kind, names in exports.items():
+            found += [
+                Member(member, kind, f"{kind} {member}") for member in names if "." not in member
+            ]
     service = meanings.service(name)
     if service is not None:
         is_known = True

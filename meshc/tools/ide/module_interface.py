@@ -25,7 +25,7 @@ class ModuleInterface(NamedTuple):
     Attributes:
         shape: Its interfaces and impls, which affect all modules.
         types: Its types, which affect all modules.
-        values: Its functions, actors and services, which affect only its importers.
+        values: Its functions, actors, supervisors and services, which affect only its importers.
         lost: Names hidden by syntax errors. They affect only modules that have errors.
     """
 
@@ -48,6 +48,7 @@ def interface_of(source: Source, module: tree.Module, interface: Interface) -> M
     shape += sorted(map(str, interface.dispatched))
     values = {name: _functions(functions) for name, functions in interface.functions.items()}
     values |= {name: _type(actor.type) for name, actor in interface.actors.items()}
+    values |= {name: f"supervisor{_type(s.type)}" for name, s in interface.supervisors.items()}
     for name, service in interface.services.items():
         clients = [
             f"{c.handler and c.handler.kind} {c.ref.name}{_type(c.type)}"

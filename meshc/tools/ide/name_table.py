@@ -114,6 +114,11 @@ class _Walk:
         self.typed = typed
         self.meanings = meanings
         self.paths = paths
+        self.aliases = {
+            item.prefix + item.qualifier: item.alias_span
+            for item in typed.tree.items
+            if isinstance(item, tree.Import) and item.alias_span is not None
+        }
         self.name = meanings.scope.name
         self.words = words
         self.closures: set[tree.Node] = set()
@@ -155,6 +160,8 @@ class _Walk:
         module = self.paths.get(dotted)
         library = module is None
         self.add(node.path_span, Symbol("module", module or "", module or dotted), IMPORT)
+        if node.alias_span is not None and module is not None:
+            self.add(node.alias_span, self.module_named(node.prefix + node.qualifier), DEFINITION)
         for name, span in node.names or ():
             symbol = Symbol("function", "", f"{dotted}.{name}")
             if not library:
@@ -330,16 +337,24 @@ class _Walk:
         spans = self.words.path(offset)
         symbol = self.meanings.type_named(path)
         if spans:
-            self.qualifiers(spans[:-1])
+            self.qualifier(spans[0], ".".join(path), len(spans) - 1)
             self.add(spans[-1], symbol)
         return symbol
 
-    def qualifiers(self, spans: Sequence[Span]) -> None:
-        for span in spans:
-            word = self.words.text[span.start : span.end]
-            module = self.meanings.scope.qualifiers.get(word)
-            if module is not None:
-                self.add(span, Symbol("module", module, module))
+    def qualifier(self, span: Span, dotted: str, members: int) -> None:
+        """Record the module at `span`, if `dotted` is a module followed by `members` names."""
+        if members:
+            self.add(span, self.module_named(dotted.rsplit(".", members)[0]))
+
+    def module_named(self, qualifier: str) -> Symbol | None:
+        """Return the module that a qualifier names. An alias is a symbol local to its file."""
+        module = self.meanings.scope.qualifiers.get(qualifier)
+        if module is None:
+            return None
+        alias = self.aliases.get(qualifier)
+        if alias is None:
+            return Symbol("module", module, module)
+        return Symbol("module", module, qualifier.rpartition(".")[2], place=alias.start)
 
     def type_name(self, node: tree.TypeName, scope: Scope) -> None:
         parameter = scope.get(f"<{node.path[-1]}>") if len(node.path) == 1 else None
@@ -392,8 +407,14 @@ class _Walk:
         spans = self.words.path(node.span.start)
         symbol = self.meanings.of_ref(self.typed.refs.get(node))
         if spans:
+            qualifier = node.qualifier or ""
+            self.qualifier(spans[0], qualifier, len(spans) - 2 if len(spans) > 2 else 0)
             if len(spans) > 1 and symbol is not None:
-                self.add(spans[-2], Symbol("sum", symbol.module, symbol.owner))
+                is_type = qualifier not in self.aliases and (
+                    qualifier.rpartition(".")[2] == symbol.owner.rpartition(".")[2]
+                )
+                sum_ = Symbol("sum", symbol.module, symbol.owner)
+                self.add(spans[-2], sum_ if is_type else self.module_named(qualifier) or sum_)
             self.add(spans[-1], symbol, "pattern", node)
         self.each(node.args or (), scope)
 
@@ -462,17 +483,16 @@ class _Walk:
 
     def unreferred(self, name: str) -> Symbol | None:
         """Resolve a qualifier before a dot, for which the type checker records no reference."""
-        module = self.meanings.scope.qualifiers.get(name)
-        if module is not None:
-            return Symbol("module", module, module)
-        return self.meanings.service(name) or (
-            self.meanings.type_named((name,)) if name[:1].isupper() else None
-        )
+        symbol = self.module_named(name) or self.meanings.service(name)
+        return symbol or (self.meanings.type_named((name,)) if name[:1].isupper() else None)
 
     def field(self, node: tree.Field, scope: Scope) -> None:
         symbol = self.meanings.of_ref(self.typed.refs.get(node))
         if symbol is None:
             symbol = self.meanings.field(self.typed.types.get(node.object), node.name)
+        if symbol is None and isinstance(node.object, tree.Name):
+            # The `Shop.Till` of `Shop.Till.start` has no reference.
+            symbol = self.meanings.type_named((node.object.name, node.name))
         if symbol is not None and symbol.is_of_library and isinstance(node.object, tree.Name):
             module = symbol.name.rpartition(".")[0]
             if module == node.object.name and node.object not in self.typed.refs:

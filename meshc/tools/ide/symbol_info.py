@@ -298,4 +298,6 @@ def _process(analysis: Analysis, interface: Interface, symbol: Symbol) -> Descri
 
 def _module(analysis: Analysis, symbol: Symbol) -> Description:
     found = _source_of(analysis, symbol.module) if symbol.module else None
-    return Description(f"module {symbol.name}", (found[1].doc or "") if found is not None else "")
+    return Description(
+        f"module {symbol.module or symbol.name}", (found[1].doc or "") if found is not None else ""
+    )

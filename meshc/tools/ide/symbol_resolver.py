@@ -83,7 +83,7 @@ class SymbolResolver:
         name = path[-1]
         scope = self.scope
         if len(path) > 1:
-            module = scope.qualifiers.get(path[-2])
+            module = scope.module_of(path[-2], name)
             interface = self.modules.get(module) if module is not None else None
             if interface is not None and name in interface.services:
                 return _declared(interface, name) or Symbol("service", interface.name, name)
@@ -95,6 +95,8 @@ class SymbolResolver:
         if name in scope.names:
             module, name = scope.names[name]
             modules.append(module)
+        elif "." in name:
+            return self.type_named(tuple(name.rsplit(".", 1)))
         for module in reversed([*self.modules, *modules]):
             found = _declared(self.modules[module], name)
             if found is not None and (module in modules or found.kind == "interface"):
@@ -116,6 +118,8 @@ class SymbolResolver:
             return Symbol("function", module, name)
         if name in interface.actors:
             return Symbol("actor", module, name)
+        if name in interface.supervisors:
+            return Symbol("supervisor", module, name)
         if name in interface.services:
             return Symbol("service", module, name)
         return _declared(interface, name)

@@ -61,7 +61,8 @@ def _imports(
         if module is None or not module.symbol.module:
             continue
         if item.names is None:
-            qualified = module.symbol in used
+            named = analysis.names.at(item.alias_span.start) if item.alias_span else module
+            qualified = named is not None and named.symbol in used
             clients = any(s.module == module.symbol.module for s in used if s.kind == "client")
             if not qualified and not clients and module.symbol.module not in modules:
                 yield _hint(analysis, module, "import")

@@ -44,7 +44,7 @@ def _members(session: Session, owner: str) -> list[tuple[str, str]]:
     known = session.names.get(owner)
     if known is not None and known.members:
         return [(name, "") for name in known.members]
-    if known is not None:
+    if known is not None and known.name:
         head = re.match(r"\w+", known.type)
         if head is None:
             return []
@@ -57,7 +57,7 @@ def _members(session: Session, owner: str) -> list[tuple[str, str]]:
             if LIBRARY[f"{head[0]}.{member.name}"].signature.startswith(f"({head[0]}")
         ]
     for name, file in session.modules.items():
-        if name.rpartition(".")[2] == owner:
+        if (name == known.module) if known else (name.rpartition(".")[2] == owner):
             text = file.data.decode("utf-8", "replace")
             exports = exports_of(parse(Source(module_name(file.relative), text))[0])
             return [(public, "") for public in exports.public]

@@ -231,7 +231,7 @@ class Session:
         module = ".".join(item.path)
         names = {name: Known(module, name) for name, _ in item.names or ()}
         return self._compiled(
-            self._analyse(source, [item], ()), names or {module: Known(module, "")}
+            self._analyse(source, [item], ()), names or {item.qualifier: Known(module, "")}
         )
 
     def _evaluation(self, source: Source, statement: tree.Statement) -> Prepared:
@@ -285,6 +285,7 @@ class Session:
             _import(tuple(name.split(".")))
             for name in self.modules
             if name.rpartition(".")[2] in words
+            and not _is_module(used.get(name.rpartition(".")[2]))
         ]
         found += [_import((name,)) for name in self._everywhere]
         lets: list[tree.Statement] = []
@@ -292,7 +293,10 @@ class Session:
             path = tuple(known.module.split("."))
             if known.size:
                 lets.append(_let(name, known))
-            found.append(_import(path, known.name if known.name and not known.size else None))
+            item = _import(path, known.name if known.name and not known.size else None)
+            found.append(
+                replace(item, alias=name) if _is_module(known) and name != path[-1] else item
+            )
         return [*found, *lets]
 
     def _analyse(
@@ -438,6 +442,11 @@ def _type_of(typed: TypedModule, item: tree.Statement) -> str:
 
 def _import(path: tuple[str, ...], name: str | None = None) -> tree.Import:
     return tree.Import(_NO_SPAN, path, _NO_SPAN, None if name is None else ((name, _NO_SPAN),))
+
+
+def _is_module(known: Known | None) -> bool:
+    """Return whether a name of the session was bound by `import`."""
+    return known is not None and not known.name
 
 
 def _let(name: str, known: Known) -> tree.Let:

@@ -31,7 +31,7 @@ def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
     name = path[-1]
     world = cx.world
     if len(path) > 1:
-        module = cx.scope.qualifiers.get(path[-2])
+        module = cx.scope.module_of(path[-2], name)
         if module is not None and module in world.others:
             return world.others[module].traits.get(name)
     own = world.own.traits.get(name)
@@ -42,6 +42,8 @@ def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
     if imported is not None:
         module, name = imported
         modules.append(module)
+    elif name.rpartition(".")[0] in cx.scope.qualifiers:
+        return find_trait(cx, name.rsplit(".", 1))
     for module in reversed(modules):
         interface = world.others.get(module)
         found = interface.traits.get(name) if interface is not None else None

@@ -100,7 +100,7 @@ def _named(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type
         return UNIT
     if name in ITERATOR_NAMES and len(expr.path) == 1:
         return TCon("Iter", (cx.fresh(),))
-    if name in cx.scope.unresolved:
+    if name in cx.scope.unresolved or expr.path[0] in cx.scope.unresolved:
         return ERROR
     _report_unknown(cx, expr, params)
     return ERROR
@@ -112,7 +112,7 @@ def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]
         return None
     name = expr.path[-1]
     if len(expr.path) > 1:
-        module = cx.scope.qualifiers.get(expr.path[-2])
+        module = cx.scope.module_of(expr.path[-2], name)
         places = [] if module is None or find_type(cx, expr.path) else [(module, name)]
     elif _is_unknown_name(cx, expr, params) or (
         # These common names of services take priority over the library's types.
@@ -153,11 +153,11 @@ def find_type(cx: Context, path: tuple[str, ...]) -> TypeInfo | None:
     """Resolve a type name to its declaration, or return None.
 
     The search order is: this module, names imported explicitly, public types of imported modules.
-    Later imports take precedence.
+    Later imports take precedence. `Module.Type` may be one component of `path` or two.
     """
     name = path[-1]
     if len(path) > 1:
-        module = cx.scope.qualifiers.get(path[-2])
+        module = cx.scope.module_of(path[-2], name)
         info = cx.world.others[module].types.get(name) if module is not None else None
         return info if info is not None and info.public else None
     info = cx.world.own.types.get(name)
@@ -169,6 +169,8 @@ def find_type(cx: Context, path: tuple[str, ...]) -> TypeInfo | None:
         # Use the original name, without the prefix of an enclosing inline module or block.
         module, name = imported
         modules.append(module)
+    elif "." in name:
+        return find_type(cx, tuple(name.rsplit(".", 1)))
     for module in reversed(modules):
         info = cx.world.others[module].types.get(name)
         if info is not None and info.public:

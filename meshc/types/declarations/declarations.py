@@ -208,7 +208,7 @@ def _declare_values(cx: Context) -> None:
         constructors = cx.world.others[module].constructors()
         values.update((info.ref.name, info) for info in constructors)
     for name, (module, original) in cx.scope.names.items():
-        imported = _imported(cx, module, original)
+        imported = exported_value(cx, module, original)
         if imported is not None:
             values[name] = imported
     own = cx.world.own
@@ -263,12 +263,20 @@ def expected_variant(info: VariantInfo, expected: Type | None) -> VariantInfo:
     return info
 
 
-def _imported(cx: Context, module: str, name: str) -> Value | None:
+def exported_value(cx: Context, module: str, name: str) -> Value | None:
+    """Return the public function, actor or supervisor `name` of another module, or None."""
     interface = cx.world.others[module]
     functions = interface.functions.get(name)
     if functions is not None:
         return public_functions(functions)
-    return interface.actors.get(name)
+    return interface.process_definition(name)
+
+
+def exported_variant(cx: Context, qualifier: str, name: str) -> VariantInfo | None:
+    """Return the variant `qualifier.name` of a public type of an imported module, or None."""
+    module = cx.scope.module_of(qualifier, name)
+    variants = cx.world.others[module].constructors() if module is not None else ()
+    return {variant.ref.name: variant for variant in variants}.get(name)
 
 
 def public_functions(functions: Functions) -> Functions | None:

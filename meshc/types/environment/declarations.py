@@ -311,6 +311,7 @@ class Interface:
         clients = [each for service in self.services.values() for each in service.clients.values()]
         types = [function.type for function in (*functions, *self.methods.values())]
         types += [info.type for info in self.actors.values()] + [client.type for client in clients]
+        types += [info.type for info in self.supervisors.values()]
         return all(
             set(free_variables([type_.type])) <= set(type_.variables)
             if isinstance(type_, Scheme)
@@ -322,6 +323,10 @@ class Interface:
         for name, info in self.types.items():
             if info.public:
                 yield name, info
+
+    def process_definition(self, name: str) -> ActorInfo | SupervisorInfo | None:
+        """Return the actor or supervisor called `name`, or None."""
+        return self.actors.get(name) or self.supervisors.get(name)
 
     def constructors(self) -> Iterator[VariantInfo]:
         for info in self.types.values():

@@ -19,7 +19,7 @@ from meshc.types.environment.declarations import ActorInfo, SupervisorInfo
 from meshc.types.environment.functions import Functions
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.arguments import Argument, check_arguments, infer_all, note_arguments
-from meshc.types.resolution.names import use
+from meshc.types.resolution.names import definition_named, use
 from meshc.types.resolution.process_callbacks import report_outside_actor
 from meshc.types.resolution.sendable import note_captured, note_sent
 from meshc.types.terms.print import show
@@ -177,7 +177,7 @@ def _spawn(cx: Context, env: Env, node: tree.Spawn, hint: Type | None) -> Type:
     arguments = [Argument(arg.span, arg) for arg in node.args]
     actor = named_actor(cx, env, node.target)
     if actor is not None:
-        assert isinstance(node.target, tree.Name)
+        assert isinstance(node.target, tree.Name | tree.Field)
         type_ = use(cx, node.target, actor)
         cx.types[node.target] = type_
         result = check_arguments(cx, env, node.target, type_, arguments)
@@ -207,10 +207,8 @@ def _report_no_function(cx: Context, target: tree.Expr, known: Type) -> None:
 
 
 def named_actor(cx: Context, env: Env, target: tree.Expr) -> ActorInfo | SupervisorInfo | None:
-    """Return the actor or supervisor that an unqualified name refers to, or None."""
-    if not isinstance(target, tree.Name) or env.lookup(target.name) is not None:
-        return None
-    value = cx.values.get(target.name)
+    """Return the actor or supervisor that `name` or `M.name` refers to, or None."""
+    value = definition_named(cx, env, target)
     return value if isinstance(value, ActorInfo | SupervisorInfo) else None
 
 
@@ -255,7 +253,7 @@ def _target_type(cx: Context, env: Env, target: tree.Expr, arity: int) -> Type:
 def call_actor(
     cx: Context,
     env: Env,
-    callee: tree.Name,
+    callee: tree.Name | tree.Field,
     actor: ActorInfo | SupervisorInfo,
     arguments: Sequence[Argument],
 ) -> Type:
@@ -279,6 +277,7 @@ def call_actor(
         _expect_same_messages(cx, env, callee, caller, type_)
         return NEVER
     infer_all(cx, env, arguments)
+    written = cx.source.text[slice(*callee.span)]
     what, where = "actor", " outside its own body"
     if isinstance(actor, SupervisorInfo):
         what, where = "supervisor", ""
@@ -287,14 +286,14 @@ def call_actor(
         f"{what} `{actor.ref.name}` called{where}",
         callee.span,
         label=f"{'an' if what == 'actor' else 'a'} {what} must run in its own process",
-        helps=[f"start it with `spawn({actor.ref.name}{', …' if arguments else ''})`"]
+        helps=[f"start it with `spawn({written}{', …' if arguments else ''})`"]
         + ["an actor can switch to another actor only with a tail call"] * (caller is not None),
     )
     return ERROR
 
 
 def _expect_same_messages(
-    cx: Context, env: Env, callee: tree.Name, caller: ActorInfo, type_: Type
+    cx: Context, env: Env, callee: tree.Name | tree.Field, caller: ActorInfo, type_: Type
 ) -> None:
     """Require the same message type for both actors in a tail call, because the pid is
     unchanged.

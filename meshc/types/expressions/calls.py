@@ -86,10 +86,11 @@ def apply(
     cx: Context, env: Env, span: Span, callee: tree.Expr, arguments: Sequence[Argument]
 ) -> Type:
     """Check a call to `callee` and return its result type. `span` covers the whole call."""
-    if isinstance(callee, tree.Name):
+    if isinstance(callee, tree.Name | tree.Field):
         actor = named_actor(cx, env, callee)
         if actor is not None:
             return call_actor(cx, env, callee, actor, arguments)
+    if isinstance(callee, tree.Name):
         type_ = value_of_name(cx, env, callee, None, len(arguments))
         cx.types[callee] = type_
     elif isinstance(callee, tree.Field) and not callee.name:

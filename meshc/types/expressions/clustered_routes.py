@@ -19,7 +19,7 @@ from meshc.types.environment.refs import LibraryRef
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.remote import names_library_function
 from meshc.types.resolution.arguments import Argument, check_argument
-from meshc.types.resolution.names import functions_of_module
+from meshc.types.resolution.names import definition_named
 from meshc.types.terms.term import TCon, TFun, Type
 
 CLUSTERED = "HTTP.clustered"
@@ -90,10 +90,8 @@ def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
 
 
 def _named(cx: Context, env: Env, handler: tree.Expr) -> Functions | None:
-    if isinstance(handler, tree.Name):
-        value = None if env.lookup(handler.name) is not None else cx.values.get(handler.name)
-        return value if isinstance(value, Functions) else None
-    return functions_of_module(cx, env, handler)
+    value = definition_named(cx, env, handler)
+    return value if isinstance(value, Functions) else None
 
 
 def _malformed(cx: Context, span: Span, label: str) -> None:

@@ -14,7 +14,7 @@ from meshc.types.constraints.errors import Origin, count, labelled
 from meshc.types.constraints.fields import report_no_field
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import declared_struct, declared_sum, may_be_unresolved
-from meshc.types.declarations.declarations import expected_variant, names_variant
+from meshc.types.declarations.declarations import expected_variant, exported_variant, names_variant
 from meshc.types.environment.declarations import BUILT_IN_SUMS, SumInfo, VariantInfo
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.term import (
@@ -146,7 +146,9 @@ def _report_unknown_variant(
     if of is None and may_be_unresolved(cx, qualifier or name):
         return
     near = suggest(name, of.variants if of else _variants_in_scope(cx))
-    if of is None and qualifier:
+    if of is None and qualifier in cx.scope.qualifiers:
+        helps = [f"no public type of `{cx.scope.qualifiers[qualifier]}` has this variant"]
+    elif of is None and qualifier:
         helps = [f"no sum type `{qualifier}` is in scope"]
     elif near is not None:
         helps = [f"did you mean `{near}`?"]
@@ -251,6 +253,9 @@ def _constructor(cx: Context, pattern: tree.PConstructor, expected: Type) -> Var
     sum_ = declared_sum(cx, pattern.qualifier)
     if sum_ is not None and name in sum_.variants:
         return sum_.variants[name]
+    exported = exported_variant(cx, pattern.qualifier, name)
+    if exported is not None:
+        return exported
     if sum_ is not None or pattern.qualifier not in cx.scope.unresolved:
         _report_unknown_variant(cx, pattern, f"{pattern.qualifier}.{name}", sum_)
     return None

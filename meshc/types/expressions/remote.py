@@ -13,7 +13,7 @@ from meshc.syntax import tree
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.dictionaries.type_evidence import decides
-from meshc.types.environment.declarations import ActorInfo, SupervisorInfo, Value
+from meshc.types.environment.declarations import ActorInfo, SupervisorInfo
 from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef, TypeEvidence
 from meshc.types.environment.scopes import Env
@@ -25,7 +25,7 @@ from meshc.types.resolution.arguments import (
     note_arguments,
 )
 from meshc.types.resolution.arguments import report_count as report_argument_count
-from meshc.types.resolution.names import functions_of_module, use
+from meshc.types.resolution.names import definition_named, use
 from meshc.types.resolution.sendable import find_unsendable, note_sent
 from meshc.types.terms.print import show, show_result, show_signature
 from meshc.types.terms.term import (
@@ -136,9 +136,7 @@ def _target(
     cx: Context, env: Env, target: tree.Expr, operation: RemoteOperation, arguments: list[Argument]
 ) -> ActorRef | SupervisorRef | FunctionRef | None:
     """Resolve the remote target and record its type. Return None after an error."""
-    value: Value | None = functions_of_module(cx, env, target)
-    if isinstance(target, tree.Name) and env.lookup(target.name) is None:
-        value = cx.values.get(target.name)
+    value = definition_named(cx, env, target)
     if not isinstance(value, ActorInfo | SupervisorInfo | Functions) or not isinstance(
         target, _NAMES
     ):

@@ -5,7 +5,8 @@ imported into the module, imported standard library functions, the prelude, flat
 functions (`string_length`), trait methods, and `exit`.
 
 `M.f` is looked up in this order: functions of the imported module `M`, client functions of service
-`M`, standard library functions, variants of sum type `M`, and derived functions of type `M`.
+`M`, standard library functions, variants of sum type `M`, derived functions of type `M`, and
+the actors, supervisors and variants of the imported module `M`.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ from meshc.types.declarations.annotations import (
     declared_sum,
     find_type,
 )
-from meshc.types.declarations.declarations import expected_variant, public_functions
+from meshc.types.declarations.declarations import expected_variant, exported_value, exported_variant
 from meshc.types.dictionaries.passing import use_generic, use_library, use_local
 from meshc.types.environment.declarations import (
     ActorInfo,
@@ -36,6 +37,7 @@ from meshc.types.environment.declarations import (
     ClientInfo,
     GlobalInfo,
     LibraryInfo,
+    ServiceInfo,
     StaticInfo,
     SupervisorInfo,
     Unresolved,
@@ -249,8 +251,17 @@ def _expected_arity(hint: Type | None) -> int | None:
 
 def is_module_name(cx: Context, env: Env, node: tree.Expr) -> bool:
     """Return whether `node` can be the qualifier in `M.f`: a project or library module, or a
-    type.
+    type or service, which may be qualified by its module.
     """
+    if isinstance(node, tree.Field):
+        if not isinstance(node.object, tree.Name) or node.object.name not in cx.scope.qualifiers:
+            return False
+        # The module may have a sum type of the same name, whose variant takes priority.
+        sum_ = declared_sum(cx, node.object.name)
+        name = qualifier_name(node)
+        return (sum_ is None or node.name not in sum_.variants) and (
+            _service(cx, name) is not None or _is_type_or_trait(cx, name)
+        )
     if not isinstance(node, tree.Name):
         return False
     name = node.name
@@ -269,6 +280,23 @@ def is_module_name(cx: Context, env: Env, node: tree.Expr) -> bool:
         or name in cx.scope.unresolved
         or _is_type_or_trait(cx, name)
     )
+
+
+def qualifier_name(node: tree.Expr) -> str:
+    """Return the text of a qualifier (`is_module_name`), such as `Shop` or `Shop.Till`."""
+    if isinstance(node, tree.Field):
+        return f"{qualifier_name(node.object)}.{node.name}"
+    assert isinstance(node, tree.Name)
+    return node.name
+
+
+def _service(cx: Context, name: str) -> ServiceInfo | None:
+    """Return the service `name`, which may be qualified by its module, or None."""
+    qualifier, _, service = name.rpartition(".")
+    module = cx.scope.module_of(qualifier, service)
+    if module is None or name in cx.services:
+        return cx.services.get(name)
+    return cx.world.others[module].services.get(service)
 
 
 def _is_of_library(cx: Context, name: str) -> bool:
@@ -308,8 +336,7 @@ def member(
     cx: Context, node: tree.Field, hint: Type | None = None, arity: int | None = None
 ) -> Type:
     """Resolve `M.f`, where `M` is a module or type (`is_module_name`), and return its type."""
-    assert isinstance(node.object, tree.Name)
-    qualifier = node.object.name
+    qualifier = qualifier_name(node.object)
     value = _member_value(cx, qualifier, node.name)
     if isinstance(value, LibraryInfo) and value.function.name in ("Float.from", "String.from"):
         # The program may define additional `From` impls for these types.
@@ -344,13 +371,18 @@ def member(
     return ERROR
 
 
-def functions_of_module(cx: Context, env: Env, node: tree.Expr) -> Functions | None:
-    """Return the overloads that `node` refers to if it is `M.f` for another module, or None."""
-    if not isinstance(node, tree.Field) or not is_module_name(cx, env, node.object):
+def definition_named(cx: Context, env: Env, node: tree.Expr) -> Value | None:
+    """Return the top-level definition that `name` or `M.name` refers to, or None.
+
+    `M` is an imported module.
+    """
+    if isinstance(node, tree.Name):
+        return cx.values.get(node.name) if env.lookup(node.name) is None else None
+    if not isinstance(node, tree.Field) or not isinstance(node.object, tree.Name):
         return None
-    assert isinstance(node.object, tree.Name)
-    value = _member_value(cx, node.object.name, node.name)
-    return value if isinstance(value, Functions) else None
+    if node.object.name not in cx.scope.qualifiers or not is_module_name(cx, env, node.object):
+        return None
+    return _member_value(cx, node.object.name, node.name)
 
 
 def _qualified_method(
@@ -386,13 +418,11 @@ def _qualified_method(
 
 
 def _member_value(cx: Context, qualifier: str, name: str) -> Value | None:
-    module = cx.scope.qualifiers.get(qualifier)
-    if module is not None:
-        functions = cx.world.others[module].functions.get(name)
-        public = public_functions(functions) if functions is not None else None
-        if public is not None:
-            return public
-    service = cx.services.get(qualifier)
+    module = cx.scope.module_of(qualifier, name)
+    exported = exported_value(cx, module, name) if module is not None else None
+    if isinstance(exported, Functions):
+        return exported
+    service = _service(cx, qualifier)
     if service is not None and name in service.clients:
         return service.clients[name]
     # A type or service in an inline module shadows only the library functions that it redefines.
@@ -402,5 +432,5 @@ def _member_value(cx: Context, qualifier: str, name: str) -> Value | None:
     sum_ = declared_sum(cx, qualifier)
     if sum_ is not None and name in sum_.variants:
         return sum_.variants[name]
-    static = static_member(cx, qualifier, name)
+    static = static_member(cx, qualifier, name) or exported or exported_variant(cx, qualifier, name)
     return Unresolved() if static is None and qualifier in cx.scope.unresolved else static

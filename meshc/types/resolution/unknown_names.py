@@ -136,7 +136,7 @@ def _twin(qualifier: str, name: str) -> list[str]:
 def report_no_member(cx: Context, node: tree.Field, qualifier: str) -> None:
     name = node.name
     sum_ = declared_sum(cx, qualifier)
-    module = cx.scope.qualifiers.get(qualifier)
+    module = cx.scope.module_of(qualifier, name)
     interface = cx.world.others[module] if module is not None else None
     if name in (interface.lost if interface is not None else cx.scope.tree.lost):
         cx.errors += 1
@@ -146,8 +146,6 @@ def report_no_member(cx: Context, node: tree.Field, qualifier: str) -> None:
     helps: list[str] = []
     if interface is not None and name in interface.functions:
         helps = [f"`{name}` is private in `{qualifier}`; add `pub` to its definition"]
-    elif interface is not None and name in interface.actors:
-        helps = [f"actors are imported by name: `from {interface.name} import {name}`"]
     elif interface is not None and name in interface.types:
         helps = [f"use imported types without the module name: `{name}`"]
     elif (trait := missing_derivation(cx, qualifier, name)) is not None:

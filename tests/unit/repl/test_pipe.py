@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from tests.support import forking
+from tests.support.project_files import write_files
 
 
 def repl(text: str, directory: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
@@ -399,3 +400,10 @@ end
     )
     done = repl(text, tmp_path)
     assert (done.stdout.splitlines()[-1], done.stderr) == ("11 :: Int", "")
+
+
+def test_imports_decide_between_modules_with_the_same_last_name(tmp_path: Path) -> None:
+    files = {f"{name}/user.mpl": f'pub fn name() = "{name}"' for name in ("api", "db")}
+    write_files(tmp_path, {"main.mpl": "", **files})
+    done = repl("import Db.User as Db\nimport Api.User\nDb.name() <> User.name()", tmp_path)
+    assert (done.stdout.splitlines()[-1], done.stderr) == ('"dbapi" :: String', "")

@@ -511,7 +511,7 @@ def _(n: tree.SupervisorDef) -> str:
 def _(n: tree.Import) -> str:
     path = ".".join(n.path)
     if n.names is None:
-        return f"import {path}"
+        return f"import {path} as {n.alias}" if n.alias else f"import {path}"
     return f"from {path} import {', '.join(name for name, _ in n.names)}"
 
 

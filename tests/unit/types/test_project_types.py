@@ -169,9 +169,9 @@ end
     E0004 3:12 `helper` module `Geometry` has no function `helper`
       > not found
       help: `helper` is private in `Geometry`; add `pub` to its definition
-    E0004 4:12 `worker` module `Geometry` has no function `worker`
-      > not found
-      help: actors are imported by name: `from Geometry import worker`
+    E0017 4:3 `Geometry.worker` actor `worker` called outside its own body
+      > an actor must run in its own process
+      help: start it with `spawn(Geometry.worker, …)`
     E0004 5:12 `Point` module `Geometry` has no function `Point`
       > not found
       help: use imported types without the module name: `Point`

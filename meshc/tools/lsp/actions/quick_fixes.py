@@ -64,6 +64,10 @@ def _import(view: View, found: Diagnostic) -> Iterator[CodeAction]:
         if symbol is not None:
             edit = import_edit(analysis, path, name)
             yield CodeAction(f"Import `{name}` from `{path}`", QUICK_FIX, [edit], found)
+            for qualifier, imported in analysis.scope.qualifiers.items():
+                if imported == module:
+                    edit = found.span, f"{qualifier}.{name}"
+                    yield CodeAction(f"Write `{edit[1]}`", QUICK_FIX, [edit], found)
 
 
 def _write_function(view: View, found: Diagnostic) -> Iterator[CodeAction]:

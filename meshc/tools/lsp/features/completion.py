@@ -38,7 +38,13 @@ _METHOD, _FUNCTION, _FIELD, _VARIABLE, _MODULE, _VARIANT, _KEYWORD, _STRUCT = (
     14,
     22,
 )
-_KINDS = {"field": _FIELD, "method": _METHOD, "variant": _VARIANT}
+_KINDS = {
+    "field": _FIELD,
+    "method": _METHOD,
+    "variant": _VARIANT,
+    "type": _STRUCT,
+    "service": _MODULE,
+}
 
 
 def completion(view: View, offset: int) -> list[dict[str, Any]]:
@@ -167,6 +173,8 @@ def _imports(view: View, line: str) -> Iterator[dict[str, Any]]:
                 yield _symbol_item(view, export, symbol, 0)
         for function in sorted(library_modules().get(path, ())):
             yield _item(function, _FUNCTION, 1)
+        return
+    if parts[0] == "import" and "as" in parts:
         return
     own = view.analysis.module.path_name
     yield from (_item(path, _MODULE, 0) for path in view.analysis.paths if path != own)

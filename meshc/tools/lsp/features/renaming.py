@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from meshc.modules.exports import library_modules
 from meshc.source import Span
 from meshc.syntax import tree
 from meshc.syntax.token_kinds import KEYWORDS
@@ -15,7 +16,7 @@ from meshc.tools.lsp.projects import View
 from meshc.tools.lsp.protocol import ResponseError
 from meshc.types.declarations.services import client_name
 
-_UPPER = TYPES | {"variant", "service", "supervisor", "parameter_type"}
+_UPPER = TYPES | {"module", "variant", "service", "supervisor", "parameter_type"}
 
 
 def prepare_rename(view: View, offset: int) -> dict[str, Any]:
@@ -78,7 +79,7 @@ def _name(view: View, offset: int) -> Occurrence:
         raise ResponseError(
             f"`{symbol.name}` is part of the standard library and cannot be renamed"
         )
-    if symbol.kind in ("keyword", "module", "derived", "unknown"):
+    if symbol.kind in ("keyword", "module", "derived", "unknown") and not symbol.is_local:
         raise ResponseError(f"`{symbol.name}` cannot be renamed")
     if symbol.kind == "client":
         service = view.analysis.meanings.modules[symbol.module].services.get(symbol.owner)
@@ -117,6 +118,9 @@ def _check_free(found: list[tuple[Analysis, Occurrence]], symbol: Symbol, new: s
         interface = analysis.typed.interface
         scopes = (interface.functions, interface.actors, interface.services, interface.types)
         is_taken = any(new in names for names in (*scopes, analysis.scope.names))
+        is_taken |= symbol.kind == "module" and (
+            new in analysis.scope.qualifiers or new in library_modules()
+        )
         is_taken |= any(
             name.symbol.name == new and name.symbol.kind in ("global", "variant", "supervisor")
             for name in analysis.names.occurrences
