@@ -87,7 +87,8 @@ def _tables(f: Lowerer) -> Statements:
     for impl in module.typed.impls:
         # If two types share a class and both have impls, the type that owns the class wins. The
         # shared class is always first in a type's list of classes.
-        skipped = int(_has_impl(f, impl.trait, SHARED_CLASSES.get(impl.target.built_in, "")))
+        owner = SHARED_CLASSES.get(impl.target.built_in)
+        skipped = int(owner is not None and _has_impl(f, impl.trait, owner))
         for method, ref in impl.methods.items():
             if (impl.trait, method) in effects.dispatched:
                 function = target(f, PartialRef(ref, impl.passed.get(method, [])))
