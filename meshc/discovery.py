@@ -6,6 +6,9 @@ own `mesh.toml`) are excluded. The project's files are followed by those of the 
 manifest lists or that are installed in `.mesh/packages`. A single `.mpl` file is also a program,
 together with the modules that it imports from the enclosing project.
 
+A package's module has the same name in every program, because that name is also on the wire and in
+stores. Only if another package or the project has the name too is it qualified: `pricing.Utils`.
+
 All inputs of a compilation are read here, once, so that the cache key can be computed from their
 bytes. A warm start runs this module, so it imports only modules that the interpreter has already
 loaded.
@@ -24,22 +27,92 @@ from meshrt.system.ownership import is_own
 MAIN = ("main.mpl",)
 TEST_SUFFIX = ".test.mpl"
 
+PACKAGE_SEPARATOR = "//"
+"""The separator in a path that is qualified by its package. No real path contains it."""
+
+UNREACHABLE = 3
+"""The `distance` of a package that the importer does not depend on."""
+
+
+class Package:
+    """A package that the project depends on.
+
+    Attributes:
+        name: Its name as an identifier that never begins with a capital letter.
+        root: Its directory.
+        is_direct: Whether the project's manifest lists it.
+        dependencies: The names of the packages that its manifest lists.
+        indirect: The names of the other packages that it can import from.
+    """
+
+    __slots__ = ("dependencies", "indirect", "is_direct", "name", "root")
+
+    def __init__(self, name: str, root: str) -> None:
+        self.name = name
+        self.root = root
+        self.is_direct = False
+        self.dependencies: list[str] = []
+        self.indirect: list[str] = []
+
+
+def distance(importer: Package | None, provider: Package | None) -> int:
+    """Return 0 for the same package, 1 for a direct and 2 for an indirect dependency.
+
+    None is the project. The result is UNREACHABLE if `importer` does not depend on `provider`.
+    """
+    if provider is None:
+        return 0 if importer is None else UNREACHABLE
+    if importer is None:
+        return 1 if provider.is_direct else 2
+    for steps, names in enumerate(([importer.name], importer.dependencies, importer.indirect)):
+        if provider.name in names:
+            return steps
+    return UNREACHABLE
+
+
+def module_name(relative: str) -> str:
+    """Return the Mesh module name for the `/`-separated path `relative`.
+
+    Each component is converted to PascalCase by splitting it at `_` and capitalizing the first
+    character of each word. For example, `types/user_id.mpl` becomes `Types.UserId`, and
+    `pricing//utils.mpl` becomes `pricing.Utils`.
+    """
+    package, _, path = relative.rpartition(PACKAGE_SEPARATOR)
+    name = ".".join(map(_pascal, path.removesuffix(".mpl").split("/")))
+    return f"{package}.{name}" if package else name
+
+
+def _pascal(part: str) -> str:
+    return "".join(word[:1].upper() + word[1:] for word in part.split("_"))
+
 
 class InputFile:
     """One source file.
 
     Attributes:
-        relative: The path within its project or package, with `/` as the separator.
+        relative: The path within its project or package, with `/` as the separator. It is unique in
+            a program (see `qualified`).
         shown: The path to display in messages.
         data: The file's contents.
+        package: The package that contains it, or None for a file of the project.
     """
 
-    __slots__ = ("data", "relative", "shown")
+    __slots__ = ("data", "package", "relative", "shown")
 
-    def __init__(self, relative: str, shown: str, data: bytes) -> None:
+    def __init__(
+        self, relative: str, shown: str, data: bytes, package: Package | None = None
+    ) -> None:
         self.relative = relative
         self.shown = shown
         self.data = data
+        self.package = package
+
+    def qualified(self) -> InputFile:
+        """Return a package's file with the package's name in its path. Return any other as is."""
+        if self.package is None or PACKAGE_SEPARATOR in self.relative:
+            return self
+        relative = f"{self.package.name}{PACKAGE_SEPARATOR}{self.relative}"
+        return InputFile(relative, self.shown, self.data, self.package)
 
 
 class Inputs:
@@ -81,13 +154,13 @@ def discover(path: str, *, packages: bool = True) -> Inputs:
     not a program or a file cannot be read.
     """
     if os.path.isdir(path):
-        names = _modules(path)
-        files = [_read_input(path, name) for name in names]
+        files = [_read_input(path, parts) for parts in _modules(path)]
         manifest = _manifest(path)
-        for package in _package_roots(path, manifest) if packages else ():
-            # The project's own modules shadow those of a package.
-            own = {MAIN, *names}
-            files += [_read_input(package, n) for n in _modules(package) if n not in own]
+        for package in _packages_of(path, manifest) if packages else ():
+            paths = (parts for parts in _modules(package.root) if parts != MAIN)
+            files += [_read_input(package.root, parts, package) for parts in paths]
+        if files and files[-1].package is not None:
+            files = _with_unique_names(files)
         return Inputs(path, False, manifest, files)
     if not os.path.exists(path):
         what = "File" if path.endswith(".mpl") else "Project directory"
@@ -145,26 +218,47 @@ def _marks_project(path: str, start: str) -> bool:
         return False
 
 
+def _with_unique_names(files: list[InputFile]) -> list[InputFile]:
+    """Qualify each file of a package whose module name another package or the project has too."""
+    names = [module_name(file.relative) for file in files]
+    owners: dict[str, set[Package | None]] = {}
+    for name, file in zip(names, files, strict=True):
+        owners.setdefault(name, set()).add(file.package)
+    return [
+        file.qualified() if len(owners[name]) > 1 else file
+        for name, file in zip(names, files, strict=True)
+    ]
+
+
 def _with_imports(root: str, file: InputFile) -> list[InputFile]:
-    """Return `file` and its transitive imports from the project at `root`."""
-    places = [root, *_package_roots(root, _manifest(root))]
-    found = {file.relative: file}
-    pending = [file]
-    while pending:
-        for module in imported_by(pending.pop().data):
-            for place in places:
-                parts = _path_of(place, module)
-                if parts is None:
-                    continue
-                if "/".join(parts) not in found:
-                    shown = os.path.relpath(place)
-                    shown = place if shown.startswith(os.pardir) else shown
-                    readable(place, *parts)
-                    imported = _read_input("" if shown == os.curdir else shown, parts)
-                    found[imported.relative] = imported
-                    pending.append(imported)
-                break
-    return [found[relative] for relative in sorted(found, key=lambda name: name.split("/"))]
+    """Return `file` and its transitive imports from the project at `root`.
+
+    The files have the same paths as in the whole project.
+    """
+    places: dict[Package | None, str] = {None: root}
+    places.update((package, package.root) for package in _packages_of(root, _manifest(root)))
+    files = [file]
+    seen: set[tuple[Package | None, str]] = {(None, file.relative)}
+    for importer in files:
+        for module in imported_by(importer.data):
+            named = [package for package in places if package and package.name == module[0]]
+            paths = {
+                package: parts
+                for package, place in places.items()
+                if (parts := _path_of(place, module[len(named) :]))
+                and not (package and parts == MAIN)
+            }
+            steps = {package: distance(importer.package, package) for package in paths}
+            for package, parts in paths.items():
+                is_imported = package in named if named else steps[package] == min(steps.values())
+                if is_imported and (package, "/".join(parts)) not in seen:
+                    seen.add((package, "/".join(parts)))
+                    shown = os.path.relpath(places[package])
+                    shown = places[package] if shown.startswith(os.pardir) else shown
+                    readable(places[package], *parts)
+                    imported = _read_input("" if shown == os.curdir else shown, parts, package)
+                    files.append(imported.qualified() if len(paths) > 1 else imported)
+    return sorted(files, key=lambda imported: imported.relative.split("/"))
 
 
 def imported_by(data: bytes) -> list[list[str]]:
@@ -193,8 +287,7 @@ def _path_of(root: str, module: list[str]) -> tuple[str, ...] | None:
             names = sorted(os.listdir(os.path.join(root, *parts)))
         except OSError:
             return None
-        wanted = part.lower() + suffix
-        same = [name for name in names if name.replace("_", "").lower() == wanted]
+        same = [name for name in names if _pascal(name) == part + suffix]
         if not same:
             return None
         parts = (*parts, same[0])
@@ -206,15 +299,44 @@ def _manifest(root: str) -> bytes | None:
     return _read(readable(root, MANIFEST), path) if os.path.isfile(path) else None
 
 
-def _package_roots(root: str, manifest: bytes | None) -> list[str]:
-    """Return the directories of the packages that a project can import from."""
+def _packages_of(root: str, manifest: bytes | None) -> list[Package]:
+    """Return the packages of a project: those of its manifest, then other installed ones."""
     installed = _packages(root, *PACKAGES)
-    if not may_depend(manifest):
-        return installed
-    from meshc.manifest.installed import package_roots
+    listed: dict[str, Package] = {}
+    if may_depend(manifest):
+        from meshc.manifest.graph import dependency_names
+        from meshc.manifest.installed import package_directories
 
-    named = package_roots(root)
-    return named + [package for package in installed if package not in named]
+        for name, directory in package_directories(root).items():
+            listed[name] = _new_package(name, directory, [*listed.values()])
+        direct = dependency_names(root)
+        edges = {name: dependency_names(package.root) for name, package in listed.items()}
+        for name, package in listed.items():
+            package.is_direct = name in direct
+            reached = [*edges[name]]
+            for dependency in reached:
+                reached += [other for other in edges[dependency] if other not in reached]
+            names = [listed[dependency].name for dependency in reached]
+            package.dependencies = names[: len(edges[name])]
+            package.indirect = names[len(edges[name]) :]
+    packages = [*listed.values()]
+    for directory in installed:
+        if all(package.root != directory for package in listed.values()):
+            name = os.path.basename(directory).partition("@")[0]
+            packages.append(_new_package(name, directory, packages))
+    for package in packages[len(listed) :]:
+        # The dependencies of a package that no manifest lists have not been resolved.
+        package.indirect = [other.name for other in packages]
+    return packages
+
+
+def _new_package(name: str, root: str, others: list[Package]) -> Package:
+    """Return a package whose name is an identifier that differs from those of `others`."""
+    name = "".join(c if c.isascii() and c.isalnum() else "_" for c in name.lower())
+    name = name if name[:1].isalpha() else f"_{name}"
+    while any(other.name == name for other in others):
+        name += "_"
+    return Package(name, root)
 
 
 def may_depend(manifest: bytes | None) -> bool:
@@ -243,9 +365,9 @@ def _modules(root: str) -> list[tuple[str, ...]]:
     return [parts for parts in found if not parts[-1].endswith(TEST_SUFFIX)]
 
 
-def _read_input(root: str, parts: tuple[str, ...]) -> InputFile:
+def _read_input(root: str, parts: tuple[str, ...], package: Package | None = None) -> InputFile:
     shown = os.path.join(root, *parts)
-    return InputFile("/".join(parts), shown, _read(shown, shown))
+    return InputFile("/".join(parts), shown, _read(shown, shown), package)
 
 
 def _read(path: str, shown: str) -> bytes:

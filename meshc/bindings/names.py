@@ -13,6 +13,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Mapping
 
+from meshc.discovery import PACKAGE_SEPARATOR
 from meshc.lower.pyast.names import Globals, slot_name
 from meshc.types.typed import TypedModule
 
@@ -31,7 +32,7 @@ def public_name(name: str) -> str:
 
 def module_path(relative: str) -> str:
     """Return the name, within its package, of the wrapper module for the file at `relative`."""
-    first, *others = relative.removesuffix(".mpl").split("/")
+    first, *others = relative.removesuffix(".mpl").replace(PACKAGE_SEPARATOR, "_/").split("/")
     path = ".".join([_definition_name(first), *map(public_name, others)])
     return re.sub(r"(?:^|(?<=\.))(?=\d)", "_", path)
 

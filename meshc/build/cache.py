@@ -68,6 +68,8 @@ def key_of(inputs: Inputs, package: str = "", disabled: frozenset[str] = frozens
         # A package may have moved since the last run.
         add(os.fsencode(file.shown))
         add(file.data)
+        if (owner := file.package) is not None:
+            add(repr((owner.name, owner.is_direct, owner.dependencies, owner.indirect)).encode())
     return digest.hexdigest()
 
 

@@ -137,6 +137,12 @@ def _reject_duplicate_names(found: dict[str, tuple[Requirement, str]]) -> None:
             )
 
 
+def dependency_names(directory: str) -> list[str]:
+    """Return the names of the direct dependencies of a package. Raises like `manifest_in`."""
+    manifest = manifest_in(directory)
+    return [dependency.name for dependency in manifest.dependencies] if manifest else []
+
+
 def manifest_in(directory: str) -> Manifest | None:
     """Return the manifest of a directory, or None. Raises ProjectError for an invalid one."""
     path = readable(directory, MANIFEST)

@@ -14,7 +14,12 @@ FETCH_HINT = "run `meshc deps` to fetch the dependencies"
 
 
 def package_roots(root: str) -> list[str]:
-    """Return the directories of all transitive dependencies of the project in `root`.
+    """Return the values of `package_directories`, and raise the same errors."""
+    return list(package_directories(root).values())
+
+
+def package_directories(root: str) -> dict[str, str]:
+    """Return the directory of each transitive dependency of the project in `root`, by name.
 
     Raises ProjectError if a manifest is invalid, or a package is missing or differs from the lock
     file.
@@ -45,7 +50,7 @@ def package_roots(root: str) -> list[str]:
             )
         return directory
 
-    return list(resolve(root, locate).values())
+    return resolve(root, locate)
 
 
 def checkout_directory(root: str, name: str) -> str:

@@ -97,7 +97,8 @@ class _Lifter:
     Attributes:
         rules: The handler for each node class that binds or uses names.
         lifted: The definitions lifted from the blocks of the current item.
-        imports: The imports of the file.
+        imports: The imports of other files.
+        inline_imports: The paths of the imports of inline modules.
         owner: The name of the current function, which qualifies the definitions in its blocks.
         inside: The scope of each inline module, keyed by the span of its name. A duplicate module
             has a scope too, although no name refers to it.
@@ -110,6 +111,7 @@ class _Lifter:
         self.diagnostics: list[Diagnostic] = []
         self.lifted: list[tree.Statement] = []
         self.imports: list[tree.Statement] = []
+        self.inline_imports: list[tuple[str, Span]] = []
         self.owner = ""
         self.prefixes: set[str] = set()
         self.inside: dict[Span, LocalScope] = {}
@@ -119,7 +121,9 @@ class _Lifter:
         frame = Frame(None, scope)
         self.declare(scope, module.items)
         items = self.items(module.items, frame, scope)
-        return replace(module, items=(*self.imports, *items))
+        return replace(
+            module, items=(*self.imports, *items), inline_imports=tuple(self.inline_imports)
+        )
 
     # ------------------------------------------------------------ declarations
 
@@ -223,7 +227,9 @@ class _Lifter:
             self.imports.append(self.changed(item, prefix=scope.prefix))
             if scope.prefix:
                 scope.import_(item)
-        elif item.names is None:
+            return
+        self.inline_imports.append((".".join(item.path), item.path_span))
+        if item.names is None:
             scope.modules.setdefault(item.qualifier, module)
         else:
             for name, span in item.names:

@@ -2,14 +2,25 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from os import PathLike, fspath
 
 from meshc.diagnostics.diagnostic import Diagnostic
-from meshc.discovery import MAIN, MANIFEST, InputFile, Inputs, ProjectError, discover
+from meshc.discovery import (
+    MAIN,
+    MANIFEST,
+    InputFile,
+    Inputs,
+    Package,
+    ProjectError,
+    discover,
+    module_name,
+)
 from meshc.modules.desugar_tests import rewrite_tests
+from meshc.modules.import_paths import ImportPaths
 from meshc.modules.lifting import lift_definitions
-from meshc.modules.naming import ENTRY, module_name, python_name
+from meshc.modules.naming import ENTRY, python_name
 from meshc.source import Source, SourceError, decode_source
 from meshc.syntax import parse
 from meshc.syntax.item_cache import ItemCache
@@ -24,7 +35,7 @@ class ProjectModule:
     `path_name` is derived from the file's path, and is the name that imports use. `name` is the
     name under which the module is compiled. The entry module is always compiled as `Main`, so the
     two differ only if the entry file is not the root's `main.mpl`. `written` is the AST before test
-    desugaring and lifting, and `tree` is the AST after them.
+    desugaring and lifting, and `tree` is the AST after them. `package` is None in the project.
     """
 
     name: str
@@ -35,6 +46,7 @@ class ProjectModule:
     entry: bool
     diagnostics: list[Diagnostic] = field(default_factory=list)
     written: Module | None = None
+    package: Package | None = None
 
     def imports(self) -> list[Import]:
         """Return the top-level imports, which include those lifted from nested scopes."""
@@ -49,7 +61,7 @@ class Project:
         modules: The modules in dependency order, with ties broken alphabetically. Only an import
             that closes a cycle refers to a later module or to its own module.
         diagnostics: The syntax errors of all files.
-        by_name: The modules, keyed by the names that imports use.
+        by_name: The modules, keyed by `path_name`. `ImportPaths` resolves an import.
     """
 
     modules: list[ProjectModule]
@@ -113,6 +125,7 @@ def parse_module(
         is_entry,
         misnamed + unknown_escapes(source),
         written,
+        file.package,
     )
     return module, diagnostics
 
@@ -165,7 +178,7 @@ def package_name(inputs: Inputs) -> str:
 
 
 def index_modules(modules: list[ProjectModule]) -> dict[str, ProjectModule]:
-    """Return the modules, keyed by the names that imports use.
+    """Return the modules, keyed by `path_name`.
 
     A `main.mpl` that is not the entry file is renamed to `Main.Main`. Raises ProjectError if two
     files have the same module name.
@@ -196,8 +209,14 @@ def _both(one: ProjectModule, other: ProjectModule) -> str:
     return f"Files '{one.source.path}' and '{other.source.path}'"
 
 
-def _imported(module: ProjectModule, by_name: dict[str, ProjectModule]) -> set[str]:
-    return {".".join(i.path) for i in module.imports()} & by_name.keys()
+def imported_modules(
+    module: ProjectModule, paths: ImportPaths[ProjectModule]
+) -> Iterator[tuple[Import, ProjectModule]]:
+    """Yield each import of `module` that refers to a module of the program, with that module."""
+    for item in module.imports():
+        imported = paths.find(module.package, ".".join(item.path))
+        if imported is not None:
+            yield item, imported
 
 
 def dependency_order(
@@ -210,7 +229,11 @@ def dependency_order(
     """
     from heapq import heapify, heappop, heappush
 
-    waiting = {module.path_name: _imported(module, by_name) for module in modules}
+    paths = ImportPaths(by_name.values())
+    waiting = {
+        module.path_name: {imported.path_name for _, imported in imported_modules(module, paths)}
+        for module in modules
+    }
     importers: dict[str, list[str]] = {name: [] for name in waiting}
     for importer, needed in waiting.items():
         for name in needed:
@@ -253,7 +276,7 @@ def _closing_import(waiting: dict[str, set[str]]) -> tuple[str, str]:
 
 
 def import_chain(
-    by_name: dict[str, ProjectModule], start: ProjectModule, goal: ProjectModule
+    paths: ImportPaths[ProjectModule], start: ProjectModule, goal: ProjectModule
 ) -> list[tuple[ProjectModule, Import]]:
     """Return the shortest chain of imports from `start` to `goal`, each with its module.
 
@@ -262,9 +285,8 @@ def import_chain(
     chains: dict[ProjectModule, list[tuple[ProjectModule, Import]]] = {start: []}
     queue = [start]
     for module in queue:
-        for item in module.imports():
-            other = by_name.get(".".join(item.path))
-            if other is not None and other not in chains:
+        for item, other in imported_modules(module, paths):
+            if other not in chains:
                 chains[other] = [*chains[module], (module, item)]
                 queue.append(other)
     return chains[goal]

@@ -1,8 +1,9 @@
-"""Import resolution, with the errors E0031, E0034, E0035 and E0054.
+"""Import resolution, with the errors E0031, E0034, E0035, E0054 and E0072.
 
-An import refers to the project module with exactly that name, if one exists. Otherwise the last
-segment of `import A.B`, or the first segment of `from A.B import x`, may name a standard library
-module. If neither matches, the module is not found.
+An import refers to a module of the program with exactly that name, if its package can import one
+(`import_paths`). Otherwise the last segment of `import A.B`, or the first segment of
+`from A.B import x`, may name a standard library module. If neither matches, the module is not
+found.
 
 `import A.B` makes the module available as `B`, and `import A.B as C` as `C`. If two imports bind
 the same qualifier or name, the later one wins. The names of a failed import are recorded as
@@ -11,12 +12,16 @@ unresolved, so that their uses cause no further errors.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
+from functools import cache, partial
 
 from meshc.diagnostics.diagnostic import Diagnostic, Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
+from meshc.discovery import Package, distance
 from meshc.modules.desugar_tests import TEST_NAMES
 from meshc.modules.exports import Exports, exports_of, library_modules
+from meshc.modules.import_paths import ImportPaths
 from meshc.modules.project import Project, ProjectModule, import_chain
 from meshc.modules.scope import ModuleScope
 from meshc.source import Source
@@ -26,38 +31,54 @@ from meshc.syntax.soft_keywords import is_test_file
 
 @dataclass(frozen=True, slots=True)
 class _Importables:
-    """The importable modules of the project and the standard library, with their exports."""
+    """The modules that one package can import, with their exports.
 
+    `modules` holds the program's modules by their shortest import paths.
+    """
+
+    package: Package | None
+    paths: ImportPaths[ProjectModule]
     modules: dict[str, ProjectModule]
-    exports: dict[str, Exports]
+    exports: dict[ProjectModule, Exports]
     library: dict[str, frozenset[str]]
 
 
 def resolve(project: Project) -> tuple[list[ModuleScope], list[Diagnostic]]:
     """Return the scope of every module of `project`, in the same order, and the diagnostics."""
-    importables = _Importables(
-        project.by_name,
-        {name: exports_of(module.tree) for name, module in project.by_name.items()},
-        library_modules(),
-    )
-    offers = _offers(importables)
+    paths = ImportPaths(project.by_name.values())
+    exports = {module: exports_of(module.tree) for module in project.by_name.values()}
+
+    @cache
+    def environment(package: Package | None) -> tuple[_Importables, Callable[..., ModuleScope]]:
+        importable = paths.importable(package)
+        importables = _Importables(package, paths, importable, exports, library_modules())
+        distances = {module.name: distance(package, module.package) for module in project.modules}
+        return importables, partial(
+            ModuleScope,
+            offers=_offers(importables),
+            paths={path: module.name for path, module in importable.items()},
+            distances={name: steps for name, steps in distances.items() if steps},
+        )
+
     scopes: list[ModuleScope] = []
     diagnostics: list[Diagnostic] = []
     earlier: set[ProjectModule] = set()
     for module in project.modules:
         diagnostics += module.diagnostics
-        scope = ModuleScope(module.name, module.source, module.tree, module.entry, offers=offers)
+        importables, new_scope = environment(module.package)
+        scope = new_scope(module.name, module.source, module.tree, module.entry)
         if is_test_file(module.source.path):
             scope.library_names.update(TEST_NAMES)
         cyclic: dict[ProjectModule, tree.Import] = {}
         for item in module.imports():
-            imported = importables.modules.get(".".join(item.path))
+            imported = paths.find(module.package, ".".join(item.path))
             if imported is None or imported in earlier:
                 diagnostics += _resolve_import(item, scope, importables)
             else:
                 _leave_unresolved(item, scope)
                 cyclic.setdefault(imported, item)
         diagnostics += [_cycle(module, item, other, importables) for other, item in cyclic.items()]
+        diagnostics += _inline_or_file(module, paths)
         scopes.append(scope)
         earlier.add(module)
     return scopes, diagnostics
@@ -69,26 +90,52 @@ def _offers(importables: _Importables) -> dict[str, tuple[str, str]]:
     If several modules export a name, the alphabetically first one wins. The entry module is
     excluded, because it imports the others.
     """
-    found: dict[str, tuple[str, str]] = {}
-    for module, exports in sorted(importables.exports.items(), reverse=True):
-        if not importables.modules[module].entry:
-            found.update((name, (module, type_)) for name, type_ in exports.variants.items())
-            found.update((name, (module, name)) for name in exports.public)
-    return found
+    offers: dict[str, tuple[str, str]] = {}
+    for _, module in sorted(importables.modules.items(), reverse=True):
+        if not module.entry:
+            exports, path = importables.exports[module], module.path_name
+            offers.update((name, (path, type_)) for name, type_ in exports.variants.items())
+            offers.update((name, (path, name)) for name in exports.public)
+    return offers
+
+
+def _inline_or_file(module: ProjectModule, paths: ImportPaths[ProjectModule]) -> list[Diagnostic]:
+    """Return E0072 for each import of an inline module that also names another file."""
+    diagnostics: list[Diagnostic] = []
+    for written, span in module.tree.inline_imports:
+        files = [other for other in paths.nearest(module.package, written) if other is not module]
+        if files:
+            diagnostics.append(
+                Diagnostic(
+                    "E0072",
+                    f"the import of `{written}` is ambiguous",
+                    module.source,
+                    span,
+                    label=f"this is an inline module, and also the file '{files[0].source.path}'",
+                    helps=["rename the inline module"],
+                )
+            )
+    return diagnostics
 
 
 def _resolve_import(
     item: tree.Import, scope: ModuleScope, importables: _Importables
 ) -> list[Diagnostic]:
     written = ".".join(item.path)
-    module = importables.modules.get(written)
-    if module is not None:
+    candidates = importables.paths.nearest(importables.package, written)
+    if len(candidates) > 1:
+        _leave_unresolved(item, scope)
+        return [_ambiguous_import(scope.source, item, candidates)]
+    if candidates:
+        (module,) = candidates
+        if written not in scope.paths:
+            scope.paths = {**scope.paths, written: module.name}
         if module.name not in scope.visible:
             scope.visible = (*scope.visible, module.name)
         if item.names is None:
             scope.qualifiers[item.prefix + item.qualifier] = module.name
             return []
-        return _import_names(item, item.names, module.name, scope, importables.exports[written])
+        return _import_names(item, item.names, module.name, scope, importables.exports[module])
     if item.names is None:
         if item.path[-1] in importables.library and item.alias is not None:
             _leave_unresolved(item, scope)
@@ -119,7 +166,7 @@ def _cycle(
     module: ProjectModule, item: tree.Import, imported: ProjectModule, importables: _Importables
 ) -> Diagnostic:
     """Return E0054 for the import `item` of `module`, with a label at each other import."""
-    chain = import_chain(importables.modules, imported, module)
+    chain = import_chain(importables.paths, imported, module)
     names = [*(each.path_name for each, _ in chain), module.path_name, imported.path_name]
     message = f"Circular dependency: {' -> '.join(names)}"
     advice = "move the shared definitions into a module that imports none of these"
@@ -213,6 +260,22 @@ def _not_exported(
     )
 
 
+def _ambiguous_import(
+    source: Source, item: tree.Import, candidates: list[ProjectModule]
+) -> Diagnostic:
+    packages = " and ".join(f"`{module.package.name}`" for module in candidates if module.package)
+    keyword = "import" if item.names is None else "from"
+    choices = " or ".join(f"`{keyword} {module.path_name}`" for module in candidates)
+    return Diagnostic(
+        "E0072",
+        f"the import of `{'.'.join(item.path)}` is ambiguous",
+        source,
+        item.path_span,
+        label=f"the packages {packages} have a module with this name",
+        helps=[f"name the package: {choices}"],
+    )
+
+
 def _renamed_library_module(source: Source, item: tree.Import) -> Diagnostic:
     name = item.path[-1]
     return Diagnostic(
@@ -234,7 +297,15 @@ def _module_not_found(
     same_end = (other for other in known if other.rpartition(".")[2] == last)
     near = suggest(name, known) or next(same_end, None)
     helps = [suggestion_for(near)] if near else []
-    if name == "Main":
+    elsewhere = importables.paths.everywhere(name)
+    if elsewhere and importables.package is not None:
+        owner = elsewhere[0].package
+        place = f"the package `{owner.name}`" if owner is not None else "the project"
+        helps = [
+            f"`{name}` belongs to {place}, but the package `{importables.package.name}` can import "
+            "only its own modules and those of the dependencies in its `mesh.toml`"
+        ]
+    elif name == "Main":
         helps = ["the entry module cannot be imported; move shared code into another module"]
     elif not helps and len(importables.modules) == 1:
         helps = [

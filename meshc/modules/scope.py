@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
+from meshc.discovery import UNREACHABLE
 from meshc.source import Source
 from meshc.syntax import tree
 
@@ -28,6 +29,8 @@ class ModuleScope:
         incomplete: Whether an import failed, so that some type and variant names are unknown.
         offers: For each name that a project module exports, that module and the name to import. For
             a variant, the name to import is its type.
+        paths: The modules that this one can import, keyed by import path.
+        distances: The `meshc.discovery.distance` of each module that is in another package.
     """
 
     name: str
@@ -41,6 +44,13 @@ class ModuleScope:
     unresolved: set[str] = field(default_factory=set)
     incomplete: bool = False
     offers: Mapping[str, tuple[str, str]] = field(default_factory=dict)
+    paths: Mapping[str, str] = field(default_factory=dict)
+    distances: Mapping[str, int] = field(default_factory=dict)
+
+    def reachable(self, modules: Iterable[str]) -> list[str]:
+        """Return those of `modules` that this module could import, with the nearest ones last."""
+        steps = {module: self.distances.get(module, 0) for module in modules}
+        return sorted((m for m in steps if steps[m] != UNREACHABLE), key=lambda m: -steps[m])
 
     def module_of(self, qualifier: str, member: str) -> str | None:
         """Return the project module in which to look up `qualifier.member`, or None."""

@@ -105,7 +105,9 @@ def _find_project(module: dict[str, Any], wanted: str) -> None:
         root = os.path.dirname(os.path.abspath(file))
         # A `main.mpl` that is not the entry file is named `Main.Main`, but is in the root.
         if module["__mesh__"] != "Main.Main" or os.path.basename(root).lower() == "main":
-            for _ in range(module["__mesh__"].count(".")):
+            directories = module["__mesh__"].split(".")[:-1]
+            # The `pricing` of `pricing.Utils` is the module's package, and not a directory.
+            for _ in (name for name in directories if not name[:1].islower() and name[:1] != "_"):
                 root = os.path.dirname(root)
     else:
         root = os.path.dirname(os.path.abspath(sys.argv[0]))

@@ -8,7 +8,8 @@ from collections.abc import Callable
 from meshc.cli.testing.targets import program_of
 from meshc.discovery import MANIFEST, Inputs, ProjectError
 from meshc.modules import load
-from meshc.modules.project import Parsed
+from meshc.modules.import_paths import ImportPaths
+from meshc.modules.project import Parsed, ProjectModule, imported_modules
 
 
 def depending(project: Inputs, changed: set[str]) -> Callable[[str], bool]:
@@ -26,15 +27,16 @@ def depending(project: Inputs, changed: set[str]) -> Callable[[str], bool]:
         except ProjectError:
             return True
         waiting = [modules.entry]
-        seen: set[str] = set()
+        paths = ImportPaths(modules.modules)
+        seen: set[ProjectModule] = set()
         while waiting:
             module = waiting.pop()
             if os.path.abspath(module.source.path) in changed:
                 return True
-            for name in {".".join(each.path) for each in module.imports()} - seen:
-                seen.add(name)
-                if name in modules.by_name:
-                    waiting.append(modules.by_name[name])
+            for _, imported in imported_modules(module, paths):
+                if imported not in seen:
+                    seen.add(imported)
+                    waiting.append(imported)
         return False
 
     return depends

@@ -8,7 +8,7 @@ local names by following the same scopes.
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -83,7 +83,7 @@ def names_of(
     module: tree.Module,
     typed: TypedModule,
     meanings: SymbolResolver,
-    paths: dict[str, str],
+    paths: Mapping[str, str],
     words: TokenIndex,
 ) -> Names:
     """Build the name table of a module.
@@ -109,7 +109,11 @@ class _Walk:
     rules: dict[type, Any]
 
     def __init__(
-        self, typed: TypedModule, meanings: SymbolResolver, paths: dict[str, str], words: TokenIndex
+        self,
+        typed: TypedModule,
+        meanings: SymbolResolver,
+        paths: Mapping[str, str],
+        words: TokenIndex,
     ) -> None:
         self.typed = typed
         self.meanings = meanings

@@ -97,7 +97,7 @@ class SymbolResolver:
             modules.append(module)
         elif "." in name:
             return self.type_named(tuple(name.rsplit(".", 1)))
-        for module in reversed([*self.modules, *modules]):
+        for module in reversed([*scope.reachable(self.modules), *modules]):
             found = _declared(self.modules[module], name)
             if found is not None and (module in modules or found.kind == "interface"):
                 return found

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from meshc.diagnostics.diagnostic import Diagnostic, too_deep
-from meshc.discovery import InputFile, Inputs, ProjectError
+from meshc.discovery import InputFile, Inputs, ProjectError, module_name
 from meshc.modules import Project, ProjectModule, resolve
 from meshc.modules.project import (
     dependency_order,
@@ -61,7 +61,6 @@ class Analysis:
     Attributes:
         diagnostics: All diagnostics, including syntax errors, in the order of `meshc check`.
         syntax_errors: The syntax errors alone.
-        paths: The project's module names, keyed by import path.
         modules: The project's typed modules, keyed by name.
     """
 
@@ -70,7 +69,6 @@ class Analysis:
     typed: TypedModule
     diagnostics: list[Diagnostic]
     syntax_errors: list[Diagnostic]
-    paths: dict[str, str]
     modules: dict[str, TypedModule]
     scanned: Scan | None = None
     _names: Names | None = None
@@ -105,7 +103,7 @@ class Analysis:
             with recursion_limit(TREE_LIMIT):
                 words = TokenIndex(self.source, self.scanned)
                 self._names = names_of(
-                    self.module.tree, self.typed, self.meanings, self.paths, words
+                    self.module.tree, self.typed, self.meanings, self.scope.paths, words
                 )
         return self._names
 
@@ -189,15 +187,24 @@ class Workspace:
         """Add a file or replace its source. `shown` is its path in diagnostics."""
         data = text.encode("utf-8", "surrogatepass")
         file = self._files.get(relative)
-        if file is None:
+        if file is None or (file.input.package is not None and file.input.shown != shown):
+            self._release(module_name(relative))
             self._files[relative] = _File(InputFile(relative, shown, data))
         elif file.input.data != data:
-            file.input = InputFile(relative, shown, data)
+            file.input = InputFile(relative, shown, data, file.input.package)
             self._unreadable.pop(relative, None)
             file.module = None
         else:
             return
         self._invalidate()
+
+    def _release(self, name: str) -> None:
+        """Qualify the package's module called `name`, because the project now has one too."""
+        for relative, file in list(self._files.items()):
+            if file.input.package is not None and module_name(relative) == name:
+                self.remove(relative)
+                qualified = file.input.qualified()
+                self._files[qualified.relative] = _File(qualified)
 
     def remove(self, relative: str) -> None:
         """Remove a file from the workspace."""
@@ -307,7 +314,7 @@ class Workspace:
                 # The file is not valid UTF-8. Analyze it with replacement characters.
                 self._unreadable[relative] = str(problem)
                 text = file.input.data.decode("utf-8", "replace").encode()
-                sound = InputFile(relative, file.input.shown, text)
+                sound = InputFile(relative, file.input.shown, text, file.input.package)
                 parsed = parse_module(sound, is_entry, self._single, kept)
             file.module, file.syntax_errors = parsed
         return file.module
@@ -326,7 +333,6 @@ class Workspace:
         scopes, problems = resolve(Project(ordered, [], by_name))
         for problem in self._unreadable.values():
             self.problem = problem
-        paths = {name: module.name for name, module in by_name.items()}
         typed: dict[str, TypedModule] = {}
         found: list[Analysis] = []
         analyzed: dict[str, Analysis] = {}
@@ -335,7 +341,7 @@ class Workspace:
                 typed[scope.name] = (known or {})[scope.name]
                 continue
             before = typed if only is None else {**(known or {})}
-            analysis = self._module(module, scope, dict(before), analyzed, problems, paths)
+            analysis = self._module(module, scope, dict(before), analyzed, problems)
             typed[scope.name], analyzed[scope.name] = analysis.typed, analysis
             # Use the previous results for modules that have not been rechecked yet.
             analysis.modules = {**self._typed.get(only, {}), **typed}
@@ -372,7 +378,6 @@ class Workspace:
         before: dict[str, TypedModule],
         analyzed: dict[str, Analysis],
         problems: Iterable[Diagnostic],
-        paths: dict[str, str],
     ) -> Analysis:
         own = [each for each in problems if each.source is module.source]
         needs = (
@@ -383,7 +388,7 @@ class Workspace:
             kept = last.analysis
             others = (label.source for d in kept.diagnostics for label in d.labels)
             if not own and all(s is None or s is module.source for s in others):
-                return replace(kept, modules=before, paths=paths, scope=scope)
+                return replace(kept, modules=before, scope=scope)
         try:
             groups = self._files[module.relative].groups
             groups.environment = (needs.environment, scope.unresolved, scope.incomplete)
@@ -398,7 +403,7 @@ class Workspace:
         diagnostics = [*syntax_errors, *wrong]
         diagnostics.sort(key=lambda d: (d.severity == "warning", d.span))
         analysis = Analysis(
-            module, scope, typed, diagnostics, syntax_errors, paths, before, self._scanned(module)
+            module, scope, typed, diagnostics, syntax_errors, before, self._scanned(module)
         )
         self._checked.pop(module.relative, None)
         self._open.discard(scope.name)
@@ -439,6 +444,7 @@ def _needs(
         scope.qualifiers,
         scope.library_names,
         scope.visible,
+        scope.distances,
         scope.entry,
         tuple(
             (name, closed[name].shape) if name in closed else module

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
+from meshc.discovery import module_name
 from meshc.modules.exports import exports_of, library_modules
-from meshc.modules.naming import module_name
 from meshc.source import Source
 from meshc.syntax import parse
 from meshc.syntax.token_kinds import KEYWORDS

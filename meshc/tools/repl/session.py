@@ -17,10 +17,17 @@ from meshc.build.module_cache import ModuleCache
 from meshc.build.pipeline import Analysis, CompilationFailed, analyse_program, program_of
 from meshc.build.program import ENTRY_MODULE
 from meshc.diagnostics.diagnostic import Diagnostic
-from meshc.discovery import InputFile, Inputs, ProjectError, imported_by
+from meshc.discovery import (
+    PACKAGE_SEPARATOR,
+    InputFile,
+    Inputs,
+    ProjectError,
+    imported_by,
+    module_name,
+)
 from meshc.lower.pyast.global_names import bound_names, plan
 from meshc.modules.lifting import lift_definitions
-from meshc.modules.naming import INPUT, module_name, python_name
+from meshc.modules.naming import INPUT, python_name
 from meshc.modules.project import ProjectModule
 from meshc.source import Source
 from meshc.syntax import tree
@@ -34,7 +41,7 @@ from meshrt.repl.evaluation import Job
 LAST = "it"
 """The variable that holds the last value."""
 
-_ENTRY = "repl_session.mpl"
+_ENTRY = "repl session.mpl"
 _NO_SPAN = tree.Span(0, 0)
 
 
@@ -283,8 +290,9 @@ class Session:
         words = set(re.findall(r"\w+", text))
         found = [
             _import(tuple(name.split(".")))
-            for name in self.modules
-            if name.rpartition(".")[2] in words
+            for name, file in self.modules.items()
+            if PACKAGE_SEPARATOR not in file.relative
+            and name.rpartition(".")[2] in words
             and not _is_module(used.get(name.rpartition(".")[2]))
         ]
         found += [_import((name,)) for name in self._everywhere]
@@ -309,6 +317,8 @@ class Session:
         a cloned project.
         """
         self._count += 1
+        while f"Repl{self._count}" in self.modules:
+            self._count += 1
         name = f"Repl{self._count}"
         file = InputFile(f"repl{self._count}.mpl", source.path, b"")
         written = tree.Module(tree.Span(0, len(source.text)), (*needed, *items), None)
@@ -348,10 +358,13 @@ class Session:
         pending = [".".join(item.path) for each in session for item in each.imports()]
         used: set[InputFile] = set()
         while pending:
-            file = self.modules.get(pending.pop())
-            if file is not None and file not in used:
-                used.add(file)
-                pending += map(".".join, imported_by(file.data))
+            path = pending.pop()
+            for name, file in self.modules.items():
+                # Include the modules of all packages, and leave the choice to the compiler.
+                package = f"{file.package.name}." if file.package is not None else ""
+                if path.removeprefix(package) == name.removeprefix(package) and file not in used:
+                    used.add(file)
+                    pending += map(".".join, imported_by(file.data))
         return [file for file in self._project if file in used]
 
     def _compiled(

@@ -38,7 +38,7 @@ def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
     if own is not None:
         return own
     imported = cx.scope.names.get(name)
-    modules = [*world.others, *cx.scope.visible]
+    modules = [*cx.scope.reachable(world.others), *cx.scope.visible]
     if imported is not None:
         module, name = imported
         modules.append(module)

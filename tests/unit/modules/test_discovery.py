@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from meshc.discovery import ProjectError, discover
-from meshc.modules.naming import module_name, python_name
+from meshc.discovery import ProjectError, discover, module_name
+from meshc.modules.naming import python_name
 
 
 def write(root: Path, *names: str) -> None:
@@ -61,6 +61,7 @@ def test_modules_of_installed_packages_are_found(tmp_path: Path) -> None:
         ("main.mpl", f"{tmp_path}/main.mpl"),
         ("own.mpl", f"{tmp_path}/own.mpl"),
         ("text.mpl", f"{packages}/owner/text@2/text.mpl"),
+        ("shapes//own.mpl", f"{packages}/shapes@1.0.0/own.mpl"),
         ("shapes/area.mpl", f"{packages}/shapes@1.0.0/shapes/area.mpl"),
     ]
 

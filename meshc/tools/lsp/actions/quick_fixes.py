@@ -57,7 +57,7 @@ def _import(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     """Offer to import the name from each module that exports it."""
     name = view.text[slice(*found.span)]
     analysis = view.analysis
-    for path, module in analysis.paths.items():
+    for path, module in analysis.scope.paths.items():
         if module == analysis.scope.name or module not in analysis.modules:
             continue
         symbol = analysis.meanings.imported(module, name)

@@ -166,7 +166,7 @@ def _imports(view: View, line: str) -> Iterator[dict[str, Any]]:
     parts = line.split()
     if parts[0] == "from" and len(parts) > 2:
         path = parts[1]
-        name = view.analysis.paths.get(path)
+        name = view.analysis.scope.paths.get(path)
         if name in view.analysis.modules:
             for export in sorted(exports_of(view.analysis.modules[name].tree).public):
                 symbol = view.analysis.meanings.imported(name, export)
@@ -177,7 +177,7 @@ def _imports(view: View, line: str) -> Iterator[dict[str, Any]]:
     if parts[0] == "import" and "as" in parts:
         return
     own = view.analysis.module.path_name
-    yield from (_item(path, _MODULE, 0) for path in view.analysis.paths if path != own)
+    yield from (_item(path, _MODULE, 0) for path in view.analysis.scope.paths if path != own)
     yield from (_item(module, _MODULE, 1) for module in library_modules())
 
 
@@ -330,7 +330,7 @@ def _elsewhere(view: View) -> Iterator[dict[str, Any]]:
     """Yield the exports of other modules, each with an edit that adds its import."""
     analysis = view.analysis
     known = {*analysis.scope.names, *analysis.typed.interface.functions}
-    for path, name in analysis.paths.items():
+    for path, name in analysis.scope.paths.items():
         if name == analysis.scope.name or name not in analysis.modules:
             continue
         for export in sorted(exports_of(analysis.modules[name].tree).public - known):

@@ -1,0 +1,67 @@
+"""The modules that an import path refers to, which depend on the importer's package.
+
+An import refers to the nearest module with that name (`meshc.discovery.distance`). A path that
+starts with a package's name, such as `pricing.Utils`, refers to the module of that package.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Generic, Protocol, TypeVar
+
+from meshc.discovery import UNREACHABLE, Package, distance
+
+
+class Located(Protocol):
+    """A module with its package, and the name that is derived from its path."""
+
+    path_name: str
+    package: Package | None
+
+
+M = TypeVar("M", bound=Located)
+
+
+class ImportPaths(Generic[M]):
+    """An index of a program's modules by the paths that import them."""
+
+    def __init__(self, modules: Iterable[M]) -> None:
+        self._modules: dict[str, list[M]] = {}
+        for module in modules:
+            name = plain_name(module)
+            self._modules.setdefault(name, []).append(module)
+            if module.package is not None:
+                self._modules[f"{module.package.name}.{name}"] = [module]
+
+    def everywhere(self, path: str) -> list[M]:
+        """Return the modules of all packages that have the import path `path`."""
+        return self._modules.get(path, [])
+
+    def nearest(self, importer: Package | None, path: str) -> list[M]:
+        """Return the modules that `path` refers to in a package. Several make it ambiguous."""
+        modules = self.everywhere(path)
+        least = min((distance(importer, module.package) for module in modules), default=UNREACHABLE)
+        if least == UNREACHABLE:
+            return []
+        return [module for module in modules if distance(importer, module.package) == least]
+
+    def find(self, importer: Package | None, path: str) -> M | None:
+        """Return the module that `path` refers to in a package, or None unless there is one."""
+        modules = self.nearest(importer, path)
+        return modules[0] if len(modules) == 1 else None
+
+    def importable(self, importer: Package | None) -> dict[str, M]:
+        """Return every module that a package can import, keyed by its shortest import path."""
+        modules = {path: self.find(importer, path) for path in self._modules}
+        return {
+            path: module
+            for path, module in modules.items()
+            if module is not None
+            and (path == plain_name(module) or modules[plain_name(module)] is not module)
+        }
+
+
+def plain_name(module: Located) -> str:
+    """Return the name of a module within its own package."""
+    prefix = f"{module.package.name}." if module.package is not None else ""
+    return module.path_name.removeprefix(prefix)
