@@ -379,6 +379,7 @@ class Collector:
 
     def look_up(self, method: DynamicMethodRef, facts: Facts) -> None:
         """Record the targets of a multi-trait method as values held by its dispatch table."""
+        facts.may_call_impls |= method.otherwise is not None
         for ref in method.traits:
             self.add_value(self.program.dispatch(ref), ref.arity, facts)
 

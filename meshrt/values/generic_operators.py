@@ -68,7 +68,7 @@ class MethodTable(dict[type, "Callable[..., Any]"]):
             except KeyError:
                 continue
             return method
-        found = self._otherwise or self._functions.get(cls)
+        found = self._functions.get(cls, self._otherwise)
         if found is None:
             raise Panic(f"no method {self._name} on a value of type {cls.__name__}")
         return found

@@ -27,6 +27,7 @@ def methods_table(f: Lowerer, ref: DynamicMethodRef) -> ast.expr:
         found = [py.tuple_([table(f, each), method_value(f, each)]) for each in ref.traits]
         arguments.append(py.lambda_(py.arguments([]), py.tuple_(found)))
     if ref.otherwise is not None:
+        arguments += [] if ref.traits else [py.constant(None)]
         arguments.append(py.name(library_name(f, ref.otherwise)))
     content = py.call(maker, arguments)
     key = f"methods {ref}"

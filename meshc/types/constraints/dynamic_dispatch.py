@@ -8,21 +8,35 @@ checked at each call site, and the method is selected at run time by the receive
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Hashable, Sequence
+from functools import cache
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
-from meshc.types.constraints.fields import field_type, is_field
-from meshc.types.constraints.impl_lookup import impls_for, trait_name
+from meshc.types.constraints.fields import field_type, function_fields, is_field
+from meshc.types.constraints.impl_lookup import has_other_output, impls_for, trait_name
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.constraints.stdlib_signatures import library_function, trait_method
-from meshc.types.constraints.traits import require
+from meshc.types.constraints.traits import TraitBound
+from meshc.types.constraints.tuples import TUPLE_FUNCTIONS, tuple_function
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.name_priority import is_low_priority
 from meshc.types.environment.refs import DynamicMethodRef, TraitRef
 from meshc.types.environment.traits import TraitInfo
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ANYTHING, ERROR, Scheme, TCon, TFun, TTuple, TVar, Type, prune
+from meshc.types.terms.term import (
+    ANYTHING,
+    BOOL,
+    ERROR,
+    Scheme,
+    TCon,
+    TFun,
+    TTuple,
+    TVar,
+    Type,
+    children,
+    prune,
+)
 from meshrt.library_types import LIBRARY_TYPES
 
 RECEIVERS = tuple(name for name, type_ in LIBRARY_TYPES.items() if type_.is_receiver)
@@ -38,9 +52,13 @@ def open_method(
     includes the receiver.
     """
     is_own = is_field(cx, name)
-    found = [
+    offered = trait_method(name)
+    if offered is not None and _arity(offered[1]) != arity:
+        offered = None
+    owners = dict.fromkeys([*RECEIVERS, *rival_types(name, arity)])
+    functions = [
         (owner, info.function)
-        for owner in RECEIVERS
+        for owner in owners
         if (info := _function(owner, name, arity)) is not None
         and not info.function.suspends
         and not (is_own and is_low_priority(info.function.name))
@@ -50,19 +68,39 @@ def open_method(
         for trait in traits
         if len(trait.methods[name].type.params) == arity
     ]
-    offered = trait_method(name) if refs else None
-    otherwise = offered[1] if offered is not None and _arity(offered[1]) == arity else None
-    if len(found) + len(refs) + (otherwise is not None) < 2:
+    has_field = offered is not None and bool(function_fields(cx, name, arity - 1))
+    if len(functions) + len(refs) + (offered is not None) + has_field < 2:
         return None
-    function = otherwise.function if otherwise is not None else None
-    return DynamicMethodRef(name, arity, tuple(found), tuple(refs), function)
+    otherwise = offered[1].function if offered is not None else None
+    return DynamicMethodRef(name, arity, tuple(functions), tuple(refs), otherwise)
 
 
-def common_result(cx: Context, ref: DynamicMethodRef) -> list[Type]:
-    """Return the result type that all candidates share as a one-element list, or an empty list.
+@cache
+def rival_types(name: str, arity: int) -> tuple[str, ...]:
+    """Return the library types with a function that is named like a method of a trait they lack.
 
-    Low-priority library functions (`is_low_priority`) are ignored if a user-defined trait has the
-    method.
+    For example, `Set.add` is not `Add.add`. `arity` includes the receiver.
+    """
+    offered = trait_method(name)
+    if offered is None or _arity(offered[1]) != arity:
+        return ()
+    return tuple(
+        owner
+        for owner, type_ in LIBRARY_TYPES.items()
+        if offered[0] not in type_.traits and _function(owner, name, arity) is not None
+    )
+
+
+def has_rivals(cx: Context, name: str, arity: int) -> bool:
+    """Return whether a library function or a field is named like a method of a built-in trait."""
+    return bool(rival_types(name, arity) or function_fields(cx, name, arity - 1))
+
+
+def apply_common_type(cx: Context, ref: DynamicMethodRef, use: TFun, span: Span) -> None:
+    """Unify the type of a call with the parts of the signature that all candidates share.
+
+    `use` includes the receiver. Low-priority library functions (`is_low_priority`) are ignored if a
+    user-defined trait has the method.
     """
     functions = [
         _function(owner, ref.name, ref.arity)
@@ -71,13 +109,28 @@ def common_result(cx: Context, ref: DynamicMethodRef) -> list[Type]:
     ]
     if ref.otherwise is not None:
         functions.append(library_function(ref.otherwise.name))
-    results = [_signature(info).result for info in functions if info is not None]
+    signatures = [_signature(info) for info in functions if info is not None]
     traits = cx.world.traits.by_key
-    results += [traits[each.trait].methods[ref.name].type.result for each in ref.traits]
-    first, *others = map(prune, results)
+    signatures += [traits[trait.trait].methods[ref.name].type for trait in ref.traits]
+    if ref.otherwise is not None:
+        signatures += [
+            TFun((ERROR, *field.params), field.result)
+            if isinstance(field, TFun)
+            else TFun((ERROR,) * ref.arity, field)
+            for field in function_fields(cx, ref.name, ref.arity - 1)
+        ]
+    first, *others = (prune(signature.result) for signature in signatures)
     if isinstance(first, TCon) and not first.args and all(type_ == first for type_ in others):
-        return [first]
-    return []
+        cx.unify(use.result, first, span)
+    offered = trait_method(ref.name)
+    if offered is None or ref.otherwise is None or has_other_output(cx, offered[0]):
+        return
+    # Operands and results that always have the receiver's type, as in `a.sub(b)`.
+    for at, part in enumerate(children(use)):
+        if all(children(type_)[at] == type_.params[0] != ERROR for type_ in signatures):
+            failure = cx.unify(use.params[0], part, span)
+            if failure is not None:
+                cx.mismatch(failure, use.params[0], part, span)
 
 
 def results_of_methods(cx: Context, name: str, arity: int) -> list[Type]:
@@ -131,6 +184,12 @@ class MethodBound(Obligation):
 
     def reason(self) -> str:
         return f"method `{self.ref.name}` is called here"
+
+    def subject(self) -> Hashable:
+        return self.ref
+
+    def inputs(self) -> tuple[Type, ...]:
+        return self.arguments
 
     def replaced(self, change: Callable[[Type], Type]) -> MethodBound:
         arguments = tuple(map(change, self.arguments))
@@ -205,16 +264,32 @@ class MethodBound(Obligation):
                 if overload is not None
                 else None
             )
-        offered = trait_method(name) if self.ref.otherwise is not None else None
-        if offered is not None:
-            if not require(cx, type_, offered[0], at, self.origin):
-                return ERROR
-            return self._without_receiver(cx, offered[1].type, type_, at)
         owner = "Tuple" if isinstance(type_, TTuple) else ""
         if isinstance(type_, TCon) and type_.module is None:
             owner = type_.name
-        info = _function(owner, name, self.ref.arity) if owner in RECEIVERS else None
-        return self._without_receiver(cx, info.type, type_, at) if info is not None else None
+        offered = trait_method(name) if self.ref.otherwise is not None else None
+        is_candidate = owner in RECEIVERS or owner in rival_types(name, self.ref.arity)
+        info = _function(owner, name, self.ref.arity) if is_candidate else None
+        if info is not None and info.function.name in TUPLE_FUNCTIONS:
+            method = tuple_function(cx, info.function.name, at, called=False)
+            return self._without_receiver(cx, method, type_, at)
+        if info is not None and not (offered and impls_for(cx, offered[0], type_)):
+            return self._without_receiver(cx, info.type, type_, at)
+        if offered is None:
+            return None
+        if offered[0] == "Not":
+            return TFun((), BOOL) if type_ == BOOL else None
+        bound = TraitBound(offered[0], at, self.origin)
+        bound.is_generic = True
+        if has_other_output(cx, offered[0]):
+            bound.associated["Output"] = result = cx.fresh()
+            bound.settle(cx, type_, at)
+            return TFun((type_,) * len(self.arguments), result)
+        errors = cx.errors
+        bound.settle(cx, type_, at)
+        if cx.errors > errors:
+            return ERROR
+        return self._without_receiver(cx, offered[1].type, type_, at)
 
     def _without_receiver(self, cx: Context, method: Scheme | Type, type_: Type, at: Span) -> Type:
         """Instantiate `method` for the receiver `type_`, and drop the receiver parameter."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Hashable, Sequence
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.other_language_methods import help_for_contents, help_for_member
@@ -17,6 +17,7 @@ from meshc.types.terms.term import (
     ERROR,
     INT,
     TCon,
+    TFun,
     TTuple,
     TVar,
     Type,
@@ -39,6 +40,9 @@ class FieldBound(Obligation):
 
     def reason(self) -> str:
         return f"field `{self.name}` is used here"
+
+    def subject(self) -> Hashable:
+        return FieldBound, self.name
 
     def replaced(self, change: Callable[[Type], Type]) -> FieldBound:
         return FieldBound(self.name, change(self.type), None, self.origin)
@@ -82,6 +86,23 @@ def is_field(cx: Context, name: str) -> bool:
         for interface in cx.world.modules.values()
         for info in interface.types.values()
     )
+
+
+def function_fields(cx: Context, name: str, count: int) -> list[Type]:
+    """Return the types of the fields called `name` that can hold a function of `count`
+    parameters.
+    """
+    types = (
+        prune(info.fields[name])
+        for interface in cx.world.modules.values()
+        for info in interface.types.values()
+        if isinstance(info, StructInfo) and name in info.fields
+    )
+    return [
+        type_
+        for type_ in types
+        if isinstance(type_, TVar) or (isinstance(type_, TFun) and len(type_.params) == count)
+    ]
 
 
 def field_type(cx: Context, type_: Type, name: str) -> Type | None:

@@ -105,6 +105,21 @@ def impl_with(cx: Context, key: str, type_: Type, args: Sequence[Type]) -> ImplI
     return found[0] if len(found) == 1 else None
 
 
+def has_other_output(cx: Context, key: str) -> bool:
+    """Return whether any impl of an arithmetic trait has an `Output` other than its operand type.
+
+    If so, an operation on operands of unknown type also has an unknown result type.
+    """
+    return any(
+        "Output" in impl.associated and not _same(impl.associated["Output"], impl.target)
+        for impl in cx.world.traits.impls_of(key)
+    )
+
+
+def _same(left: Type, right: Type) -> bool:
+    return fits(left, right) and head_of(left) == head_of(right)
+
+
 def instance(cx: Context, impl: ImplInfo, type_: Type, span: Span) -> dict[TVar, Type]:
     """Instantiate `impl` for `type_`, and return the substitution for its type variables."""
     mapping: dict[TVar, Type] = {}

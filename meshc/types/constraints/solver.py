@@ -13,7 +13,7 @@ and so prevents cascading errors.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Hashable, Iterable
 
 from meshc.diagnostics.diagnostic import Diagnostic, Fix, Label
 from meshc.modules.scope import ModuleScope
@@ -386,6 +386,14 @@ class Obligation(Constraint):
     def reason(self) -> str:
         """Return the label text that explains the requirement."""
         raise AssertionError(type(self).__name__)
+
+    def subject(self) -> Hashable:
+        """Return a value that identifies the requirement, apart from its types."""
+        return type(self)
+
+    def inputs(self) -> tuple[Type, ...]:
+        """Return those of `types()` that, with the constrained type, determine the others."""
+        return self.types()
 
     def shown(self, source: Source | None) -> Label | None:
         """Return the label to show for this requirement at a call site of the enclosing

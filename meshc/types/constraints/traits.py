@@ -8,7 +8,7 @@ the traits that they derive.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Hashable
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
@@ -75,6 +75,9 @@ class TraitBound(Obligation):
 
     def reason(self) -> str:
         return f"{trait_name(self.trait)} is needed here"
+
+    def subject(self) -> Hashable:
+        return self.trait, *self.associated
 
     def replaced(self, change: Callable[[Type], Type]) -> TraitBound:
         made = TraitBound(self.trait, None, self.origin)

@@ -8,7 +8,7 @@ that the function accepts any tuple. Elsewhere, the components of a `Tuple` valu
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Hashable
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
@@ -43,6 +43,9 @@ class ComponentBound(Obligation):
     def reason(self) -> str:
         taken = self.component is not None
         return "a tuple component is accessed here" if taken else "a tuple is needed here"
+
+    def subject(self) -> Hashable:
+        return ComponentBound, self.at
 
     def replaced(self, change: Callable[[Type], Type]) -> ComponentBound:
         component = None if self.component is None else change(self.component)

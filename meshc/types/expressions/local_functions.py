@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from meshc.syntax import tree
 from meshc.types.constraints.rule_table import rule
+from meshc.types.constraints.simplification import simplify_bounds
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_graph import Definitions, mentions, strongly_connected_components
 from meshc.types.dictionaries.passing import (
@@ -103,6 +104,7 @@ def _infer_together(
     cx.level = level
     uses = settle_group(cx, frozenset(owners))
     cx.group = group
+    simplify_bounds(cx, signatures, run[members[0]][0].name_span)
     for at, frame, signature, owner in zip(members, frames, signatures, owners, strict=True):
         first = run[at][0]
         check_type_parameters(cx, frame, first)

@@ -12,8 +12,14 @@ from collections.abc import Sequence
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.dynamic_dispatch import RECEIVERS, MethodBound, common_result
-from meshc.types.constraints.fields import FieldBound, is_field
+from meshc.types.constraints.dynamic_dispatch import (
+    RECEIVERS,
+    MethodBound,
+    apply_common_type,
+    has_rivals,
+)
+from meshc.types.constraints.fields import FieldBound, function_fields, is_field
+from meshc.types.constraints.impl_lookup import has_other_output
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import library_function, library_module, trait_method
@@ -36,7 +42,6 @@ from meshc.types.resolution.methods_by_receiver import (
 from meshc.types.resolution.trait_methods import (
     among_bounds,
     bound_trait,
-    has_other_output,
     method_by_class,
 )
 from meshc.types.terms.term import ERROR, TCon, TFun, TVar, Type, prune
@@ -63,14 +68,16 @@ def call_method(
     trait = bound_trait(cx, known, callee.name)
     if trait is not None:
         return call_bounded(cx, env, callee, known, trait, arguments)
-    function = _sole_function(cx, callee.name, len(arguments) + 1)
+    function = _sole_function(cx, known, callee.name, len(arguments) + 1)
     if function is not None:
         require(cx, known, function[0], callee.name_span)
         return call_library(cx, env, callee, known, function[1], arguments)
     return _Undecided(cx, env, span, callee, arguments, receiver).wait()
 
 
-def _sole_function(cx: Context, name: str, arity: int) -> tuple[str, LibraryInfo] | None:
+def _sole_function(
+    cx: Context, receiver: TVar, name: str, arity: int
+) -> tuple[str, LibraryInfo] | None:
     """Return the built-in trait and library function if no other method could match, or None."""
     found = trait_method(name)
     if (
@@ -78,6 +85,7 @@ def _sole_function(cx: Context, name: str, arity: int) -> tuple[str, LibraryInfo
         and len(parameters_of(found[1])) == arity
         and all(trait.key == found[0] for trait in cx.world.traits.by_method.get(name, ()))
         and not has_other_output(cx, found[0])
+        and (found[0] in bound_names(receiver) or not has_rivals(cx, name, arity))
     ):
         return found
     return None
@@ -142,12 +150,12 @@ class _Undecided:
             cx.unify(variable, source, at)
         elif len(traits) == 1 and several is None:
             self._call_trait(variable, traits[0])
-        elif len(owners) == 1 and not traits:
+        elif len(owners) == 1 and not traits and not self._is_only_a_field(owners[0]):
             args = tuple(cx.fresh() for _ in LIBRARY_TYPES[owners[0]].parameters)
             cx.unify(variable, TCon(owners[0], args), at)
         elif several is not None:
             self._call_by_class(variable, several)
-        elif not traits and not owners and is_field(cx, name):
+        elif not traits and is_field(cx, name) and all(map(self._is_only_a_field, owners)):
             self._call_field(variable)
         else:
             self._report(variable, traits, owners)
@@ -164,13 +172,31 @@ class _Undecided:
             for trait in self.cx.world.traits.by_method.get(self.name, ())
             if trait.methods[self.name].has_self and (trait.module or trait_method(self.name))
         ]
+        arity = len(self.arguments) + 1
+        matching = [t for t in traits if len(t.methods[self.name].type.params) == arity]
+        if matching or self._has_other_candidate(arity):
+            traits = matching
         return among_bounds(variable, traits) or traits
+
+    def _has_other_candidate(self, arity: int) -> bool:
+        """Return whether a library function or a field accepts this number of arguments."""
+        return bool(function_fields(self.cx, self.name, arity - 1)) or any(
+            _has_method(owner, self.name, arity) for owner in LIBRARY_TYPES
+        )
+
+    def _is_only_a_field(self, owner: str) -> bool:
+        """Return whether the call has the arity of a field, but not of the method of `owner`."""
+        count = len(self.arguments)
+        fields = function_fields(self.cx, self.name, count)
+        return bool(fields) and not _has_method(owner, self.name, count + 1)
 
     def _several(self, variable: TVar, traits: Sequence[TraitInfo]) -> DynamicMethodRef | None:
         """Return a dynamic dispatch reference if several traits or library types have the
         method.
         """
         if converts(self.name) or bound_trait(self.cx, variable, self.name) is not None:
+            return None
+        if [trait.module for trait in traits] == [None] and among_bounds(variable, traits):
             return None
         return method_by_class(self.cx, self.name, len(self.arguments) + 1, traits)
 
@@ -188,9 +214,8 @@ class _Undecided:
         """Dispatch the call on the receiver's class, and require its type to have the method."""
         cx, callee = self.cx, self.callee
         cx.refs[callee] = MethodRef(functions)
-        cx.types[callee] = TFun((receiver, *self.types), self.result)
-        for sole in common_result(cx, functions):
-            cx.unify(self.result, sole, callee.span)
+        cx.types[callee] = use = TFun((receiver, *self.types), self.result)
+        apply_common_type(cx, functions, use, callee.span)
         if self.name == "sum":
             note_zero(cx, "List.sum", cx.types[callee], callee.name_span)
         bound = MethodBound(functions, self.types, self.result, callee.name_span)
@@ -241,7 +266,12 @@ class _Undecided:
         If so, a local function can be generalized over that type.
         """
         traits = self._traits(variable)
-        return self._is_of_one_trait(variable) or self._several(variable, traits) is not None
+        is_built_in = len(traits) == 1 and traits[0].module is None
+        return (
+            (is_built_in and has_rivals(self.cx, self.name, len(self.arguments) + 1))
+            or self._is_of_one_trait(variable)
+            or self._several(variable, traits) is not None
+        )
 
     def _is_of_one_trait(self, variable: TVar) -> bool:
         """Return whether exactly one trait has the method, and no function or field shares its

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from meshc.syntax import tree
-from meshc.types.constraints.dynamic_dispatch import MethodBound, common_result
+from meshc.types.constraints.dynamic_dispatch import MethodBound, apply_common_type
 from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.solver import Context, Deferred, Pin
@@ -221,8 +221,7 @@ class _Use:
         """Dispatch on the class of the first argument, and require its type to have the method."""
         cx, use = self.cx, self.type
         cx.refs[self.node] = functions
-        for sole in common_result(cx, functions):
-            cx.unify(use.result, sole, self.span)
+        apply_common_type(cx, functions, use, self.span)
         bound = MethodBound(functions, use.params[1:], use.result, self.span)
         cx.bound(self.subject, bound, self.span)
 

@@ -9,11 +9,15 @@ operands.
 from __future__ import annotations
 
 from meshc.syntax import tree
-from meshc.types.constraints.impl_lookup import associated_type, impl_with, instance
+from meshc.types.constraints.impl_lookup import (
+    associated_type,
+    has_other_output,
+    impl_with,
+    instance,
+)
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound, require
 from meshc.types.dictionaries.passing import receiver_evidence
-from meshc.types.resolution.trait_methods import has_other_output
 from meshc.types.terms.term import ERROR, TCon, TVar, Type, prune
 
 METHODS = {

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.dynamic_dispatch import open_method
+from meshc.types.constraints.dynamic_dispatch import has_rivals, open_method
 from meshc.types.constraints.impl_lookup import fits, trait_name
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import trait_method
@@ -94,21 +94,6 @@ def is_ambiguous(
     return True
 
 
-def has_other_output(cx: Context, key: str) -> bool:
-    """Return whether any impl of an arithmetic trait has an `Output` other than its operand type.
-
-    If so, an operation on operands of unknown type also has an unknown result type.
-    """
-    return any(
-        "Output" in impl.associated and not _same(impl.associated["Output"], impl.target)
-        for impl in cx.world.traits.impls_of(key)
-    )
-
-
-def _same(left: Type, right: Type) -> bool:
-    return fits(left, right) and head_of(left) == head_of(right)
-
-
 # ---------------------------------------------------------------- dispatch at run time
 
 
@@ -142,7 +127,7 @@ def method_by_class(
     Return None if there is only one candidate, or if the class is insufficient for dispatch.
     """
     own = [trait for trait in traits if trait.module is not None]
-    if len(own) < len(traits) and not own:
+    if len(own) < len(traits) and not own and not has_rivals(cx, name, arity):
         return None
     if any(needs_type(cx, trait, name) for trait in own):
         return None
