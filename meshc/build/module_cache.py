@@ -48,5 +48,6 @@ def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
         frozenset(effects.brief - own),
         frozenset(effects.value_arities),
         effects.uses_processes,
+        effects.uses_system_messages,
         frozenset(effects.dispatched),
     )

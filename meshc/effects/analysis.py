@@ -29,6 +29,7 @@ from meshc.types.environment.refs import (
     ClientRef,
     FunctionRef,
     LibraryRef,
+    MethodRef,
     TraitRef,
 )
 from meshc.types.typed import TypedModule
@@ -45,6 +46,7 @@ class Effects:
         portable: The units that can run in another OS process. Empty if the program has no jobs.
         value_arities: The arities of the function values that may suspend.
         uses_processes: Whether the program needs the scheduler, and therefore Trio.
+        uses_system_messages: Whether a process of the program can be sent a system message.
         modules: The typed modules of the program, by name.
         dispatched: The (trait, method) pairs that are dispatched dynamically by class.
         traits: The module that declares each trait.
@@ -55,6 +57,7 @@ class Effects:
     portable: set[Unit] = field(default_factory=set)
     value_arities: set[int] = field(default_factory=set)
     uses_processes: bool = False
+    uses_system_messages: bool = False
     modules: dict[str, TypedModule] = field(default_factory=dict)
     dispatched: set[tuple[str, str]] = field(default_factory=set)
     traits: dict[str, str] = field(default_factory=dict)
@@ -82,8 +85,10 @@ def analyse(modules: list[TypedModule]) -> Effects:
     `modules` must contain all typed modules of the program, in any order.
     """
     program = _collect(modules)
+    library = _library_names(modules)
     effects = Effects(
         uses_processes=program.uses_processes,
+        uses_system_messages=not library.isdisjoint(_SUBSCRIBING),
         modules={module.name: module for module in modules},
         dispatched=program.dispatched,
         traits={
@@ -128,6 +133,17 @@ def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit
         if not callers:
             return bound
         _propagate(callers, users, bound)
+
+
+# The library functions after which the runtime sends system messages to the caller.
+_SUBSCRIBING = ("Process.monitor", "Process.trap_exit", "Node.monitor")
+
+
+def _library_names(modules: list[TypedModule]) -> set[str]:
+    """Return the names of the library functions that a program mentions."""
+    refs = (ref for module in modules for ref in module.refs.values())
+    targets = (ref.target if isinstance(ref, MethodRef) else ref for ref in refs)
+    return {ref.function.name for ref in targets if isinstance(ref, LibraryRef)}
 
 
 def _collect(modules: list[TypedModule]) -> ProgramFacts:

@@ -126,6 +126,8 @@ class ModuleContext:
     """The intervals of index expressions."""
     native_constructors: set[ast.expr] = field(default_factory=set)
     """The callee nodes of calls that create a map or set with native keys."""
+    discarded_kinds: dict[tree.Receive, frozenset[str]] | None = None
+    """The system messages that each `receive` discards. It is computed on first use."""
     inlining_stack: list[tree.Block] = field(default_factory=list)
     """The bodies of the named functions that are currently being inlined into loops."""
     inlined: set[str] = field(default_factory=set)

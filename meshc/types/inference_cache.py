@@ -39,7 +39,7 @@ _TABLES = (
         "clustered_routes",
         "dictionaries",
     ),
-    *("interpolated", "conversions", "endings", "linked_spawns", "instances"),
+    *("interpolated", "conversions", "endings", "linked_spawns", "instances", "bound_kinds"),
 )
 _SETS = ("open_sends", "timed_calls", "bodies")
 _GROUPED = (tree.FunctionDef, tree.ActorDef, tree.ServiceDef, tree.Let)

@@ -148,6 +148,8 @@ class TypedModule:
         endings: The variant (`Ok` or `Some`) for each exit point whose `()` is implicitly wrapped.
         errors: The number of errors, including follow-on errors that were not reported.
         linked_spawns: The equivalent `spawn` node for each `spawn_link` call.
+        bound_kinds: The kinds of system message that the ordinary patterns of a `receive` match
+            too, because its mailbox is untyped.
         open_sends: The sends whose message type is known only at run time.
         near_sends: The sends whose message contains a Python object, with its class name. They
             cannot go to another node.
@@ -184,6 +186,9 @@ class TypedModule:
     impls: list[Impl] = field(default_factory=list)
     errors: int = 0
     linked_spawns: dict[syntax.Call, syntax.Spawn] = field(default_factory=dict)
+    bound_kinds: dict[syntax.Receive | syntax.Messages, frozenset[str]] = field(
+        default_factory=dict
+    )
     open_sends: set[syntax.Send] = field(default_factory=set)
     near_sends: dict[syntax.Send, str] = field(default_factory=dict)
     timed_calls: set[syntax.Expr] = field(default_factory=set)

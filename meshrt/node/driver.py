@@ -53,6 +53,7 @@ from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import PROCESSES, Process, local
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.system_messages import system_message
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Atom
 
@@ -490,7 +491,7 @@ class Node:
     def _notify(self, effect: do.Notify) -> None:
         process = local(effect.number)
         if effect.kind != "global_conflict" or process.trap_exit:
-            process.send((Atom(effect.kind), effect.name))
+            process.send(system_message(Atom(effect.kind), effect.name))
 
     def _signal_exit(self, effect: do.SignalExit) -> None:
         if not effect.linked and (ms := shutdown_timeout(effect.reason)) is not None:

@@ -10,6 +10,7 @@ from collections import deque
 from collections.abc import Iterable
 from typing import Any, Final
 
+from meshrt.process.core.system_messages import SystemMessage, content_of
 from meshrt.system.redaction import redact_url
 from meshrt.values import Atom, Variant, display
 from meshrt.values.collections.list import List
@@ -63,6 +64,8 @@ class _Writer:
             self.add(f'"{value[: 2 * LIMIT]}"')
         elif cls is Atom:
             self.add(f":{value.name}")
+        elif cls is SystemMessage:
+            self.value(value.content)
         elif cls is tuple:
             self.items("(", value, ")")
         elif cls is List or cls is Queue:
@@ -102,6 +105,7 @@ def message_name(message: Any) -> str:
     """Return the constructor or the leading atom of a message, or otherwise its type."""
     if isinstance(message, Variant):
         return message.mesh_name + ("(…)" if message.mesh_arity else "")
+    message = content_of(message)
     if message.__class__ is tuple and message and message[0].__class__ is Atom:
         return f"(:{message[0].name}, …)"
     return f":{message.name}" if message.__class__ is Atom else type_name(message)

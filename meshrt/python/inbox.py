@@ -18,6 +18,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
+from meshrt.process.core.system_messages import content_of
 from meshrt.python.dynamic_convert import plain
 from meshrt.python.embedding import reject_scheduler_thread
 from meshrt.python.exception_mapping import panic_of
@@ -100,7 +101,7 @@ class _Post:
             else:
                 me.waiting = True
                 message = yield
-            self.put(plain(message))
+            self.put(plain(content_of(message)))
 
 
 def _end(process: Pid) -> None:

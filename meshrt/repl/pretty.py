@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
+from meshrt.process.core.system_messages import content_of
 from meshrt.system.terminal import is_control
 from meshrt.values import Atom, List, Map, Queue, Set, Struct, Variant, inspect
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -19,6 +20,7 @@ _DEPTH: Final = 100
 @preemptible_in_callback
 def shown(value: Any, depth: int = 0) -> str:
     """Format `value` for the REPL."""
+    value = content_of(value)
     cls = value.__class__
     if depth >= _DEPTH:
         return inspect(value)

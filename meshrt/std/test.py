@@ -205,8 +205,10 @@ def mock_actor(function: Callable[[Any], str]) -> Pid:
 
 
 def _mock(me: Process, function: Callable[[Any], str]) -> Generator[Any, Any, None]:
+    from meshrt.process.core.system_messages import content_of
+
     while True:
-        message = yield from me.receive()
+        message = content_of((yield from me.receive()))
         try:
             answer = function(message)
         except Exception as failure:

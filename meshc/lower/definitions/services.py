@@ -135,7 +135,7 @@ def _messages(module: ModuleContext, service_: str, node: tree.Messages) -> ast.
         f.env[node.state] = Local(py.name(state))
     message = f.names.claim("message")
     body: Statements = []
-    take(f, node.arms, message, RETURN, body, [py.return_(py.name(state))])
+    take(f, node, message, RETURN, body, [py.return_(py.name(state))])
     body = as_generator(py, body)
     name = module.own.names[("messages", service_)]
     result = py.function(name, py.arguments(["me", state, message]), body)

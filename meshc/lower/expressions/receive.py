@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Sequence
 
 from meshc.lower.core import Destination, Local, Lowerer, Statements, into_rule
 from meshc.lower.matching.arm_dispatch import run_chosen
@@ -11,7 +10,11 @@ from meshc.lower.matching.decision_tree import Arm, Choice, Row, Tree
 from meshc.lower.matching.patterns import match
 from meshc.lower.matching.sequential import bind_all, select
 from meshc.lower.matching.strategy import build_decision_tree, expand_arm
+from meshc.lower.matching.system_messages import OF_MESSAGE_TYPE, conditional_arms, discarded_kinds
 from meshc.syntax import tree
+from meshc.types.matching.system_messages import alternatives, system_kinds
+
+_SYSTEM_MESSAGES = "meshrt.process.core.system_messages"
 
 
 @into_rule(tree.Receive)
@@ -21,47 +24,153 @@ def receive(f: Lowerer, node: tree.Receive, dest: Destination, out: Statements) 
     # Use the source name if possible, so that debuggers show it.
     message = f.temporary(name if len(node.arms) == 1 and name[:1].islower() else "message")
     f.module.receives.append((*f.module.lines(node.span), message))
-    subject = f.py.name(message)
+    arms = _Arms(f, node, message)
     if first and first.guard is None and node.timeout is None:
-        whole = match(f, first.pattern, subject, open_=True)
-        if not whole.conditions:
+        whole = match(f, arms.rows[0].pattern, f.py.name(message), open_=True)
+        is_complete = arms.rows[0].condition is None or len(arms.rows) == 1
+        if not whole.conditions and is_complete:
             _take_any(f, message, out)
+            arms.continue_catch_all(out)
             saved = f.env
             f.env = dict(saved)
             bind_all(f, whole, out)
             f.block(first.body, dest, out)
             f.env = saved
             return
-    _select(f, node, message, dest, out)
+    _select(f, node, arms, dest, out)
 
 
 def take(
     f: Lowerer,
-    arms: Sequence[tree.Arm],
+    node: tree.Messages,
     message: str,
     dest: Destination,
     out: Statements,
     otherwise: Statements,
 ) -> None:
-    """Emit code that runs the first arm matching the local `message`.
+    """Emit code that runs the first arm of a service's `receive` that matches the local `message`.
 
     If no arm matches, the code runs `otherwise`, which must exit the function.
     """
-    if not arms:
+    if not node.arms:
         out += otherwise
         return
-    own = [Arm(a.guard, a.body) for a in arms]
-    decision = build_decision_tree(f, [[a.pattern] for a in arms], own, is_open=True)
+    arms = _Arms(f, node, message)
+    out += arms.unwrap()
+    subject, patterns, bodies = arms.matrix()
+    decision = build_decision_tree(f, patterns, bodies, is_open=True)
     if decision is not None:
-        choice = _Handling(f, f.py.name(message), own, decision.tree, otherwise)
+        choice = _Handling(f, subject, bodies, decision.tree, otherwise)
         if not choice.is_deep():
             choice.run(dest, out)
             return
     arm = f.temporary("arm")
-    tests, bodies = _tests(f, arms, message, arm, dest)
+    tests, lowered = _tests(f, arms, arm, dest)
     # This loop never repeats. It exists only so that a matching arm can `break`.
     out.append(f.py.forever([*tests, *otherwise]))
-    out.extend(run_chosen(f, arm, bodies, []))
+    out.extend(run_chosen(f, arm, lowered, []))
+
+
+class _Arms:
+    """The arms of a `receive`, and the code that keeps them apart from system messages.
+
+    A program without system messages gets no such code, except for its system patterns.
+
+    Attributes:
+        message: The local that holds the message.
+        system: The local that holds the `SystemMessage` around the message, or None if there is
+            none. It is "" if no arm can match the content of a system message.
+    """
+
+    def __init__(self, f: Lowerer, node: tree.Receive | tree.Messages, message: str) -> None:
+        self.f, self.node, self.message = f, node, message
+        self.is_possible = f.module.effects.uses_system_messages or any(
+            system_kinds(part) for arm in node.arms for part in alternatives(arm.pattern)
+        )
+        self.rows = conditional_arms(
+            f.module.typed, node.arms, with_system_messages=self.is_possible
+        )
+        self.system = ""
+
+    def continue_catch_all(self, out: Statements) -> None:
+        """Emit code that replaces a system message which the only arm must not bind."""
+        py = self.f.py
+        if self.rows[0].condition is not None:
+            arguments = [py.name(self.message), self._accepted(), py.constant(self._discarded())]
+            later = py.yield_from(py.call(_me(self.f, "receive_past"), arguments))
+            out.append(py.if_(self._is_system(), [py.assign(self.message, later)]))
+
+    def unwrap(self) -> Statements:
+        """Return code that replaces a system message with its content, if an arm can match that."""
+        py = self.f.py
+        if not self.is_possible or not any(
+            row.condition is not None or any(map(system_kinds, alternatives(row.pattern)))
+            for row in self.rows
+        ):
+            return []
+        self.system = self.f.temporary("system")
+        unwrapped = [
+            py.assign(self.system, py.name(self.message)),
+            py.assign(self.message, py.attribute(py.name(self.system), "content")),
+        ]
+        return [py.if_(self._is_system(), unwrapped, [py.assign(self.system, py.constant(None))])]
+
+    def reject(self) -> Statements:
+        """Return code that discards an unmatched system message, or restores its class."""
+        py = self.f.py
+        discarded = self._discarded() if self.is_possible else ()
+        then: Statements = []
+        if self.system:
+            then.append(py.assign(self.message, py.name(self.system)))
+        if discarded:
+            kind = py.attribute(py.name(self.message), "kind")
+            then.append(py.if_(self._is_in(kind, py.constant(discarded)), [py.continue_()]))
+        if not then:
+            return []
+        return [py.if_(self._was_system("is not") if self.system else self._is_system(), then)]
+
+    def matrix(self) -> tuple[ast.expr, list[list[tree.Pattern]], list[Arm]]:
+        """Return the subject, the rows of patterns and the arms, with a column per condition."""
+        py = self.f.py
+        conditions = sorted({row.condition for row in self.rows if row.condition is not None})
+        holds, ignored = tree.PLiteral(self.node.span, True), tree.PWildcard(self.node.span)
+        patterns: list[list[tree.Pattern]] = [
+            [row.pattern, *(holds if row.condition == column else ignored for column in conditions)]
+            for row in self.rows
+        ]
+        subject = py.name(self.message)
+        if conditions:
+            subject = py.tuple_([subject, *map(self._test, conditions)])
+        return subject, patterns, [Arm(row.arm.guard, row.arm.body) for row in self.rows]
+
+    def _test(self, condition: tuple[int, ...]) -> ast.expr:
+        py = self.f.py
+        if condition == OF_MESSAGE_TYPE:
+            kind = py.attribute(py.name(self.system), "kind")
+            return py.any_of([self._was_system("is"), self._is_in(kind, self._accepted())])
+        has_parts = self.f.runtime(_SYSTEM_MESSAGES, "has_system_parts")
+        return py.call(has_parts, [py.name(self.message), py.constant(condition)])
+
+    def _is_system(self) -> ast.expr:
+        system_message = self.f.runtime(_SYSTEM_MESSAGES, "SystemMessage")
+        return self.f.py.class_is(self.f.py.name(self.message), system_message)
+
+    def _was_system(self, operator: str) -> ast.expr:
+        return self.f.py.compare(self.f.py.name(self.system), operator, self.f.py.constant(None))
+
+    def _is_in(self, kind: ast.expr, kinds: ast.expr) -> ast.expr:
+        return ast.Compare(kind, [ast.In()], [kinds], **self.f.py.place)
+
+    def _accepted(self) -> ast.expr:
+        """Return the values of `SystemMessage.kind` whose content has the message type."""
+        return self.f.py.constant(("", *sorted(self.f.module.typed.bound_kinds.get(self.node, ()))))
+
+    def _discarded(self) -> tuple[str, ...]:
+        module = self.f.module
+        if module.discarded_kinds is None:
+            module.discarded_kinds = discarded_kinds(module.typed)
+        assert isinstance(self.node, tree.Receive)
+        return tuple(sorted(module.discarded_kinds.get(self.node, ())))
 
 
 def _me(f: Lowerer, name: str) -> ast.expr:
@@ -102,7 +211,7 @@ def _take_any(f: Lowerer, message: str, out: Statements) -> None:
 def _select(
     f: Lowerer,
     node: tree.Receive,
-    message: str,
+    arms: _Arms,
     dest: Destination,
     out: Statements,
 ) -> None:
@@ -111,7 +220,7 @@ def _select(
     The code scans the mailbox from the oldest message and waits for new messages until one matches.
     It then puts the skipped messages back.
     """
-    py = f.py
+    py, message = f.py, arms.message
     passed, queued, arm = f.temporary("passed"), f.temporary("queued"), f.temporary("arm")
     wait: Statements = [py.assign(message, py.yield_()), py.assign(queued, py.constant(False))]
     if node.timeout is not None:
@@ -125,14 +234,17 @@ def _select(
         py.assign(message, py.method(_me(f, "mailbox"), "popleft", [])),
         py.assign(queued, py.constant(True)),
     ]
-    tests, bodies = _tests(f, node.arms, message, arm, dest)
+    unwrap = arms.unwrap()
+    tests, bodies = _tests(f, arms, arm, dest)
     none = py.constant(None)
     first = py.assign(passed, py.call(_me(f, "skip"), [py.name(message)]))
     another = py.change(py.name(passed), "append", [py.name(message)])
     out.append(py.assign(passed, none))
     loop: Statements = [
         py.if_(_me(f, "mailbox"), take, [_waiting(f), *wait]),
+        *unwrap,
         *tests,
+        *arms.reject(),
         py.if_(py.compare(py.name(passed), "is", none), [first], [another]),
     ]
     out.append(py.forever(loop))
@@ -183,16 +295,15 @@ class _Handling(_MessageTree, Choice):
 
 
 def _tests(
-    f: Lowerer, patterns: Sequence[tree.Arm], message: str, arm: str, dest: Destination
+    f: Lowerer, receive_arms: _Arms, arm: str, dest: Destination
 ) -> tuple[Statements, list[Statements]]:
     """Return the pattern tests for a message and the bodies of the arms.
 
     On a match, the tests store the arm number in `arm` and exit the loop. Otherwise they fall
     through.
     """
-    subject = f.py.name(message)
-    arms = [Arm(a.guard, a.body) for a in patterns]
-    decision = build_decision_tree(f, [[a.pattern] for a in patterns], arms, is_open=True)
+    subject, patterns, arms = receive_arms.matrix()
+    decision = build_decision_tree(f, patterns, arms, is_open=True)
     if decision is not None:
         selection = _Selection(f, subject, arms, decision.tree, [])
         if not selection.is_deep():
@@ -205,8 +316,8 @@ def _tests(
             return tests, [_body(f, row.env, row.arm.body, dest) for row in reached]
     choices = [
         branch
-        for a, arm in zip(patterns, arms, strict=True)
-        for branch in expand_arm(f, [a.pattern], subject, arm, is_open=True)
+        for row, written in zip(patterns, arms, strict=True)
+        for branch in expand_arm(f, row, subject, written, is_open=True)
     ]
     tests = select(f, choices, arm, [f.py.break_()], failing_is_false=True)
     bodies: list[Statements] = []

@@ -350,7 +350,10 @@ class Session:
 
     def _analysed(self, files: list[InputFile]) -> Analysis:
         inputs = Inputs(".", False, None, files, _ENTRY)
-        return analyse_program(inputs, needs_main=False, shared=self._shared)
+        analysis = analyse_program(inputs, needs_main=False, shared=self._shared)
+        # A later input can make a process that runs this code monitor another.
+        analysis.effects.uses_system_messages = True
+        return analysis
 
     def _used_modules(self, module: ProjectModule) -> list[InputFile]:
         """Return the project modules that `module` and the session import, transitively."""

@@ -20,6 +20,7 @@ from meshc.types.declarations.annotations import written_type
 from meshc.types.dictionaries.type_evidence import keep_monomorphic
 from meshc.types.environment.declarations import ClientInfo, ServiceInfo
 from meshc.types.environment.scopes import Env, Frame
+from meshc.types.expressions.actors import note_typed_receive
 from meshc.types.expressions.blocks import infer_block, tail_span
 from meshc.types.expressions.control import scopes_of_arms
 from meshc.types.expressions.functions import (
@@ -59,6 +60,7 @@ class ServiceChecking:
         self.message = None if service.definition.messages is None else cx.fresh()
         self._frames: dict[str, Frame] = {}
         self._results: dict[str, Type] = {}
+        self._params: list[Type] = []
         self._init_frame: Frame | None = None
         self._init_params: tuple[Type, ...] = ()
         if service.init:
@@ -81,6 +83,7 @@ class ServiceChecking:
                 frame.result = self.state
             self._frames[name] = frame
             self._results[name] = result
+            self._params += params
             client.type = TFun((*address, *params), result)
 
     def _frame(self, cx: Context) -> Frame:
@@ -152,6 +155,8 @@ class ServiceChecking:
         env = Env(None, frame)
         if messages.state is not None:
             env.names[messages.state] = self.state
+        inputs = [self.state, *self._init_params, *self._results.values(), *self._params]
+        note_typed_receive(cx, messages, self.message, inputs)
         for inner, arm in scopes_of_arms(cx, env, messages.arms, self.message):
             found = infer_block(cx, inner, arm.body, prune(self.state))
             span = tail_span(arm.body)

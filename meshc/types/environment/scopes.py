@@ -32,6 +32,7 @@ class Frame:
         receives: Whether `receive` and `self()` are allowed.
         knows_self: Whether `self()` is allowed even if `receive` is not.
         message: The message type, or None if the mailbox is untyped, as in `main`.
+        inputs: The parameter types of the actor whose message type is `message`.
         early: Each `?` and its operand type. Collected only if the result type is not declared.
         ends: The exit points that can be checked only after the whole body is inferred. Collected
             only if the result type is not declared.
@@ -47,6 +48,7 @@ class Frame:
     receives: bool = False
     knows_self: bool = False
     message: Type | None = None
+    inputs: tuple[Type, ...] = ()
     actor: ActorInfo | None = None
     type_params: dict[str, Type] = field(default_factory=dict)
     early: list[tuple[tree.Try, Type]] = field(default_factory=list)

@@ -2,7 +2,7 @@
 
 Each actor has one message type, which is inferred from its `receive` patterns and its uses of
 `self()`. System messages such as `(:nodedown, name)` can arrive in any mailbox and do not constrain
-that type.
+that type (`meshc.types.matching.system_messages`).
 """
 
 from __future__ import annotations
@@ -18,19 +18,19 @@ from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import ActorInfo, SupervisorInfo
 from meshc.types.environment.functions import Functions
 from meshc.types.environment.scopes import Env
+from meshc.types.matching.system_messages import ALL_KINDS, is_unconstrained, kinds_of_type
 from meshc.types.resolution.arguments import Argument, check_arguments, infer_all, note_arguments
 from meshc.types.resolution.names import definition_named, use
 from meshc.types.resolution.process_callbacks import report_outside_actor
 from meshc.types.resolution.sendable import note_captured, note_sent
 from meshc.types.terms.print import show
+from meshc.types.terms.schemes import deeper
 from meshc.types.terms.term import (
     ANYTHING,
-    ATOM,
     ERROR,
-    INT,
+    GENERIC,
     NEVER,
     PID,
-    STRING,
     UNIT,
     TCon,
     TFun,
@@ -42,45 +42,41 @@ from meshc.types.terms.term import (
     prune,
 )
 
-_SYSTEM: dict[str, tuple[Type, ...]] = {
-    "exit": (ATOM, PID, STRING),
-    "down": (ATOM, INT, PID, STRING),
-    "nodedown": (ATOM, STRING),
-    "nodeup": (ATOM, STRING),
-    "global_conflict": (ATOM, STRING),
-}
-
-_SHAPES = {
-    "exit": "(:exit, pid, reason)",
-    "down": "(:down, ref, pid, reason)",
-    "nodedown": "(:nodedown, name)",
-    "nodeup": "(:nodeup, name)",
-    "global_conflict": "(:global_conflict, name)",
-}
-
-
-def system_message(pattern: tree.Pattern) -> Type | None:
-    """Return the type of the system message that a `receive` pattern matches, or None."""
-    if isinstance(pattern, tree.PAs):
-        return system_message(pattern.pattern)
-    if isinstance(pattern, tree.PTuple) and isinstance(pattern.items[0], tree.PAtom):
-        items = _SYSTEM.get(pattern.items[0].name)
-        if items is not None and len(items) == len(pattern.items):
-            return TTuple(items)
-    return None
-
-
-def notification_help(pattern: tree.Pattern) -> list[str]:
-    """Return help with the correct shape for a pattern that resembles a system message."""
-    if isinstance(pattern, tree.PAs):
-        return notification_help(pattern.pattern)
-    if not isinstance(pattern, tree.PTuple) or not isinstance(pattern.items[0], tree.PAtom):
-        return []
-    shape = _SHAPES.get(pattern.items[0].name)
-    return [f"the system message has the form `{shape}`"] if shape is not None else []
-
-
 # ---------------------------------------------------------------- the current process
+
+
+def note_untyped_receive(cx: Context, node: tree.Receive, message: Type) -> None:
+    """Record the system messages that are valid values of an untyped `receive`'s message type."""
+
+    def record() -> None:
+        kinds = kinds_of_type(message, cx.typed.instances.values())
+        if kinds:
+            cx.typed.bound_kinds[node] = kinds
+
+    cx.deferred.append(record)
+
+
+def note_typed_receive(
+    cx: Context, node: tree.Receive | tree.Messages, message: Type, inputs: Sequence[Type]
+) -> None:
+    """Record that `node` binds every system message if its mailbox is in effect untyped.
+
+    That is the case if the process is generic in its message type and only prints or compares its
+    messages. The type must not occur in `inputs`, through which a message could reach typed code.
+    """
+
+    def record() -> None:
+        variable = prune(message)
+        is_generic = isinstance(variable, TVar) and variable.level == GENERIC
+        if is_generic and is_unconstrained(variable) and variable not in _reachable(inputs):
+            cx.typed.bound_kinds[node] = ALL_KINDS
+
+    cx.deferred.append(record)
+
+
+def _reachable(types: Sequence[Type]) -> list[TVar]:
+    """Return the variables in `types` and in their bounds."""
+    return deeper(TTuple(tuple(types)), -1)
 
 
 @rule(tree.SelfPid)

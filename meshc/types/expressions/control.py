@@ -12,7 +12,7 @@ from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.declarations import check_catch_all
 from meshc.types.environment.scopes import Env, ExitPoint, Frame
-from meshc.types.expressions.actors import notification_help, system_message
+from meshc.types.expressions.actors import note_typed_receive, note_untyped_receive
 from meshc.types.expressions.blocks import (
     expect_result,
     infer_block,
@@ -24,10 +24,11 @@ from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.functions import infer_clause, parameter_types
 from meshc.types.expressions.guards import check_guard
 from meshc.types.expressions.operators import expect_bool
-from meshc.types.expressions.patterns import check_pattern
+from meshc.types.expressions.patterns import check_alternatives, check_pattern
 from meshc.types.expressions.try_operator import settle_exits
 from meshc.types.expressions.unused_values import RETURNED, UNUSED, check_effect, drop_lists
 from meshc.types.matching.exhaustiveness import check_arms, check_no_arms
+from meshc.types.matching.system_messages import alternatives, system_pattern_help, system_type
 from meshc.types.resolution.process_callbacks import report_outside_actor
 from meshc.types.terms.service_pids import has_service_pid
 from meshc.types.terms.term import (
@@ -175,6 +176,10 @@ def _receive(cx: Context, env: Env, node: tree.Receive, hint: Type | None) -> Ty
     # Each `receive` on an untyped mailbox can produce a different type, but a received message has
     # a single type. Use the frame's level so that `let` does not generalize it.
     message = frame.message if frame.message is not None else TVar(frame.level)
+    if frame.message is None:
+        note_untyped_receive(cx, node, message)
+    else:
+        note_typed_receive(cx, node, message, frame.inputs)
     join = _Join(cx, env.frame, "arm", hint)
     for inner, arm in scopes_of_arms(cx, env, node.arms, message):
         join.add(inner, arm.body)
@@ -201,12 +206,13 @@ def scopes_of_arms(
     origin: Origin | None = None
     for arm in arms:
         inner = env.child()
-        system = system_message(arm.pattern)
+        parts = alternatives(arm.pattern)
         if origin is not None:
-            origin = origin._replace(suggestions=notification_help(arm.pattern))
+            origin = origin._replace(suggestions=system_pattern_help(arm.pattern))
         check_bound_once(cx, [arm.pattern])
-        check_pattern(cx, inner, arm.pattern, system or message, origin)
-        if system is None and origin is None:
+        types = [system_type(part) or message for part in parts]
+        check_alternatives(cx, inner, arm.pattern, [*zip(parts, types, strict=True)], origin)
+        if origin is None and any(type_ is message for type_ in types):
             origin = Origin(arm.pattern.span, "the first arm matches messages of type {}", message)
         _guard(cx, inner, arm)
         yield inner, arm
@@ -236,6 +242,7 @@ def _closure(cx: Context, env: Env, node: tree.Closure, hint: Type | None) -> Ty
         receives=outer.receives,
         knows_self=outer.knows_self,
         message=outer.message,
+        inputs=outer.inputs,
         actor=None,
         type_params=outer.type_params,
         level=cx.level,

@@ -112,7 +112,7 @@ def function_frame(
         frame.result = written_type(cx, first.result, params)
     if outer is not None:
         frame.receives, frame.message = outer.receives, outer.message
-        frame.knows_self = outer.knows_self
+        frame.knows_self, frame.inputs = outer.knows_self, outer.inputs
     elif is_main:
         frame.receives, frame.used = True, first.name == INPUT
     return frame
@@ -196,6 +196,7 @@ class FunctionState:
                 "actor", cx.fresh(), receives=True, message=message, actor=subject, level=cx.level
             )
             types = tuple(cx.fresh() for _ in subject.definition.params)
+            self.frame.inputs = types
             params = subject.definition.params
             parameter_types(cx, self.frame, params, types, params)
             self.type = TFun(types, pid_of(message))

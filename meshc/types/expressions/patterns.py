@@ -6,6 +6,8 @@ reported at the innermost conflicting subpattern.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest
 from meshc.syntax import tree
@@ -44,6 +46,21 @@ def check_pattern(
     `origin` labels the matched value in diagnostics.
     """
     env.names.update(pattern_bindings(cx, pattern, expected, origin))
+
+
+def check_alternatives(
+    cx: Context,
+    env: Env,
+    pattern: tree.Pattern,
+    alternatives: Sequence[tuple[tree.Pattern, Type]],
+    origin: Origin | None,
+) -> None:
+    """Check a pattern like `check_pattern`, with an expected type for each of its alternatives."""
+    if isinstance(pattern, tree.POr):
+        cx.types[pattern] = alternatives[0][1]
+        env.names.update(_check_or(cx, pattern, alternatives, origin))
+    else:
+        check_pattern(cx, env, *alternatives[0], origin)
 
 
 def pattern_bindings(
@@ -90,7 +107,8 @@ def _check(
         for part in pattern.items:
             _check(cx, part, item, found, origin)
     elif isinstance(pattern, tree.POr):
-        _check_or(cx, pattern, expected, found, origin)
+        alternatives = [(alternative, expected) for alternative in pattern.alternatives]
+        found.update(_check_or(cx, pattern, alternatives, origin))
     else:
         _check(cx, pattern.pattern, expected, found, origin)
         found[pattern.name] = expected
@@ -327,10 +345,13 @@ def _check_struct(
 
 
 def _check_or(
-    cx: Context, pattern: tree.POr, expected: Type, found: Binding, origin: Origin | None
-) -> None:
+    cx: Context,
+    pattern: tree.POr,
+    alternatives: Sequence[tuple[tree.Pattern, Type]],
+    origin: Origin | None,
+) -> Binding:
     first: Binding | None = None
-    for alternative in pattern.alternatives:
+    for alternative, expected in alternatives:
         bound: Binding = {}
         _check(cx, alternative, expected, bound, origin)
         if first is None:
@@ -351,7 +372,7 @@ def _check_or(
                 _expect_same_type(cx, pattern, alternative, name, first[name], type_)
             else:
                 first[name] = ERROR
-    found.update(first or {})
+    return first or {}
 
 
 def _expect_same_type(

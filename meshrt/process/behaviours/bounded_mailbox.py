@@ -17,22 +17,13 @@ from typing import Any, Final
 from meshrt import log
 from meshrt.process.behaviours.call_failure import OVERLOADED
 from meshrt.process.behaviours.service import Request, Server, StopHandler
-from meshrt.process.core.mailbox import DOWN, EXIT, CustomMailbox, Signal, Skipped
+from meshrt.process.core.mailbox import CustomMailbox, Signal, Skipped
 from meshrt.process.core.process import Process, current
 from meshrt.process.core.scheduler import scheduler
-from meshrt.values import Atom
+from meshrt.process.core.system_messages import SystemMessage
 
 # The minimum time between two warnings about one mailbox, in seconds.
 _LOG_INTERVAL: Final = 1.0
-
-# The tag and the length of each system message.
-_SYSTEM: Final = {
-    DOWN: 4,
-    EXIT: 3,
-    Atom("nodedown"): 2,
-    Atom("nodeup"): 2,
-    Atom("global_conflict"): 2,
-}
 
 
 class BoundedMailbox(CustomMailbox):
@@ -122,11 +113,7 @@ def _is_system(message: Any) -> bool:
     """Return whether `message` is a stop request, an exit or a node event, which is never lost."""
     if isinstance(message, Request):
         return isinstance(message.handler, StopHandler)
-    if message.__class__ is not tuple:
-        return isinstance(message, Signal)
-    return (
-        bool(message) and message[0].__class__ is Atom and _SYSTEM.get(message[0]) == len(message)
-    )
+    return isinstance(message, SystemMessage | Signal)
 
 
 def set_limit(process: Process, limit: int) -> None:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 
-from meshrt.process.core.mailbox import EXIT
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.reason import Reason
+from meshrt.process.core.system_messages import EXIT, system_message
 
 
 class CallWorker(ABC):
@@ -21,4 +21,4 @@ class CallWorker(ABC):
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
         """Convert a trapped exit signal to a message."""
-        return (EXIT, sender, reason.text)
+        return system_message(EXIT, sender, reason.text)

@@ -13,7 +13,6 @@ from itertools import islice
 from time import monotonic
 from typing import Any, Final
 
-from meshrt.process.core.mailbox import EXIT
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import begin_work, end_work, is_quiescent, when_quiescent
@@ -21,6 +20,7 @@ from meshrt.process.core.reason import KILLED, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
+from meshrt.process.core.system_messages import EXIT, system_message
 from meshrt.values import Err, Ok
 from meshrt.values.collections.list import List
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -52,7 +52,7 @@ class Job(Pid):
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
         """Convert a trapped exit signal to a message."""
-        return (EXIT, sender, reason.text)
+        return system_message(EXIT, sender, reason.text)
 
     def down(self, ref: int, target: Pid, reason: Reason) -> None:
         if self.process is not None:

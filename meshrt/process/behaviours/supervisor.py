@@ -31,13 +31,14 @@ from meshrt.process.behaviours.event_counts import RESTARTS
 from meshrt.process.behaviours.restart_policy import Child, Plan, RestartIntensity, Supervision
 from meshrt.process.behaviours.service import Server, Service, serve
 from meshrt.process.behaviours.stopping import shut_down
-from meshrt.process.core.mailbox import DOWN, Signal
+from meshrt.process.core.mailbox import Signal
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, TIMEOUT, Process
 from meshrt.process.core.reason import KILLED, NOPROC, PROGRAM_END, ExitSignal, Reason, error
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import STARTED, spawn
 from meshrt.process.core.suspending import Suspending
+from meshrt.process.core.system_messages import DOWN, SystemMessage
 from meshrt.system.terminal import safe_line
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -398,9 +399,8 @@ def _await_remote_exits(me: Process, pids: dict[int, Pid], ms: int) -> Generator
     others: list[object] = []
     me.start_timer(ms)
     while pids and (message := (yield from me.receive())) is not TIMEOUT:
-        if message.__class__ is tuple and len(message) == 4 and message[0] is DOWN:
-            if message[1].__class__ is int:
-                pids.pop(message[1], None)
+        if message.__class__ is SystemMessage and message[0] is DOWN:
+            pids.pop(message[1], None)
         else:
             others.append(message)
     me.stop_timer()

@@ -14,11 +14,6 @@ from __future__ import annotations
 from collections import deque
 from typing import Any, Final
 
-from meshrt.values import Atom
-
-DOWN: Final = Atom("down")
-EXIT: Final = Atom("exit")
-
 
 class Signal:
     """The base of a behaviour's control messages, which even a full mailbox accepts."""
@@ -41,19 +36,6 @@ class CustomMailbox(deque[Any]):
 
     def on_skip(self, skipped: Skipped) -> None:
         """Handle the message that a selective `receive` has just added to `skipped`."""
-
-
-def flush_down(mailbox: deque[Any], ref: int) -> None:
-    """Remove the `down` message of the monitor `ref`, if it is in the mailbox."""
-    for at, message in enumerate(mailbox):
-        if (
-            message.__class__ is tuple
-            and len(message) == 4
-            and message[0] is DOWN
-            and message[1] == ref
-        ):
-            del mailbox[at]
-            return
 
 
 class _Closed(tuple[Any, ...]):

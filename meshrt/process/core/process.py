@@ -33,21 +33,20 @@ from greenlet import getcurrent
 from meshrt.process.core.exit_signals import send_exit_signals
 from meshrt.process.core.greenlet_guard import may_switch
 from meshrt.process.core.links import Effect, by_request, from_link
-from meshrt.process.core.mailbox import (
-    CLOSED,
-    DOWN,
-    EMPTY,
-    EXIT,
-    CustomMailbox,
-    Skipped,
-    flush_down,
-)
+from meshrt.process.core.mailbox import CLOSED, EMPTY, CustomMailbox, Skipped
 from meshrt.process.core.monitors import Monitors
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.reason import NOPROC, ExitSignal, Reason
 from meshrt.process.core.registry import Names
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import BLOCKED, BUDGET, Posted, ready, scheduler
+from meshrt.process.core.system_messages import (
+    DOWN,
+    EXIT,
+    SystemMessage,
+    flush_down,
+    system_message,
+)
 from meshrt.process.core.timers import Timer
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import CALLS_IN_PLACE
@@ -296,6 +295,33 @@ class Process(Pid):
             yield self.yield_turn()
         return self.mailbox.popleft()
 
+    def receive_past(
+        self, message: Any, accepted: tuple[str, ...], discarded: tuple[str, ...]
+    ) -> Generator[Any, Any, Any]:
+        """Continue a catch-all `receive` that has taken the system message `message`.
+
+        Returns the first message that is the program's own or has one of the `accepted` kinds.
+        Earlier messages stay in the mailbox, unless they have one of the `discarded` kinds.
+        """
+        passed = None
+        while message.__class__ is SystemMessage:
+            if message.kind in accepted:
+                message = message.content
+                break
+            if message.kind not in discarded:
+                if passed is None:
+                    passed = self.skip(message)
+                else:
+                    passed.append(message)
+            if self.mailbox:
+                message = self.mailbox.popleft()
+            else:
+                self.waiting = True
+                message = yield
+        if passed is not None:
+            self.restore_skipped(passed)
+        return message
+
     # Waiting for events other than messages.
 
     def answer(self, token: object, value: object) -> None:
@@ -382,7 +408,7 @@ class Process(Pid):
             effect = by_request(reason, self.trap_exit)
         if effect is Effect.MESSAGE:
             if self.role is None:
-                self.send((EXIT, sender, reason.text))
+                self.send(system_message(EXIT, sender, reason.text))
             else:
                 self.send(self.role.exit_message(sender, reason, linked))
             scheduler.wake()
@@ -544,7 +570,7 @@ class Process(Pid):
 
     def down(self, ref: int, target: Pid, reason: Reason) -> None:
         if self._monitors is not None and self._monitors.unwatch(ref) is not None:
-            self.send((DOWN, ref, target, reason.text))
+            self.send(system_message(DOWN, ref, target, reason.text))
             scheduler.wake()
 
     # Termination.

@@ -6,16 +6,17 @@ from collections import deque
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.process.core.mailbox import CLOSED, DOWN, flush_down
+from meshrt.process.core.mailbox import CLOSED
 from meshrt.process.core.monitors import Monitors
 from meshrt.process.core.process import NULL_PID, Process, dead
 from meshrt.process.core.registry import Names
+from meshrt.process.core.system_messages import DOWN, flush_down, system_message
 from meshrt.process.core.timers import Timer, Timers
 
 
 class TestMailbox:
     def test_flush_removes_only_the_down_message_with_that_reference(self) -> None:
-        down = (DOWN, 4, dead(9), "normal")
+        down = system_message(DOWN, 4, dead(9), "normal")
         box = deque([1, (DOWN, 3, dead(9), "normal"), down, "x"])
         flush_down(box, 4)
         assert list(box) == [1, (DOWN, 3, dead(9), "normal"), "x"]
