@@ -221,7 +221,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         LibraryType(
             "Json",
             ("builtins.str",),
-            traits=_ORDERED | _JSON | {"Concat", "JsonKey", "Data"},
+            traits=_ORDERED | _JSON | {"Data"},
             is_scalar=True,
         ),
         LibraryType(
@@ -280,7 +280,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
                 *("ContinuityRecord", "ContinuityAuthorityStatus", "ContinuitySubmitDecision"),
             )
         ),
-        # An untyped handle that is compatible with Iter, Query, Expr and Changeset.
+        # The supertype of Iter, Query, Expr and Changeset.
         LibraryType("Ptr", traits=_CURSOR, unsendable="a pointer"),
         # A column value of a row from `Repo.preload`.
         LibraryType("Any", traits=_BASIC | {"ToJson"}),

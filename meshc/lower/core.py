@@ -35,7 +35,7 @@ from meshc.source import Span
 from meshc.syntax import tree
 from meshc.types.environment.refs import ActorRef, Dictionary, FunctionRef, Passed, Ref
 from meshc.types.terms.term import TCon, TVar, Type
-from meshc.types.typed import Function, TypedModule
+from meshc.types.typed import Coercion, Function, TypedModule
 from meshrt.library import LibraryFunction
 
 Statements = list[ast.stmt]
@@ -308,12 +308,26 @@ class Lowerer:
             name = self.names.claim("value")
             INTO_RULES[type(node)](self, node, Assign(name), out)
             result = self.py.name(name)
-        if node in self.module.typed.bodies:
-            result = self.py.attribute(result, "body")
-        else:
-            self.module.value_types[result] = self.types.get(node)
+        self.module.value_types[result] = self.types.get(node)
+        result = self.coerced(node, result)
         self.py.back(before)
         return result
+
+    def coerced(self, node: tree.Node, value: ast.expr) -> ast.expr:
+        """Apply the implicit conversion of `node`, if it has one, to its lowered `value`."""
+        plan = self.module.typed.coercions.get(node)
+        if plan is None:
+            return value
+        if plan == ("body",):
+            return self.py.attribute(value, "body")
+        if plan == ("json",):
+            return self.py.call(self.runtime("meshrt.json.validate", "string_to_json"), [value])
+        return self.py.call(self.runtime("meshrt.coercion", "coerce"), [value, self._plan(plan)])
+
+    def _plan(self, plan: Coercion | str | int | None) -> ast.expr:
+        if isinstance(plan, tuple):
+            return self.py.tuple_([self._plan(part) for part in plan])
+        return self.py.constant(plan)
 
     def into(self, node: tree.Expr, dest: Destination, out: Statements) -> None:
         """Lower `node` and deliver its value to `dest`."""
@@ -322,7 +336,7 @@ class Lowerer:
         if void and dest is RETURN and self._may_fail(node):
             self.void = False
         rule = INTO_RULES.get(type(node))
-        if node in self.module.typed.bodies:
+        if node in self.module.typed.coercions:
             self.finish(self.value(node, out), dest, out)
         elif rule is not None:
             rule(self, node, dest, out)

@@ -40,8 +40,9 @@ _TABLES = (
         "dictionaries",
     ),
     *("interpolated", "conversions", "endings", "linked_spawns", "instances", "bound_kinds"),
+    "coercions",
 )
-_SETS = ("open_sends", "timed_calls", "bodies")
+_SETS = ("open_sends", "timed_calls")
 _GROUPED = (tree.FunctionDef, tree.ActorDef, tree.ServiceDef, tree.Let)
 
 Subject = Overload | ActorInfo | ServiceInfo

@@ -30,6 +30,9 @@ from meshc.types.environment.refs import (
 )
 from meshc.types.terms.term import Scheme, TCon, TFun, TVar, Type
 
+Coercion = tuple["str | int | Coercion | None", ...]
+"""An implicit conversion: a plan of `meshrt.coercion`, or `("body",)` for an HttpResponse."""
+
 
 @dataclass(slots=True, eq=False)
 class Function:
@@ -155,7 +158,8 @@ class TypedModule:
             cannot go to another node.
         timed_calls: The callees of requests that have options, such as `timeout:`.
         stored_casts: The callees of casts to entities that are directly in an entity's handler.
-        bodies: The HttpResponse expressions that are coerced to their body.
+        coercions: The implicit conversion of each expression or final `let` that needs code.
+            `types` has the type before the conversion.
         instances: The type arguments at each use of a generic function.
         foreign: The declared type of each `@python` function.
         inspected: The other modules whose function or handler bodies the check has read.
@@ -193,7 +197,7 @@ class TypedModule:
     near_sends: dict[syntax.Send, str] = field(default_factory=dict)
     timed_calls: set[syntax.Expr] = field(default_factory=set)
     stored_casts: set[syntax.Expr] = field(default_factory=set)
-    bodies: set[syntax.Expr] = field(default_factory=set)
+    coercions: dict[syntax.Node, Coercion] = field(default_factory=dict)
     instances: dict[syntax.Node, dict[TVar, Type]] = field(default_factory=dict)
     foreign: dict[syntax.PythonCode, TFun] = field(default_factory=dict)
     inspected: set[str] = field(default_factory=set)

@@ -14,6 +14,7 @@ from typing import Any, Final
 
 from meshrt.json.numerals import Numeral
 from meshrt.json.parse import parse
+from meshrt.json.strict_parser import JsonSyntaxError
 from meshrt.log.formats import json_line, text_line, without_reserved_names
 from meshrt.log.handler import (
     CONTEXT,
@@ -39,11 +40,14 @@ def write(level: str, text: str, fields: str = "{}", logger: str = "mesh.app") -
     """Log `text` with a timestamp, if `logger` accepts `level`.
 
     `level` is `debug`, `info`, `warning` or `error`. `fields` is the text of a JSON object. Any
-    other JSON value becomes the field `value`.
+    other JSON value, and text that is not JSON, becomes the field `value`.
     """
     if not is_enabled(get_logger(logger), LEVELS[level]):
         return
-    tree = {} if fields == "{}" else parse(fields)
+    try:
+        tree = {} if fields == "{}" else parse(fields)
+    except JsonSyntaxError:
+        tree = fields
     own = tree if isinstance(tree, dict) else {"value": tree}
     members = context() | without_reserved_names(own)
     line = json_line(level, logger, text, members) if is_json() else text_line(level, text, own)

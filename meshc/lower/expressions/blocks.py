@@ -101,7 +101,8 @@ def let(f: Lowerer, node: tree.Let, dest: Destination, out: Statements) -> None:
         elif generic is None:
             f.into(node.value, Assign(local), out)
         else:
-            out.append(f.py.assign(local, _generic(f, node.value, pattern, out)))
+            value = f.coerced(node.value, _generic(f, node.value, pattern, out))
+            out.append(f.py.assign(local, value))
         value = f.py.name(local)
         f.env[pattern.name] = Local(value)
     elif dest is DISCARD and can_unpack(f, pattern):
@@ -118,7 +119,7 @@ def let(f: Lowerer, node: tree.Let, dest: Destination, out: Statements) -> None:
             value = f.py.name(name)
         destructure(f, pattern, value, out)
     if dest is not DISCARD:
-        f.finish(value, dest, out)
+        f.finish(f.coerced(node, value), dest, out)
 
 
 def _generic(f: Lowerer, node: tree.Expr, bound: tree.PName, out: Statements) -> ast.expr:

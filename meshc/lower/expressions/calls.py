@@ -100,10 +100,9 @@ def pipe(f: Lowerer, node: tree.Pipe, out: Statements) -> ast.expr:
     for i, stage in enumerate(reversed(stages), 1):
         before = f.py.at(stage.op_span)
         value = f.record_constructor(_invoke(f, stage, _piped(f, stage, value, out), out), stage)
-        if stage is not node and stage in f.module.typed.bodies:
-            value = f.py.attribute(value, "body")
-        else:
-            f.module.value_types[value] = f.type_of(stage)
+        f.module.value_types[value] = f.type_of(stage)
+        if stage is not node:
+            value = f.coerced(stage, value)
         if i % 20 == 0:
             value = f.saved(value, out)
         f.py.back(before)

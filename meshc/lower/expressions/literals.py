@@ -150,10 +150,13 @@ def struct_literal(f: Lowerer, node: tree.StructLiteral, out: Statements) -> ast
 def _default(f: Lowerer, ref: StructRef, name: str) -> ast.expr:
     """Return the default value of a field. Simple literals are inlined."""
     assert ref.module is not None
-    info = f.module.effects.modules[ref.module].interface.types[ref.name]
+    module = f.module.effects.modules[ref.module]
+    info = module.interface.types[ref.name]
     assert isinstance(info, StructInfo)
     match info.defaults[name]:
-        case tree.Int() | tree.Float() | tree.String() | tree.Bool() as literal:
+        case tree.Int() | tree.Float() | tree.String() | tree.Bool() as literal if (
+            literal not in module.coercions
+        ):
             return f.py.constant(literal.value)
     return f.py.call(f.module.definition(ref.module, ("default", ref.name, name)), [])
 

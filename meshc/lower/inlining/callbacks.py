@@ -57,6 +57,8 @@ def inlinable_callback(
     f: Lowerer, function: tree.Expr | ast.expr, count: int
 ) -> InlinedCallback | None:
     """Return the inlinable form of a callback with `count` parameters, or None."""
+    if function in f.module.typed.coercions:
+        return None
     if isinstance(function, tree.Closure):
         if function in f.module.effects.suspending or len(function.clauses) != 1:
             return None

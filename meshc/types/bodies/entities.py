@@ -11,6 +11,7 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.bodies.services import ServiceChecking
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import ClientInfo, ServiceInfo, Upgrade
 from meshc.types.environment.scopes import Env, Frame
@@ -71,7 +72,7 @@ class EntityChecking(ServiceChecking):
         upgrade.old = signature.params[0]
         infer_bodies(cx, Env(None, frame), upgrade.clauses, signature)
         span = tail_span(upgrade.clauses[0].clause.body)
-        failure = cx.unify(self.state, frame.result, span)
+        failure = coerce(cx, self.state, frame.result, span)
         if failure is not None:
             helps = ["`upgrade` must return the entity's current state type"]
             label = "this has type {found}"

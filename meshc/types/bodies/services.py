@@ -14,6 +14,7 @@ from __future__ import annotations
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.errors import labelled
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import written_type
@@ -132,7 +133,7 @@ class ServiceChecking:
             check_pattern(cx, env, param.pattern, type_)
         found = infer_block(cx, env, handler.body, prune(frame.result))
         span = tail_span(handler.body)
-        failure = cx.unify(frame.result, found, handler.body.span)
+        failure = coerce(cx, frame.result, found, handler.body.span, handler.body)
         if failure is None:
             frame.returned = span
         settle_exits(cx, frame)
@@ -160,7 +161,7 @@ class ServiceChecking:
         for inner, arm in scopes_of_arms(cx, env, messages.arms, self.message):
             found = infer_block(cx, inner, arm.body, prune(self.state))
             span = tail_span(arm.body)
-            failure = cx.unify(self.state, found, arm.body.span)
+            failure = coerce(cx, self.state, found, arm.body.span, arm.body)
             if failure is None:
                 frame.returned = span
                 continue

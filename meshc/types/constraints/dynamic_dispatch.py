@@ -13,6 +13,7 @@ from functools import cache
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.fields import field_type, function_fields, is_field
 from meshc.types.constraints.impl_lookup import has_other_output, impls_for, trait_name
 from meshc.types.constraints.solver import Context, Obligation
@@ -229,7 +230,7 @@ class MethodBound(Obligation):
             cx.unify(self.result, ERROR, at)
             return
         wanted = TFun(self.arguments, self.result)
-        failure = cx.unify(found, wanted, at)
+        failure = coerce(cx, wanted, found, at)
         if failure is not None:
             label = f"method `{name}` has type {{expected}}, but is used as {{found}}"
             cx.mismatch(failure, found, wanted, at, label, self.labels(), [])

@@ -8,6 +8,7 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.other_language_methods import help_for_contents, help_for_member
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.constraints.stdlib_signatures import library, library_module
 from meshc.types.environment.declarations import StructInfo
@@ -25,16 +26,29 @@ from meshc.types.terms.term import (
     substitute,
 )
 
+READ, WRITE = 1, 2
+"""The bits of `FieldBound.access`."""
+
 
 class FieldBound(Obligation):
-    """Constraint that a type is a struct with a field `name` of type `type`."""
+    """Constraint that a type is a struct with a field `name` of type `type`.
 
-    __slots__ = ("name", "type")
+    The field may have a subtype if it is only read, and a supertype if it is only written.
+    """
+
+    __slots__ = ("access", "name", "type")
 
     def __init__(
-        self, name: str, type_: Type, span: Span | None, origin: Label | None = None
+        self,
+        name: str,
+        type_: Type,
+        span: Span | None,
+        origin: Label | None = None,
+        *,
+        access: int = READ,
     ) -> None:
         super().__init__(span, origin)
+        self.access = access
         self.name = name
         self.type = type_
 
@@ -42,10 +56,10 @@ class FieldBound(Obligation):
         return f"field `{self.name}` is used here"
 
     def subject(self) -> Hashable:
-        return FieldBound, self.name
+        return FieldBound, self.name, self.access
 
     def replaced(self, change: Callable[[Type], Type]) -> FieldBound:
-        return FieldBound(self.name, change(self.type), None, self.origin)
+        return FieldBound(self.name, change(self.type), None, self.origin, access=self.access)
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
         return f"{subject} has {self.name} :: {show(self.type)}"
@@ -60,10 +74,13 @@ class FieldBound(Obligation):
             report_no_field(cx, type_, self.name, at, self.labels())
             cx.unify(self.type, ERROR, at)
             return
-        failure = cx.unify(self.type, declared, at)
+        failure = coerce(cx, self.type, declared, at) if self.access & READ else None
         if failure is not None:
             label = f"field `{self.name}` has type {{found}}"
             cx.mismatch(failure, self.type, declared, at, label, self.labels(), [])
+        elif self.access & WRITE and (failure := coerce(cx, declared, self.type, at)):
+            label = f"field `{self.name}` has type {{expected}}"
+            cx.mismatch(failure, declared, self.type, at, label, self.labels(), [])
 
     def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
         for bound in variable.bounds or ():
@@ -75,6 +92,7 @@ class FieldBound(Obligation):
                     shown = [self.origin, bound.shown(cx.source)]
                     labels = [label for label in shown if label is not None]
                     cx.mismatch(failure, bound.type, self.type, at, label, labels, [])
+                bound.access |= self.access
                 return
         super().attach(cx, variable, span)
 

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.traits import ImplInfo, TraitInfo, head_of
+from meshc.types.terms.subtypes import are_related
 from meshc.types.terms.term import (
     ANYTHING,
     INT,
@@ -57,8 +58,11 @@ def trait_name(key: str) -> str:
     return key.rpartition(".")[2]
 
 
-def fits(pattern: Type, type_: Type) -> bool:
-    """Return whether two types could unify, without binding any variables."""
+def fits(pattern: Type, type_: Type, *, converts: bool = False) -> bool:
+    """Return whether two types could unify, without binding any variables.
+
+    If `converts` is true, a type also fits its subtypes and supertypes.
+    """
     stack = [(pattern, type_)]
     while stack:
         left, right = stack.pop()
@@ -69,7 +73,7 @@ def fits(pattern: Type, type_: Type) -> bool:
             if left.built_in in ANYTHING or right.built_in in ANYTHING:
                 continue
             if left.name != right.name or left.module != right.module:
-                if {left.built_in, right.built_in} == {"Json", "String"}:
+                if converts and are_related(left, right):
                     continue
                 return False
             if len(left.args) != len(right.args):

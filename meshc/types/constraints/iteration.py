@@ -11,6 +11,7 @@ from collections.abc import Callable
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.impl_lookup import associated_type, impl_with, instance
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.terms.print import show
@@ -78,7 +79,7 @@ class ItemBound(Obligation):
             )
             cx.unify(self.item, ERROR, at)
             return
-        failure = cx.unify(self.item, item, at)
+        failure = coerce(cx, self.item, item, at)
         if failure is not None:
             text = "its items have type {found}, expected {expected}"
             cx.mismatch(failure, self.item, item, at, text, self.labels(), [])

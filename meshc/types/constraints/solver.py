@@ -37,13 +37,18 @@ from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms import unify as unification
 from meshc.types.terms.print import show_inside, show_pair
 from meshc.types.terms.schemes import generalise, instantiate, instantiate_mapped
-from meshc.types.terms.service_pids import widen
+from meshc.types.terms.subtypes import are_related
 from meshc.types.terms.term import Bound, Scheme, TCon, TFun, TVar, Type, prune
 from meshc.types.terms.unify import Failure, Triggered, lower_level
 from meshc.types.typed import TypedModule
 
 _LOADED = TCon("Any")
 """The value type of a row that `Repo.preload` returns."""
+
+_CONVERSION_HELP = (
+    "the conversion between {} and {} needs a run-time check, which cannot be inserted here; "
+    "declare the same type on both sides, or annotate the value where it is used"
+)
 
 
 class Context:
@@ -57,6 +62,7 @@ class Context:
         has_services: Whether a type in this module can contain the pid of a known service.
         type_arguments: The variables that instantiate each use of a generic name.
         result_hints: The expected result type of each call, keyed by its callee.
+        operands: The argument expressions of each call, keyed by its callee.
         open: Constraints that are waiting for a type to become known.
         deferred: Checks to run after all types in the module are known.
         owner: The function being checked: a top-level function, a method or a local function.
@@ -93,6 +99,7 @@ class Context:
         ) or any(other.services for other in world.others.values())
         self.type_arguments: dict[tree.Node, tuple[Type, ...]] = {}
         self.result_hints: dict[tree.Node, Type | None] = {}
+        self.operands: dict[tree.Node, list[tree.Expr | None]] = {}
         self.level = 0
         self.defining: list[str] = []
         self.open: list[Deferred] = []
@@ -161,7 +168,7 @@ class Context:
         *,
         annotation: str | None = None,
     ) -> None:
-        """Report a unification failure as E0001, E0002 or E0003.
+        """Report a unification failure as E0001, E0002, E0003 or E0066.
 
         In `label`, `{expected}` and `{found}` are replaced by the printed types. `helps` overrides
         the default conversion suggestions. `annotation` is passed to `service_help`.
@@ -205,8 +212,11 @@ class Context:
                 "a row with preloaded associations has values of several types; declare such a "
                 "parameter as `row :: Map<String, Any>`"
             ]
+        is_conversion = are_related(failure.left, failure.right)
+        if is_conversion:
+            suggestions = [_CONVERSION_HELP.format(*show_pair(failure.left, failure.right))]
         self.error(
-            "E0001",
+            "E0066" if is_conversion else "E0001",
             f"expected {wanted}, found {got}",
             span,
             label=text,
@@ -266,14 +276,6 @@ class Context:
         if triggered:
             self._settle(triggered, span)
         return failure
-
-    def join(self, first: Type, second: Type, span: Span) -> tuple[Failure | None, Type]:
-        """Unify two types that may contain pids of different services.
-
-        Return the failure or None, and a type that covers the values of both.
-        """
-        failure = self.unify(first, second, span, mixes=True)
-        return failure, widen(first, second) if failure is None and self.has_services else first
 
     def _settle(self, triggered: Triggered, span: Span) -> None:
         for bounds, type_ in triggered:

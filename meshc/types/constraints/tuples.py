@@ -12,6 +12,7 @@ from collections.abc import Callable, Hashable
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ANYTHING, ERROR, INT, TCon, TFun, TTuple, TVar, Type
@@ -88,14 +89,14 @@ class ComponentBound(Obligation):
         items = tuple_.items
         if self.at is None:
             for item in items:
-                failure = cx.unify(component, item, at)
+                failure = coerce(cx, component, item, at)
                 if failure is not None:
                     text = "components have types {expected} and {found}"
                     advice = ["use a literal index, because the component's type depends on it"]
                     cx.mismatch(failure, component, item, at, text, self.labels(), advice)
                     return
         elif 0 <= self.at < len(items):
-            failure = cx.unify(component, items[self.at], at)
+            failure = coerce(cx, component, items[self.at], at)
             if failure is not None:
                 text = f"component {self.at} has type {{found}}, expected {{expected}}"
                 cx.mismatch(failure, component, items[self.at], at, text, self.labels(), [])

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.walk import children, descendants
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_graph import strongly_connected_components
@@ -44,7 +45,7 @@ def _check_default(cx: Context, info: StructInfo, name: str) -> None:
     mapping: dict[TVar, Type] = {variable: cx.fresh() for variable in info.variables}
     wanted = substitute(info.fields[name], mapping)
     found = infer(cx, Env(None, Frame("module", UNIT, level=cx.level)), value, wanted)
-    failure = cx.unify(wanted, found, value.span)
+    failure = coerce(cx, wanted, found, value.span, value)
     if failure is not None:
         label = f"field `{name}` has type {{expected}}, this has type {{found}}"
         cx.mismatch(failure, wanted, found, value.span, label)

@@ -40,6 +40,8 @@ class Frame:
         returned: The span of the first returned value.
         used: Whether the value of the last statement is used. It is unused in `main` and in actors.
         rigid: The names in `type_params` that this function must be generic in.
+        owns_result: Whether only the body and its recursive calls can see `result` while it is
+            inferred.
     """
 
     kind: Literal["function", "closure", "init", "entity", "handler", "actor", "module"]
@@ -57,6 +59,7 @@ class Frame:
     returned: Span | None = None
     used: bool = True
     rigid: tuple[str, ...] = ()
+    owns_result: bool = False
 
 
 class Env:

@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.errors import count, labelled, service_help
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
@@ -150,7 +151,7 @@ def _send(cx: Context, env: Env, node: tree.Send, hint: Type | None) -> Type:
     note_captured(cx, env, message)
     if accepted is None:
         return UNIT
-    failure = cx.unify(accepted, found, message.span)
+    failure = coerce(cx, accepted, found, message.span, message)
     if failure is not None:
         labels = [Label(target.span, f"this Pid accepts {show(accepted)}")]
         written = cx.source.text[message.span.start : message.span.end]

@@ -7,6 +7,7 @@ from typing import Literal
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import coerce, widen_variable
 from meshc.types.constraints.errors import Origin, labelled, pid_annotation
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.simplification import simplify_bounds
@@ -29,8 +30,7 @@ from meshc.types.expressions.unused_values import (
     drop_lists,
     ends_in_loops,
 )
-from meshc.types.resolution.conversions import coerce_to_body
-from meshc.types.terms.term import ERROR, NEVER, UNIT, Scheme, TCon, TFun, Type, prune
+from meshc.types.terms.term import ERROR, NEVER, UNIT, Scheme, TCon, TFun, TVar, Type, prune
 from meshc.types.typed import GenericLet
 
 SUCCESS: dict[str, Literal["Some", "Ok"]] = {"Option": "Some", "Result": "Ok"}
@@ -151,8 +151,8 @@ def infer_let(cx: Context, env: Env, node: tree.Let) -> Type:
 
 def _check_annotation(cx: Context, node: tree.Let, declared: Type, value: Type) -> None:
     assert node.annotation is not None
-    failure = cx.unify(declared, value, node.value.span)
-    if failure is not None and not coerce_to_body(cx, declared, value, node.value):
+    failure = coerce(cx, declared, value, node.value.span, node.value)
+    if failure is not None:
         cx.mismatch(
             failure,
             declared,
@@ -222,7 +222,9 @@ def unify_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
         return
     if prune(frame.result) == UNIT and drop_lists(cx, end.node):
         found = UNIT
-    failure = cx.unify(frame.result, found, span)
+    widen_result(cx, frame, found, span)
+    value = end.node.value if isinstance(end.node, tree.Return) else end.node
+    failure = coerce(cx, frame.result, found, span, value)
     if failure is None:
         if frame.returned is None and not is_never(found):
             frame.returned = span
@@ -233,6 +235,15 @@ def unify_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
         annotation = f"declare the result type: `-> {pid_annotation(found)}`"
     label = "this has type {found}"
     cx.mismatch(failure, frame.result, found, span, label, labels, annotation=annotation)
+
+
+def widen_result(cx: Context, frame: Frame, found: Type, span: Span) -> None:
+    """Widen an inferred result type to cover `found`, unless a recursive call has relied on it."""
+    result = frame.result
+    if not (frame.owns_result and isinstance(result, TVar) and result.ref is not None):
+        return
+    if frame.kind == "closure" or not cx.group_uses:
+        widen_variable(cx, result, found, span)
 
 
 def is_wrapped_unit(result: Type) -> bool:

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import join
 from meshc.types.constraints.errors import Origin, labelled
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
@@ -31,6 +32,7 @@ from meshc.types.matching.exhaustiveness import check_arms, check_no_arms
 from meshc.types.matching.system_messages import alternatives, system_pattern_help, system_type
 from meshc.types.resolution.process_callbacks import report_outside_actor
 from meshc.types.terms.service_pids import has_service_pid
+from meshc.types.terms.subtypes import has_related_type
 from meshc.types.terms.term import (
     ERROR,
     INT,
@@ -92,7 +94,7 @@ class _Join:
             return
         if prune(type_) == UNIT and drop_lists(self._cx, self._first):
             self.type = UNIT
-        failure, self.type = self._cx.join(self.type, type_, span)
+        failure, self.type = join(self._cx, self.type, type_, span)
         if failure is not None:
             first = tail_span(self._first)
             self._cx.mismatch(
@@ -119,10 +121,10 @@ def _if(cx: Context, env: Env, node: tree.If, hint: Type | None) -> Type:
             infer_block(cx, env, node.orelse, UNUSED)
         return UNIT
     assert node.orelse is not None
-    join = _Join(cx, env.frame, "branch", hint)
-    join.add(env, node.then)
-    join.add(env, node.orelse)
-    return join.result()
+    branches = _Join(cx, env.frame, "branch", hint)
+    branches.add(env, node.then)
+    branches.add(env, node.orelse)
+    return branches.result()
 
 
 # ---------------------------------------------------------------- case and receive
@@ -137,17 +139,17 @@ def _case(cx: Context, env: Env, node: tree.Case, hint: Type | None) -> Type:
             check_no_arms(cx, node, subject)
         return UNIT if cx.errors == errors else ERROR
     errors = cx.errors
-    join = _Join(cx, env.frame, "arm", hint)
+    branches = _Join(cx, env.frame, "arm", hint)
     origin = Origin(node.subject.span, "this value has type {}", subject)
     for arm in node.arms:
         inner = env.child()
         check_bound_once(cx, [arm.pattern])
         check_pattern(cx, inner, arm.pattern, subject, origin)
         _guard(cx, inner, arm)
-        join.add(inner, arm.body)
+        branches.add(inner, arm.body)
     if cx.errors == errors and prune(subject) is not ERROR:
         check_arms(cx, node, subject)
-    return join.result()
+    return branches.result()
 
 
 def _guard(cx: Context, env: Env, arm: tree.Arm) -> None:
@@ -180,9 +182,9 @@ def _receive(cx: Context, env: Env, node: tree.Receive, hint: Type | None) -> Ty
         note_untyped_receive(cx, node, message)
     else:
         note_typed_receive(cx, node, message, frame.inputs)
-    join = _Join(cx, env.frame, "arm", hint)
+    branches = _Join(cx, env.frame, "arm", hint)
     for inner, arm in scopes_of_arms(cx, env, node.arms, message):
-        join.add(inner, arm.body)
+        branches.add(inner, arm.body)
     if node.timeout is not None:
         found = infer(cx, env, node.timeout)
         failure = cx.unify(INT, found, node.timeout.span)
@@ -190,10 +192,10 @@ def _receive(cx: Context, env: Env, node: tree.Receive, hint: Type | None) -> Ty
             label = "this timeout has type {found}"
             cx.mismatch(failure, INT, found, node.timeout.span, label)
     if node.after_body is not None:
-        join.add(env, node.after_body)
+        branches.add(env, node.after_body)
     if not node.arms and node.after_body is None:
         return UNIT
-    return join.result()
+    return branches.result()
 
 
 def scopes_of_arms(
@@ -221,14 +223,19 @@ def scopes_of_arms(
 # ---------------------------------------------------------------- closures
 
 
+def _is_flexible(type_: Type) -> bool:
+    return has_service_pid(type_) or has_related_type(type_)
+
+
 @rule(tree.Closure)
 def _closure(cx: Context, env: Env, node: tree.Closure, hint: Type | None) -> Type:
     arity = len(node.clauses[0].params)
     expected = prune(hint) if hint is not None else None
     if isinstance(expected, TFun) and len(expected.params) == arity:
-        # An annotation such as `Pid` takes precedence over the service in the expected type.
+        # An annotation takes precedence over an expected type that converts to it, and over the
+        # service of an expected pid.
         params: tuple[Type, ...] = tuple(
-            cx.fresh() if param.annotation is not None and has_service_pid(type_) else type_
+            cx.fresh() if param.annotation is not None and _is_flexible(type_) else type_
             for param, type_ in zip(node.clauses[0].params, expected.params, strict=True)
         )
         result_hint: Type | None = expected.result
@@ -247,6 +254,7 @@ def _closure(cx: Context, env: Env, node: tree.Closure, hint: Type | None) -> Ty
         type_params=outer.type_params,
         level=cx.level,
     )
+    frame.owns_result = True
     inner = Env(env, frame)
     if len(node.clauses) > 1:
         check_catch_all(cx, [(c, c.span) for c in node.clauses], "the closure")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from meshc.syntax import tree
+from meshc.types.constraints.coercions import coerce, join
 from meshc.types.constraints.errors import labelled
 from meshc.types.constraints.preload_columns import column_type
 from meshc.types.constraints.rule_table import infer, rule
@@ -13,6 +14,7 @@ from meshc.types.expressions.reserved_names import is_bound_constant
 from meshc.types.resolution.duplicate_keys import check_keys
 from meshc.types.resolution.names import value_of_name
 from meshc.types.terms.print import show
+from meshc.types.terms.subtypes import as_encoded
 from meshc.types.terms.term import (
     ATOM,
     BOOL,
@@ -77,7 +79,13 @@ def _misplaced(cx: Context, env: Env, node: tree.Node, hint: Type | None) -> Typ
 def _json(cx: Context, env: Env, node: tree.Json, hint: Type | None) -> Type:
     check_keys(cx, ((field.name, field.name_span) for field in node.fields))
     for field in node.fields:
-        require(cx, infer(cx, env, field.value), "ToJson", field.value.span)
+        value = field.value
+        type_ = infer(cx, env, value)
+        encoded = as_encoded(type_)
+        if encoded is not type_ and coerce(cx, encoded, type_, value.span, value) is None:
+            # The type of the node selects its encoder.
+            type_ = cx.types[value] = encoded
+        require(cx, type_, "ToJson", value.span)
     return JSON
 
 
@@ -156,7 +164,7 @@ def _unify_items(cx: Context, items: list[tuple[tree.Expr, Type]], what: str) ->
         return cx.fresh()
     first, type_ = items[0]
     for item, found in items[1:]:
-        failure, type_ = cx.join(type_, found, item.span)
+        failure, type_ = join(cx, type_, found, item.span)
         if failure is not None:
             cx.mismatch(
                 failure,
@@ -198,8 +206,13 @@ def _resume_index(cx: Context, node: tree.Index, known: Type, index: Type, resul
         else:
             _not_indexable(cx, node, known, result)
             return
-        cx.unify(result, column_type(cx, item, node.span), node.span)
-        failure = cx.unify(wanted, index, node.index.span)
+        item = column_type(cx, item, node.span)
+        failure = coerce(cx, result, item, node.span, node)
+        if failure is not None:
+            cx.mismatch(failure, result, item, node.span)
+        # Looking up a key does not store it, so any text will do.
+        key = STRING if (prune(wanted), prune(index)) == (JSON, STRING) else wanted
+        failure = coerce(cx, key, index, node.index.span, node.index)
         if failure is not None:
             cx.mismatch(failure, wanted, index, node.index.span, "the index has type {found}")
         return

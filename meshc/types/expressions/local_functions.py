@@ -87,6 +87,7 @@ def _infer_together(
     signatures: list[TFun] = []
     for at in members:
         frame = function_frame(cx, run[at][0], env.frame)
+        frame.owns_result = len(members) == 1
         frames.append(frame)
         types[at] = signature = declare_signature(cx, frame, run[at])
         signatures.append(signature)

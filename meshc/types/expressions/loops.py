@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from meshc.syntax import tree
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.errors import Origin
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.iteration import ItemBound, item_type
@@ -104,7 +105,7 @@ def _iterate(cx: Context, node: tree.For, known: Type, items: Sequence[Type]) ->
         element = item_type(cx, known)
     pair = TTuple(tuple(items))
     if len(items) > 1 and element is not None and element is not ERROR:
-        if fits(pair, element) and cx.unify(pair, element, span) is None:
+        if fits(pair, element, converts=True) and coerce(cx, pair, element, span) is None:
             return
         element = None
     if element is None:
@@ -112,7 +113,10 @@ def _iterate(cx: Context, node: tree.For, known: Type, items: Sequence[Type]) ->
         _not_iterable(cx, node, known, wanted)
         element = ERROR
     for item in items:
-        cx.unify(item, element, span)
+        failure = coerce(cx, item, element, span)
+        if failure is not None:
+            label = "its items have type {found}, but the loop uses them as {expected}"
+            cx.mismatch(failure, item, element, span, label, helps=[])
 
 
 def _not_iterable(cx: Context, node: tree.For, known: Type, wanted: str) -> None:

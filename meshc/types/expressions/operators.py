@@ -4,22 +4,25 @@ from __future__ import annotations
 
 from meshc.diagnostics.suggest import change
 from meshc.syntax import tree
+from meshc.types.constraints.coercions import coerce, join
 from meshc.types.constraints.errors import READ_DECIMAL, UNWRAP, labelled, number_help
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import ARITHMETIC, require
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.reserved_names import calls_not
-from meshc.types.resolution.conversions import coerce_to_body
 from meshc.types.resolution.operators import note_operator, outcome
+from meshc.types.terms.subtypes import JSON_TEXT
 from meshc.types.terms.term import (
     BOOL,
     ERROR,
     FLOAT,
     INT,
+    JSON,
     RANGE,
     STRING,
     TCon,
+    TVar,
     Type,
     list_of,
     prune,
@@ -93,16 +96,14 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     known = prune(left)
     if isinstance(known, TCon) and known.built_in == "Never":
         left, right = right, left
-    failure, left = cx.join(left, right, node.right.span)
-    if (
-        failure is not None
-        and op == "<>"
-        and (
-            coerce_to_body(cx, left, right, node.right)
-            or coerce_to_body(cx, right, left, node.left)
-        )
-    ):
+    if op == "<>" and _concatenates_text(cx, node, left, right):
         return STRING
+    if JSON in (prune(left), prune(right)) and op not in _SAME_TYPE:
+        # An operand of unknown type can be any text.
+        for operand in (left, right):
+            if isinstance(prune(operand), TVar):
+                cx.unify(operand, JSON_TEXT, node.right.span)
+    failure, left = join(cx, left, right, node.right.span)
     if failure is not None:
         cx.mismatch(
             failure,
@@ -124,9 +125,19 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     return left if fulfilled else ERROR
 
 
+def _concatenates_text(cx: Context, node: tree.Binary, left: Type, right: Type) -> bool:
+    """Convert both operands of `<>` to String if one is text. Return whether that succeeds."""
+    if not any(prune(type_) in (STRING, JSON) for type_ in (left, right)):
+        return False
+    span = node.right.span
+    return not (
+        coerce(cx, STRING, left, span, node.left) or coerce(cx, STRING, right, span, node.right)
+    )
+
+
 def _prepended(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     """Return the type of `x :: xs`, which prepends `x` to a list."""
-    failure, wanted = cx.join(list_of(left), right, node.right.span)
+    failure, wanted = join(cx, list_of(left), right, node.right.span)
     if failure is None:
         return wanted
     first, rest = (cx.source.text[n.span.start : n.span.end] for n in (node.left, node.right))

@@ -12,6 +12,7 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import join
 from meshc.types.constraints.errors import Origin, count, labelled
 from meshc.types.constraints.fields import report_no_field
 from meshc.types.constraints.solver import Context
@@ -19,6 +20,7 @@ from meshc.types.declarations.annotations import declared_struct, declared_sum, 
 from meshc.types.declarations.declarations import expected_variant, exported_variant, names_variant
 from meshc.types.environment.declarations import BUILT_IN_SUMS, SumInfo, VariantInfo
 from meshc.types.environment.scopes import Env
+from meshc.types.terms.subtypes import is_subtype
 from meshc.types.terms.term import (
     ATOM,
     BOOL,
@@ -195,7 +197,8 @@ def _expect_type(
     cx: Context, span: Span, expected: Type, type_: Type, origin: Origin | None
 ) -> bool:
     failure = cx.unify(expected, type_, span)
-    if failure is None:
+    # A string pattern also matches the text of a Json value.
+    if failure is None or is_subtype(prune(expected), type_):
         return True
     cx.mismatch(
         failure,
@@ -369,21 +372,22 @@ def _check_or(
             )
         for name, type_ in bound.items():
             if name in first:
-                _expect_same_type(cx, pattern, alternative, name, first[name], type_)
+                first[name] = _common_type(cx, pattern, alternative, name, first[name], type_)
             else:
                 first[name] = ERROR
     return first or {}
 
 
-def _expect_same_type(
+def _common_type(
     cx: Context, pattern: tree.POr, alternative: tree.Pattern, name: str, first: Type, found: Type
-) -> None:
-    """Require `name` to have the same type in all alternatives of an or-pattern."""
-    failure = cx.unify(first, found, alternative.span)
+) -> Type:
+    """Return the type that `name` has in all alternatives of an or-pattern."""
+    failure, common = join(cx, first, found, alternative.span)
     if failure is not None:
         origin = labelled(pattern.alternatives[0].span, f"here `{name}` has type {{}}", first)
         label = f"here `{name}` has type {{found}}"
         cx.mismatch(failure, first, found, alternative.span, label, [origin], [])
+    return common
 
 
 def _listing(names: Binding) -> str:

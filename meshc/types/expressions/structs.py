@@ -5,7 +5,9 @@ from __future__ import annotations
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.fields import (
+    WRITE,
     FieldBound,
     field_type,
     readable_field_type,
@@ -17,7 +19,6 @@ from meshc.types.constraints.type_arguments import TypeArguments
 from meshc.types.declarations.annotations import declared_struct
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.environment.scopes import Env
-from meshc.types.resolution.conversions import coerce_to_body
 from meshc.types.resolution.trait_methods import library_trait, methods_of
 from meshc.types.resolution.unknown_names import report_undefined_type
 from meshc.types.terms.print import show
@@ -89,8 +90,8 @@ def _check_field(
     found = infer(cx, env, field.value, wanted)
     if type_arguments is not None:
         found = type_arguments.accept(wanted, found, field.value.span)
-    failure = cx.unify(wanted, found, field.value.span)
-    if failure is None or coerce_to_body(cx, wanted, found, field.value):
+    failure = coerce(cx, wanted, found, field.value.span, field.value)
+    if failure is None:
         return
     labels = []
     if info is not None and field.name in info.spans:
@@ -127,7 +128,8 @@ def _struct_update(cx: Context, env: Env, node: tree.StructUpdate, hint: Type | 
     if isinstance(known, TVar):
         for field in node.fields:
             found = infer(cx, env, field.value)
-            cx.bound(base, FieldBound(field.name, found, field.name_span), field.value.span)
+            bound = FieldBound(field.name, found, field.name_span, access=WRITE)
+            cx.bound(base, bound, field.value.span)
         return base
     if known is ERROR:
         for field in node.fields:

@@ -11,16 +11,34 @@ from typing import Literal
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.dynamic_dispatch import results_of_methods
 from meshc.types.constraints.errors import labelled
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.scopes import Env, ExitPoint, Frame
-from meshc.types.expressions.blocks import SUCCESS, is_unit, result_origin, unify_result
+from meshc.types.expressions.blocks import (
+    SUCCESS,
+    is_unit,
+    result_origin,
+    unify_result,
+    widen_result,
+)
 from meshc.types.resolution.conversions import conversion
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ANYTHING, ERROR, UNIT, TCon, TTuple, TVar, Type, prune
+from meshc.types.terms.term import (
+    ANYTHING,
+    ERROR,
+    UNIT,
+    TCon,
+    TTuple,
+    TVar,
+    Type,
+    children,
+    prune,
+    result_of,
+)
 
 _Kind = Literal["Option", "Result"]
 
@@ -123,15 +141,18 @@ def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon
         )
         return
     if operand.built_in == "Result":
-        if not fits(result.args[1], operand.args[1]):
+        error = result.args[1]
+        if not fits(result.args[1], operand.args[1], converts=True):
             found_conversion = conversion(cx, node, operand.args[1], result.args[1])
             if found_conversion is not None:
                 ref, type_ = found_conversion
                 cx.typed.conversions[node] = ref
-                cx.unify(type_.params[0], operand.args[1], node.span)
                 cx.unify(type_.result, result.args[1], node.span)
-                return
-        failure = cx.unify(result.args[1], operand.args[1], node.span)
+                error = type_.params[0]
+        else:
+            widen_result(cx, frame, result_of(result.args[0], operand.args[1]), node.span)
+            error = children(prune(frame.result))[1]
+        failure = coerce(cx, result_of(operand.args[0], error), operand, node.span, node.operand)
         if failure is not None:
             found, wanted = show(operand.args[1]), show(result.args[1])
             cx.error(
@@ -193,7 +214,10 @@ def settle_exits(cx: Context, frame: Frame) -> None:
     for node, operand in frame.early:
         known = _operand(cx, node, operand, kind)
         if known is not None:
-            cx.unify(cx.types[node], known.args[0], node.span)
+            used_as = cx.types[node]
+            failure = coerce(cx, used_as, known.args[0], node.span, node)
+            if failure is not None:
+                cx.mismatch(failure, used_as, known.args[0], node.span)
             operands.append((node, known))
     if frame.kind == "actor" or not operands:
         return

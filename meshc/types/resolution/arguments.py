@@ -10,7 +10,9 @@ from meshc.diagnostics.other_language_methods import suggest_for_arity
 from meshc.diagnostics.suggest import did_you_mean, suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import coerce, join
 from meshc.types.constraints.errors import count, labelled, pid_annotation
+from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.origins import overload_of
 from meshc.types.constraints.preload_columns import column_type
 from meshc.types.constraints.rule_table import infer
@@ -30,8 +32,8 @@ from meshc.types.environment.refs import (
     target_of,
 )
 from meshc.types.environment.scopes import Env
-from meshc.types.resolution.conversions import coerce_to_body
 from meshc.types.resolution.duplicate_keys import check_keys
+from meshc.types.resolution.json_arguments import accepted_type
 from meshc.types.resolution.process_callbacks import runs_callbacks_in_process
 from meshc.types.resolution.sendable import note_captured, note_sent
 from meshc.types.terms.print import show
@@ -95,10 +97,10 @@ def _keyword_map(
     if isinstance(known, TCon) and known.built_in == "Map" and len(known.args) == 2:
         wanted = known.args[1]
     check_keys(cx, ((keyword.name, keyword.name_span) for keyword in keywords))
-    first = infer(cx, env, keywords[0].value, wanted)
+    first = _keyword_value(cx, env, keywords[0].value, wanted)
     for keyword in keywords[1:]:
-        found = infer(cx, env, keyword.value, wanted)
-        failure, first = cx.join(first, found, keyword.value.span)
+        found = _keyword_value(cx, env, keyword.value, wanted)
+        failure, first = join(cx, first, found, keyword.value.span)
         if failure is not None:
             cx.mismatch(
                 failure,
@@ -117,6 +119,14 @@ def _keyword_map(
     return map_of(STRING, first)
 
 
+def _keyword_value(cx: Context, env: Env, node: tree.Expr, hint: Type | None) -> Type:
+    """Infer a keyword argument, and convert it to `hint`, because the map has no node."""
+    type_ = infer(cx, env, node, hint)
+    if hint is not None and not fits(hint, type_) and not coerce(cx, hint, type_, node.span, node):
+        return hint
+    return type_
+
+
 def check_arguments(
     cx: Context,
     env: Env,
@@ -126,6 +136,7 @@ def check_arguments(
 ) -> Type:
     """Check a call to a callee of type `type_`, and return the result type."""
     known = prune(type_)
+    cx.operands[callee] = [argument.node for argument in arguments]
     if isinstance(known, TFun):
         if len(known.params) != len(arguments):
             meant = _suggest_on_variant(cx, env, callee, arguments)
@@ -213,7 +224,7 @@ def _are_swapped(
     if None in wanted or wanted[0] == wanted[1]:
         return False
     found = infer_argument(cx, env, first, parameters[0])
-    if _head(found) != wanted[1]:
+    if _head(found) != wanted[1] or fits(parameters[0], found, converts=True):
         return False
     other = infer_argument(cx, env, second, parameters[1])
     if _head(other) != wanted[0]:
@@ -322,12 +333,9 @@ def check_argument(
     found = infer_argument(cx, env, argument, parameter)
     if type_arguments is not None:
         found = type_arguments.accept(parameter, found, argument.span)
-    failure = cx.unify(parameter, found, argument.span)
-    if (
-        failure is not None
-        and not _is_process_number(cx, callee, found)
-        and not coerce_to_body(cx, parameter, found, argument.node)
-    ):
+    accepted = accepted_type(cx, callee, parameter, found, argument.span)
+    failure = coerce(cx, accepted, found, argument.span, argument.node)
+    if failure is not None and not _is_process_number(cx, callee, found):
         cx.mismatch(
             failure,
             parameter,

@@ -2,13 +2,16 @@
 
 `impl From<A> for B` provides `B.from(a)` and `a.into()`, and lets `?` convert an error of type A to
 type B. `TryFrom` provides `B.try_from(a)` and `a.try_into()`. Conversions from Int to Float, and
-from Int, Float and Bool to String, are built in. An HttpResponse is implicitly coerced to its body.
+from Int, Float and Bool to String, are built in.
 """
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.impl_lookup import fits, impls_for, instance
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import library_function
@@ -31,7 +34,6 @@ from meshc.types.terms.term import (
     substitute,
 )
 
-_RESPONSE = TCon("HttpResponse")
 _TRAITS = {"into": "From", "try_into": "TryFrom"}
 _BUILT_IN: dict[str, tuple[TCon, frozenset[str]]] = {
     "Float": (FLOAT, frozenset({"Int"})),
@@ -60,7 +62,7 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
             return
         ref, type_ = found
         cx.refs[callee] = MethodRef(ref)
-        failure = cx.unify(type_.params[0], receiver, callee.object.span)
+        failure = coerce(cx, type_.params[0], receiver, callee.object.span, callee.object)
         if failure is not None:
             cx.mismatch(failure, type_.params[0], receiver, callee.object.span)
         failure = cx.unify(type_.result, outcome, span)
@@ -95,7 +97,7 @@ def conversion(
     cx: Context, node: tree.Expr, source: Type, target: Type, trait: str = "From"
 ) -> tuple[FunctionRef | LibraryRef, TFun] | None:
     """Return the function that converts `source` to `target` and its type at `node`, or None."""
-    found = [impl for impl in impls_for(cx, trait, target) if _takes(impl, source)]
+    found = _taking(impls_for(cx, trait, target), source)
     if len(found) == 1:
         overload = _function(found[0])
         if overload is None:
@@ -153,15 +155,6 @@ def built_in(source: Type, target: Type) -> LibraryInfo | None:
     return None
 
 
-def coerce_to_body(cx: Context, wanted: Type, found: Type, node: tree.Expr | None) -> bool:
-    """Coerce an HttpResponse to its body if a String is expected. Return whether it applies."""
-    known = prune(found)
-    if node is None or prune(wanted) != STRING or known != _RESPONSE:
-        return False
-    cx.typed.bodies.add(node)
-    return True
-
-
 def only_source(cx: Context, name: str, result: Type) -> Type | None:
     """Return the only source type that the conversion `name` can turn into `result`.
 
@@ -185,8 +178,14 @@ def only_source(cx: Context, name: str, result: Type) -> Type | None:
     return substitute(found[0].args[0], mapping)
 
 
-def _takes(impl: ImplInfo, source: Type) -> bool:
-    return len(impl.args) == 1 and fits(impl.args[0], source)
+def _takes(impl: ImplInfo, source: Type, *, converts: bool = False) -> bool:
+    return len(impl.args) == 1 and fits(impl.args[0], source, converts=converts)
+
+
+def _taking(impls: Sequence[ImplInfo], source: Type) -> list[ImplInfo]:
+    """Return the impls that take `source`, or else those that take it after a conversion."""
+    exact = [impl for impl in impls if _takes(impl, source)]
+    return exact or [impl for impl in impls if _takes(impl, source, converts=True)]
 
 
 def _function(impl: ImplInfo) -> Overload | None:
@@ -196,10 +195,9 @@ def _function(impl: ImplInfo) -> Overload | None:
 def _targets(cx: Context, source: Type, trait: str) -> list[Type]:
     """Return every type that `source` can be converted to."""
     found: list[Type] = []
-    for impl in cx.world.traits.impls_of(trait):
-        if _takes(impl, source):
-            mapping = instance(cx, impl, cx.fresh(), impl.header)
-            found.append(substitute(impl.target, mapping))
+    for impl in _taking([*cx.world.traits.impls_of(trait)], source):
+        mapping = instance(cx, impl, cx.fresh(), impl.header)
+        found.append(substitute(impl.target, mapping))
     if trait == "From":
         found += [type_ for type_, _ in _BUILT_IN.values() if built_in(source, type_) is not None]
     return found

@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.dynamic_dispatch import (
     RECEIVERS,
     MethodBound,
@@ -229,7 +230,7 @@ class _Undecided:
         self.cx.bound(receiver, bound, self.callee.span)
 
     def _unify_result(self, found: Type, span: Span) -> None:
-        failure = self.cx.unify(self.result, found, span)
+        failure = coerce(self.cx, self.result, found, span)
         if failure is not None:
             self.cx.mismatch(failure, self.result, found, span)
 

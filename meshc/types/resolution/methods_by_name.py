@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from meshc.syntax import tree
+from meshc.types.constraints.coercions import coerce, coerce_operands
 from meshc.types.constraints.dynamic_dispatch import MethodBound, apply_common_type
 from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import fits
@@ -267,11 +268,9 @@ class _Use:
         known = prune(found)
         result = found
         if isinstance(known, TFun) and len(known.params) == len(use.params):
-            for at, (wanted, given) in enumerate(zip(known.params, use.params, strict=True)):
-                failure = cx.unify(wanted, given, span)
-                if failure is not None:
-                    label = f"argument {at + 1} has type {{found}}, expected {{expected}}"
-                    cx.mismatch(failure, wanted, given, span, label)
+            for at, failure in coerce_operands(cx, self.node, known, use, span):
+                label = f"argument {at + 1} has type {{found}}, expected {{expected}}"
+                cx.mismatch(failure, known.params[at], use.params[at], span, label)
             result = known.result
         elif isinstance(known, TFun):
             cx.error(
@@ -284,9 +283,9 @@ class _Use:
         else:
             for given in use.params:
                 cx.unify(given, ERROR, span)
-        failure = cx.unify(result, use.result, span)
-        if failure is not None:
-            cx.mismatch(failure, use.result, result, span, "this returns {found}")
+        mismatch = coerce(cx, use.result, result, span)
+        if mismatch is not None:
+            cx.mismatch(mismatch, use.result, result, span, "this returns {found}")
 
     def _report_no_impl(self, known: Type) -> None:
         names = sorted(trait.name for trait in self.traits)

@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from meshc.diagnostics.other_language_methods import help_for_contents, help_for_member, listing
 from meshc.diagnostics.suggest import did_you_mean
 from meshc.syntax import tree
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.fields import field_type
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.stdlib_signatures import (
@@ -61,7 +62,7 @@ def call_on(
     if converts(name) and not arguments:
         return call_conversion(cx, callee, known)
     if isinstance(known, TCon) and known.module is None:
-        # Json is compatible with String, so it also has the String methods.
+        # Json is a subtype of String, so it also has the String methods.
         for owner in ("Json", "String") if known.name == "Json" else (known.name,):
             function = library_function(f"{owner}.{name}", len(arguments) + 1)
             if function is not None and takes(function, TCon(owner, known.args)):
@@ -127,7 +128,7 @@ def _apply(
     if not isinstance(known, TFun) or not known.params:
         infer_all(cx, env, arguments)
         return ERROR
-    failure = cx.unify(known.params[0], receiver, callee.object.span)
+    failure = coerce(cx, known.params[0], receiver, callee.object.span, callee.object)
     if failure is not None:
         cx.mismatch(failure, known.params[0], receiver, callee.object.span)
     return check_arguments(cx, env, callee, TFun(known.params[1:], known.result), arguments)

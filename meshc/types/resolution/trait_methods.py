@@ -11,6 +11,7 @@ from collections.abc import Sequence
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import coerce, coerce_operands
 from meshc.types.constraints.dynamic_dispatch import has_rivals, open_method
 from meshc.types.constraints.impl_lookup import fits, trait_name
 from meshc.types.constraints.solver import Context, Deferred
@@ -206,6 +207,9 @@ def choose(
         if decided:
             return
         possible = [o for _, o in candidates if fits(_type_of(cx, o), type_)]
+        possible = possible or [
+            o for _, o in candidates if fits(_type_of(cx, o), type_, converts=True)
+        ]
         open_ = any(prune(part).__class__ is TVar for part in parts)
         if len(possible) > 1 and open_ and not last:
             return
@@ -219,7 +223,12 @@ def choose(
         ref = possible[0].ref
         cx.refs[node] = MethodRef(ref) if with_receiver else ref
         found = use_generic(cx, node, possible[0])
-        failure = cx.unify(found, type_, span)
+        function = prune(found)
+        if isinstance(function, TFun):
+            failures = [failure for _, failure in coerce_operands(cx, node, function, type_, span)]
+            failure = failures[0] if failures else coerce(cx, type_.result, function.result, span)
+        else:
+            failure = cx.unify(found, type_, span)
         if failure is not None:
             cx.mismatch(failure, found, type_, span)
 

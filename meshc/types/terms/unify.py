@@ -4,7 +4,6 @@ Two constructors unify if they have the same name and defining module. These pai
 
 - `Never` or the error type, and any type
 - a constructor without arguments and its applications, such as `Pid` and `Pid<M>`
-- `Json` and `String`
 - a database pool and its connections
 - the standard library's `Tuple` and any tuple
 
@@ -159,9 +158,6 @@ def _names_service(open_: TCon, pid: TCon, stack: list[tuple[Type, Type]]) -> bo
     return True
 
 
-# `Ptr` is an opaque type that unifies with any of these.
-_POINTERS = frozenset({"Ptr", "Iter", "Query", "Expr", "Changeset"})
-_JSON_TEXT = frozenset({"Json", "String"})
 # A connection supports the same operations as its pool, for example inside a transaction.
 _DATABASES = frozenset({"PoolHandle", "PgConn"})
 
@@ -175,7 +171,7 @@ def _agree_by_name(left: TCon, right: TCon) -> bool:
     names = {left.built_in, right.built_in}
     if not names.isdisjoint(ANYTHING):
         return True
-    return names in (_JSON_TEXT, _DATABASES) or ("Ptr" in names and names <= _POINTERS)
+    return names == _DATABASES
 
 
 def _bind(variable: TVar, type_: Type, triggered: Triggered, span: Span | None) -> Failure | None:

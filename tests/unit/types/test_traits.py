@@ -218,7 +218,7 @@ def test_inferred_bounds_of_a_generic_impl_are_enforced(check: Any) -> None:
     [
         (INT, INT, True),
         (INT, STRING, False),
-        (TCon("Json"), STRING, True),
+        (TCon("Json"), STRING, False),
         (list_of(TVar(1)), list_of(INT), True),
         (list_of(STRING), list_of(INT), False),
         (map_of(STRING, TVar(1)), map_of(STRING, INT), True),

@@ -50,8 +50,6 @@ def unified(left: Type, right: Type) -> str | None:
         (ERROR, TTuple((INT, BOOL))),
         (PID, pid_of(INT)),
         (pid_of(STRING), PID),
-        (JSON, STRING),
-        (STRING, JSON),
         (TCon("Tuple"), TTuple((INT, BOOL))),
         (TCon("List"), list_of(INT)),
     ],
@@ -72,6 +70,8 @@ def test_compatible_types_unify(left: Type, right: Type) -> None:
         (TFun((), INT), INT, "mismatch"),
         (TCon("P", (), "A"), TCon("P", (), "B"), "mismatch"),
         (JSON, INT, "mismatch"),
+        (JSON, STRING, "mismatch"),
+        (STRING, JSON, "mismatch"),
     ],
 )
 def test_incompatible_types_do_not_unify(left: Type, right: Type, kind: str) -> None:

@@ -1,0 +1,68 @@
+# Text is not validated unless it can become part of a document.
+struct Event do
+  name :: String
+  detail :: Json
+end
+
+type Tree<T> do
+  Leaf
+  Branch(T, Tree<T>)
+end
+
+fn shout(text :: String) = text <> "!"
+
+fn branch(is_found) = if is_found do
+  json { id: 1 }
+else
+  "not found"
+end
+
+fn clause(0) = json {}
+fn clause(_) = "clause"
+
+fn local(n) do
+  fn pick(0) = json {}
+  fn pick(_) = "local"
+  pick(n)
+end
+
+fn errors() do
+  Ok(1).map_err(fn _ -> json {} end)?
+  Json.parse("x")
+end
+
+fn age(document) -> Int? = Json.find(document, "/age")
+
+fn is_empty(text) = text == json {}
+
+fn concatenated(left, right) = left <> right
+
+fn detail_of(event) = shout(event.detail)
+
+fn renamed(event) = %{event | name: json {}}
+
+fn root(tree :: Tree<String>) = case tree do
+  Leaf -> ""
+  Branch(text, _) -> text
+end
+
+fn main() do
+  println("${branch(false)} ${json { data: branch(true) }} ${clause(1)} ${local(1)} ${errors()}")
+  println(Json.parse("x").unwrap_or("fallback"))
+  println("${List.contains([json {}], "x")} ${json {} == "x"} ${is_empty("x")}")
+  println("${Json.parse("{}") == Ok("{}")} ${%{json {} => 1}["x"]} ${[json {}, "x"]}")
+  println("${age("x")} ${age(json { age: 7 })} ${JSON.encode("x")}")
+  println("${concatenated(json {}, json {})} ${json {}.length()} ${List.map([json {}], shout)}")
+  let event = Event {
+    name: "",
+    detail: "{ \"a\": [ ] }"
+  }
+  println("${detail_of(event)} ${renamed(event).name} ${root(Branch(json {}, Leaf))}")
+  println(Json.pretty(event.detail))
+  case json {} do
+    "{}" -> println("pattern")
+    _ -> ()
+  end
+  println(Json.encode(["text", json {}]))
+  Log.info("fields", "x")
+end
