@@ -347,27 +347,13 @@ class _Lifter:
 
     def handler(self, node: tree.Handler, frame: Frame) -> tree.Handler:
         inner = Frame(frame)
-        params = self.each(node.params, inner)
-        if node.state is not None:
-            inner.names.add(node.state)
         return self.changed(
             node,
-            params=params,
+            state=self.visit(node.state, inner),
+            params=self.each(node.params, inner),
             result=self.visit(node.result, inner),
             body=self.visit(node.body, inner),
         )
-
-    def messages(self, node: tree.Messages, frame: Frame) -> tree.Messages:
-        inner = Frame(frame)
-        if node.state is not None:
-            inner.names.add(node.state)
-        return self.changed(node, arms=self.each(node.arms, inner))
-
-    def terminate(self, node: tree.Terminate, frame: Frame) -> tree.Terminate:
-        inner = Frame(frame)
-        if node.state is not None:
-            inner.names.add(node.state)
-        return self.changed(node, body=self.visit(node.body, inner))
 
     def service(self, node: tree.ServiceDef, frame: Frame) -> tree.ServiceDef:
         inner = Frame(frame, barrier=True)
@@ -480,9 +466,9 @@ class _Lifter:
         return self.changed(node, qualifier=qualifier, args=args)
 
     def pattern_struct(self, node: tree.PStruct, frame: Frame) -> tree.PStruct:
-        name = self.type_path((node.name,), node.span, frame)[0]
+        path = self.type_path(node.path, node.span, frame)
         parts = mapped(node.fields, lambda child: self.visit(child, frame))
-        return self.changed(node, name=name, fields=parts)
+        return self.changed(node, path=path, fields=parts)
 
     # -- expressions
 
@@ -549,12 +535,12 @@ class _Lifter:
         return tree.ErrorExpr(node.span)
 
     def struct_literal(self, node: tree.StructLiteral, frame: Frame) -> tree.StructLiteral:
-        path = _path(node.name)
         name: tree.Expr = node.name
-        if path:
-            full = self.type_path(path, node.name.span, frame)
-            if full != path:
-                name = tree.Name(node.name.span, full[0])
+        path = self.type_path(node.path, name.span, frame) if node.path else ()
+        if path != node.path:
+            name = tree.Name(name.span, path[0])
+            for member in path[1:]:
+                name = tree.Field(name.span, name, member, name.span)
         values = mapped(node.fields, lambda child: self.visit(child, frame))
         return self.changed(node, name=name, fields=values)
 
@@ -611,16 +597,6 @@ def _is_library_function(module: str, name: str) -> bool:
     return name in library_modules().get(module, ())
 
 
-def _path(node: tree.Expr) -> tuple[str, ...]:
-    """Return the components of `A.B.C`, or an empty tuple for any other expression."""
-    if isinstance(node, tree.Name):
-        return (node.name,)
-    if isinstance(node, tree.Field):
-        before = _path(node.object)
-        return (*before, node.name) if before else ()
-    return ()
-
-
 _Lifter.rules = {
     tree.Block: _Lifter.block,
     tree.FunctionDef: _Lifter.scoped,
@@ -636,8 +612,8 @@ _Lifter.rules = {
     tree.SupervisorDef: _Lifter.supervisor,
     tree.ImplDef: _Lifter.impl,
     tree.Handler: _Lifter.handler,
-    tree.Messages: _Lifter.messages,
-    tree.Terminate: _Lifter.terminate,
+    tree.Messages: _Lifter.scoped,
+    tree.Terminate: _Lifter.scoped,
     tree.Let: _Lifter.let,
     tree.For: _Lifter.for_,
     tree.TypeName: _Lifter.type_name,

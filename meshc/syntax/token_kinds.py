@@ -50,13 +50,14 @@ OPERATORS: Final = (
 # ARROW_NL: an arrow at the end of a line.
 # FROM: a `from` that starts an import.
 # FOREIGN: the `@` of `@python`.
+# MATCHING: the word of `receive matching do`.
 # ERROR: a placeholder for source that error recovery removed.
 # TEST (`test`, `describe`), SETUP (`setup`, `teardown`), ASSERT_RECEIVE: only in test files.
 # fmt: off
 CLASSES: Final = (
     "ID", "INT", "FLOAT", "STR", "ATOM", "REGEX", "SSTART", "STEXT", "SEND", "IOPEN", "ICLOSE",
     "SLOT", "NL", "DO_TC", "FN", "FROM", "ELIF", "ARROW_NL", "DERIVING", "ERROR", "EOF",
-    "TEST", "SETUP", "ASSERT_RECEIVE", "FOREIGN",
+    "TEST", "SETUP", "ASSERT_RECEIVE", "FOREIGN", "MATCHING",
 )
 # fmt: on
 
@@ -118,6 +119,7 @@ _PRETTY: Final = {
     "ELIF": "`else`",
     "ARROW_NL": "`->`",
     "DERIVING": "`deriving`",
+    "MATCHING": "`matching`",
     "FOREIGN": "`@`",
     "%{": "`%{`",
     "EOF": "end of file",

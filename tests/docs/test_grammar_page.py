@@ -49,6 +49,7 @@ WORDS = {
     '"${"': "IOPEN",
     '"from"': "FROM",
     '"deriving"': "DERIVING",
+    '"matching"': "MATCHING",
     '"test"': "TEST",
     '"describe"': "TEST",
     '"setup"': "SETUP",

@@ -32,7 +32,7 @@ CONTEXTUAL_KEYWORDS = {
 """Contextual keywords, which the lexer initially treats as identifiers."""
 
 _CLASSES = {
-    **dict.fromkeys((*KEYWORDS, "FROM", "DERIVING"), "word"),
+    **dict.fromkeys((*KEYWORDS, "FROM", "DERIVING", "MATCHING"), "word"),
     **dict.fromkeys(("STR", "SSTART", "STEXT", "SEND", "REGEX"), "string"),
     **dict.fromkeys(("IOPEN", "ICLOSE"), "hole"),
     **dict.fromkeys(("INT", "FLOAT"), "number"),

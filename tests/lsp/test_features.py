@@ -146,6 +146,35 @@ def test_rename_edits_all_files(shared: Editor) -> None:
     assert applied(SHOP, changes[shop.as_uri()]) == SHOP.replace("total", "sum_up")
 
 
+SHORTHAND = """\
+struct Box do
+  %s :: Int
+end
+
+fn wrap(%s) = Box { %s }
+
+fn unwrap(Box { %s }) = %s
+"""
+
+
+@pytest.mark.parametrize(
+    ("marked_at", "expected"),
+    [
+        (0, ("width", "size", "width: size", "width: size", "size")),
+        (2, ("size", "width", "size: width", "size", "size")),
+        (3, ("size", "size", "size", "size: width", "width")),
+    ],
+)
+def test_rename_expands_a_field_shorthand(
+    shared: Editor, marked_at: int, expected: tuple[str, ...]
+) -> None:
+    main = SHORTHAND % tuple("si¦ze" if at == marked_at else "size" for at in range(5))
+    cursor = shared.open(main)
+    edit = shared.request_at("Rename", "text_document_rename", cursor, new_name="width")
+    text, _ = marked(main)
+    assert applied(text, (edit.changes or {})[shared.uri("main.mpl")]) == SHORTHAND % expected
+
+
 def test_rename_changes_both_a_handler_and_its_client_function(shared: Editor) -> None:
     main = (
         "service Till do\n  fn init() = 0\n"

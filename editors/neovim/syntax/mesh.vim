@@ -12,6 +12,7 @@ syntax match meshOperator +\<\%(and\|or\|not\|in\|where\|with\|spawn\|send\|rece
 syntax match meshConstant +\<\%(true\|false\|nil\)\>+
 syntax match meshControl +^\s*\zsfrom\ze\s\+\u+
 syntax match meshControl +\<as\ze\s\+\u+
+syntax match meshOperator +\%(\<receive\s\+\)\@<=matching+
 syntax match meshDeclaration +\<deriving\ze\s*(+
 syntax match meshDeclaration +^\s*\zs\%(test\|describe\)\ze\s*(.*)\s*do\>+
 syntax match meshDeclaration +^\s*\zs\%(setup\|teardown\)\ze\s\+do\>+

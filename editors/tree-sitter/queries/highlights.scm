@@ -25,5 +25,6 @@
 ((identifier) @keyword . (parentheses) (#any-of? @keyword "deriving"))
 ((identifier) @keyword . (type) (#any-of? @keyword "from" "as"))
 ((identifier) @keyword . (identifier) (#any-of? @keyword "as"))
+("receive" . (identifier) @keyword.operator (#eq? @keyword.operator "matching"))
 (comment) @comment
 (block_comment) @comment

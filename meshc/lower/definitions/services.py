@@ -27,9 +27,10 @@ from __future__ import annotations
 import ast
 from collections.abc import Sequence
 
-from meshc.lower.core import RETURN, Local, Lowerer, ModuleContext, Statements
+from meshc.lower.core import RETURN, Lowerer, ModuleContext, Statements
 from meshc.lower.expressions.functions import clauses_as, process_function
 from meshc.lower.expressions.receive import take
+from meshc.lower.matching.sequential import destructure
 from meshc.lower.pyast.names import Locals
 from meshc.lower.pyast.rewriting import as_generator
 from meshc.syntax import tree
@@ -115,9 +116,8 @@ def _entity(module: ModuleContext, definition: Service) -> Statements:
 def _handler(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt:
     node = handler.definition
     before = module.python.at(node.span)
-    span = node.state_span or node.name_span
-    state = tree.PName(span, node.state) if node.state is not None else tree.PWildcard(span)
-    params = (tree.Param(span, state, None), *node.params)
+    state = node.state or tree.PWildcard(node.name_span)
+    params = (tree.Param(state.span, state, None), *node.params)
     clause = tree.Clause(node.span, params, None, node.body)
     name = module.own.names[("handler", service_, handler.client.name)]
     result = process_function(module, name, [clause], node)
@@ -130,11 +130,11 @@ def _messages(module: ModuleContext, service_: str, node: tree.Messages) -> ast.
     py = module.python
     before = py.at(node.span)
     f = Lowerer(module, Locals(module.names, None), node, True)
-    state = f.names.claim(node.state or "state")
-    if node.state is not None:
-        f.env[node.state] = Local(py.name(state))
+    state = f.names.claim(node.state.name if isinstance(node.state, tree.PName) else "state")
     message = f.names.claim("message")
     body: Statements = []
+    if node.state is not None:
+        destructure(f, node.state, py.name(state), body)
     take(f, node, message, RETURN, body, [py.return_(py.name(state))])
     body = as_generator(py, body)
     name = module.own.names[("messages", service_)]
@@ -147,9 +147,8 @@ def _terminate(module: ModuleContext, service_: str, node: tree.Terminate) -> St
     """Lower a service's `terminate` block to a function of the state, and register it."""
     py, names = module.python, module.own.names
     before = py.at(node.span)
-    span = node.state_span or node.span
-    state = tree.PName(span, node.state) if node.state is not None else tree.PWildcard(span)
-    clause = tree.Clause(node.span, (tree.Param(span, state, None),), None, node.body)
+    state = node.state or tree.PWildcard(node.span)
+    clause = tree.Clause(node.span, (tree.Param(state.span, state, None),), None, node.body)
     name = names[("terminate", service_)]
     function = process_function(module, name, [clause], node, void=True)
     register = module.names.import_name("meshrt.process.behaviours.stopping", "set_terminate")

@@ -187,7 +187,7 @@ def _arm(cx: TreeBuilder, n: Node) -> Arm:
 
 @rule("receive")
 def _receive(cx: TreeBuilder, n: Node) -> Expr:
-    _, _, arms, after, _ = n.children
+    *_, arms, after, _ = n.children
     timeout: Expr | None = None
     body: Block | None = None
     if after.children:

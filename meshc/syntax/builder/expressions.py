@@ -6,6 +6,8 @@ folds the list by precedence. All binary operators except `::` are left-associat
 
 from __future__ import annotations
 
+from bisect import bisect_left
+
 from parsimonious.nodes import Node
 
 from meshc.syntax import literals
@@ -187,22 +189,33 @@ def _fold(cx: TreeBuilder, operands: list[_Operand], operators: list[int]) -> Ex
 
 
 def _reduce(cx: TreeBuilder, values: list[_Operand], operator: int) -> None:
-    right, right_start, end = values.pop()
-    left, start, _ = values.pop()
+    right, left = values.pop(), values.pop()
+    start, end = left[1], right[2]
     kind = cx.kinds[operator]
-    if kind in _PIPES and isinstance(right, Call) and right_start < right.span.start:
-        # A parenthesized call is an ordinary value, so the pipe calls its result.
-        right = Call(Span(right_start, end), right, (), (), False)
-    span, op_span = Span(start, end), cx.token_span(operator)
-    if kind == _PIPE:
-        expr: Expr = Pipe(span, left, right, 1, op_span)
-    elif kind == _SLOT:
-        # Truncate very long slot numbers. They are out of range either way.
-        slot = int(cx.word(operator)[1:-1][:9])
-        expr = Pipe(span, left, right, max(slot, 1), op_span)
+    if kind in _PIPES:
+        expr = _pipe(cx, left, operator, right)
     else:
-        expr = Binary(span, _OPERATOR[kind], op_span, left, right)
+        expr = Binary(Span(start, end), _OPERATOR[kind], cx.token_span(operator), left[0], right[0])
     values.append((expr, start, end))
+
+
+def _pipe(cx: TreeBuilder, left: _Operand, operator: int, right: _Operand) -> Expr:
+    """Build a pipe. A final `?` applies to the result, so `x |> f()?` is `f(x)?`."""
+    stage, stage_start, end = right
+    try_ends = []
+    while isinstance(stage, Try) and stage.span.start == stage_start:
+        try_ends.append(end)
+        end = cx.ends[bisect_left(cx.ends, end) - 1]
+        stage = stage.operand
+    if isinstance(stage, Call) and stage_start < stage.span.start:
+        # A parenthesized call is an ordinary value, so the pipe calls its result.
+        stage = Call(Span(stage_start, end), stage, (), (), False)
+    # Truncate very long slot numbers. They are out of range either way.
+    slot = 1 if cx.kinds[operator] == _PIPE else max(int(cx.word(operator)[1:-1][:9]), 1)
+    expr: Expr = Pipe(Span(left[1], end), left[0], stage, slot, cx.token_span(operator))
+    for end in reversed(try_ends):
+        expr = Try(Span(left[1], end), expr)
+    return expr
 
 
 @rule("unary")
@@ -304,6 +317,15 @@ def _actor_call(cx: TreeBuilder, n: Node) -> Expr:
 @rule("field")
 def _field(cx: TreeBuilder, n: Node) -> FieldInit:
     return FieldInit(cx.span(n), cx.word(n.start), cx.token_span(n.start), cx.walk(n.children[2]))
+
+
+@rule("shorthand")
+def _shorthand(cx: TreeBuilder, n: Node) -> FieldInit:
+    name, span = cx.word(n.start), cx.token_span(n.start)
+    if cx.kinds[n.end] == _ID and "\n" not in cx.text[span.end : cx.starts[n.end]]:
+        help_ = f"write `{name}: value`, or `{name},` for a variable of the same name"
+        cx.problem_at(n.end, f"expected `:` or `,` after the field `{name}`", help=help_)
+    return FieldInit(span, name, span, Name(span, name))
 
 
 def _struct_fields(cx: TreeBuilder, n: Node) -> tuple[FieldInit, ...]:

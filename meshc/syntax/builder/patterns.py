@@ -8,6 +8,7 @@ from meshc.syntax import literals
 from meshc.syntax.builder.context import TreeBuilder, rule
 from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tree import (
+    FieldInit,
     Param,
     PAs,
     PAtom,
@@ -186,18 +187,16 @@ def _pat_name(cx: TreeBuilder, n: Node) -> Pattern:
 
 
 def _struct_pattern(cx: TreeBuilder, n: Node, names: tuple[str, ...], end: Node) -> Pattern:
-    if len(names) > 1:
-        cx.problem_at(n.start, "a struct name in a pattern cannot have a qualifier")
-    fields = end.children[1]
-    found = []
-    if fields.children:
-        listed = fields.children[0]
-        for field in [
-            listed.children[0],
-            *(m.children[1] for m in listed.children[1].children),
-        ]:
-            found.append((cx.word(field.start), cx.walk(field.children[2])))
-    return PStruct(cx.span(n), names[-1], tuple(found))
+    fields = tuple(
+        (field.name, PName(field.span, field.name)) if isinstance(field, FieldInit) else field
+        for field in cx.optional_spread(end.children[1])
+    )
+    return PStruct(cx.span(n), names, fields)
+
+
+@rule("pat_named_field")
+def _pat_named_field(cx: TreeBuilder, n: Node) -> tuple[str, Pattern]:
+    return cx.word(n.start), cx.walk(n.children[2])
 
 
 @rule("pat_literal")

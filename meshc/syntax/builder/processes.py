@@ -7,9 +7,14 @@ from typing import Any
 
 from parsimonious.nodes import Node
 
-from meshc.syntax.builder.blocks import build_arms, build_block, build_do_block, build_statements
+from meshc.syntax.builder.blocks import (
+    build_arms,
+    build_block,
+    build_do_block,
+    build_statements,
+)
 from meshc.syntax.builder.context import TreeBuilder, rule
-from meshc.syntax.builder.patterns import build_plain_params
+from meshc.syntax.builder.patterns import build_plain_params, with_as_name
 from meshc.syntax.doc_comments import doc_before
 from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tree import (
@@ -20,6 +25,7 @@ from meshc.syntax.tree import (
     Int,
     Messages,
     Name,
+    Pattern,
     ServiceDef,
     SupervisorDef,
     Terminate,
@@ -127,30 +133,33 @@ def report_decorator(cx: TreeBuilder, name: Node, target: str) -> None:
         cx.problem(name, f"unknown decorator `@{word}`", help=help_)
 
 
+@rule("state")
+def _state(cx: TreeBuilder, n: Node) -> Pattern:
+    inside = n.children[1]
+    pattern, as_part = inside.children
+    return with_as_name(cx, inside, cx.walk(pattern), as_part)
+
+
 def _messages(cx: TreeBuilder, n: Node) -> Messages:
-    _, _, state, arms, after, _ = n.children
+    *_, state, arms, after, _ = n.children
     if after.children:
         cx.problem_at(
             after.start,
             "the `receive` of a service cannot have an `after` clause",
             help="for a timeout, send the service a message with `Timer.send_after`",
         )
-    bound = state.start + 1 if state.children else None
     return Messages(
         cx.span(n),
-        cx.word(bound) if bound is not None else None,
-        cx.token_span(bound) if bound is not None else None,
+        cx.optional(state),
         build_arms(cx, arms),
     )
 
 
 def _terminate(cx: TreeBuilder, n: Node) -> Terminate:
     _, _, state, body, _ = n.children
-    bound = state.start + 1 if state.children else None
     return Terminate(
         cx.span(n),
-        cx.word(bound) if bound is not None else None,
-        cx.token_span(bound) if bound is not None else None,
+        cx.optional(state),
         build_block(cx, body),
     )
 
@@ -164,7 +173,6 @@ def _handler(cx: TreeBuilder, n: Node) -> Handler:
             "a `cast` handler cannot have a result type",
             help="a cast has no reply; use `call` to return a value",
         )
-    bound = state.start + 1 if state.children else None
     return Handler(
         cx.span(n),
         kind,
@@ -172,8 +180,7 @@ def _handler(cx: TreeBuilder, n: Node) -> Handler:
         cx.token_span(name.start),
         build_plain_params(cx, params, "a handler"),
         cx.optional(result),
-        cx.word(bound) if bound is not None else None,
-        cx.token_span(bound) if bound is not None else None,
+        cx.optional(state),
         build_block(cx, body),
     )
 

@@ -130,6 +130,9 @@ def described(expected: Expected, *, inside_line: bool) -> list[str]:
         kinds -= _CONTINUES_TYPE
     if kinds & _FOLLOWS_PATTERN:
         kinds -= _CONTINUES_PATTERN - {CODE["::"]}
+    if CODE[":"] in kinds and CODE["}"] in kinds:
+        # Another field can follow a field shorthand, but only on the next line.
+        kinds.discard(CODE["ID"])
     if CODE["for"] in kinds:
         kinds -= _CONTINUES_TYPE
     if CODE["::"] in kinds and expected.kinds >= _SCHEMA:
@@ -138,7 +141,7 @@ def described(expected: Expected, *, inside_line: bool) -> list[str]:
         kinds.discard(CODE["."])
     if CODE["->"] in kinds:
         kinds.discard(CODE["::"])
-    kinds -= {CODE["ARROW_NL"], CODE[";"]}
+    kinds -= {CODE["ARROW_NL"], CODE[";"], CODE["MATCHING"]}
     if kinds == {CODE["->"], _NL}:
         kinds.discard(CODE["->"])
     words = list(classes) + sorted({pretty(kind) for kind in kinds})

@@ -232,7 +232,8 @@ def _arm_hint(p: _ErrorContext) -> str | None:
     if p.found in _ARROWS and p.expects("=>"):
         return "the entries of a map are written `key => value`"
     if p.before in _ARROWS and p.name in ("return", "let"):
-        return f"only an expression can follow `->` on the same line; write `-> do {p.name} … end`"
+        form = "-> do" if p.expects("do") else "fn … do"
+        return f"only an expression can follow `->` on the same line; write `{form} {p.name} … end`"
     if p.name == "if" and p.expects("when"):
         return "a guard begins with `when`"
     if p.found in _ARROWS and p.expects(")"):
@@ -264,7 +265,7 @@ def _expression_hint(p: _ErrorContext) -> str | None:
     if p.name == "*" and p.before == _C["*"]:
         return "there is no `**` operator"
     if p.name in ("}", ",") and p.expects(":") and p.before == _ID:
-        return f"field shorthand is not supported; write `{p.word(p.at - 1)}: {p.word(p.at - 1)}`"
+        return f"only a struct has field shorthand; write `{p.word(p.at - 1)}: {p.word(p.at - 1)}`"
     if p.name == "SSTART" and p.line_has("json"):
         return "a `json` key must be a literal; for computed keys, pass a map to `Json.encode`"
     if p.name == ">=" and p.expects(">"):
@@ -300,7 +301,24 @@ def _expression_hint(p: _ErrorContext) -> str | None:
     return None
 
 
-_HINTS = (_definition_hint, _assignment_hint, _colon_hint, _arm_hint, _expression_hint)
+def _rest_hint(p: _ErrorContext) -> str | None:
+    """Return a hint for `[a, ...rest]`, `[a, ..rest]` or `[a, *rest]`."""
+    if p.name not in ("..", "*") or p.before not in kind_set(", [") or not p.line_has("["):
+        return None
+    opening = p.kinds.rindex(_C["["], 0, p.at)
+    rest = p.at + 1 + (p.kinds[p.at + 1] == _C["."])
+    heads = p.kinds[opening + 1 : p.at]
+    if p.kinds[rest : rest + 1] != _ID or not heads or heads != (_ID + _COMMA) * (len(heads) // 2):
+        return "write `first :: rest` for the rest of a list, or `left ++ right` to join lists"
+    names = [*map(p.word, range(opening + 1, p.at, 2)), p.word(rest)]
+    cons = " :: ".join(names)
+    # After a parameter or a `let`, `::` would start a type annotation.
+    if p.expects_class("a pattern") and p.line_has("FN fn let") and not p.line_has("case"):
+        cons = f"({cons})"
+    return f"write `{cons}`, without the square brackets"
+
+
+_HINTS = (_rest_hint, _definition_hint, _assignment_hint, _colon_hint, _arm_hint, _expression_hint)
 
 
 def hint(kinds: str, at: int, expected: Expected, word: Callable[[int], str]) -> str | None:

@@ -55,9 +55,9 @@ class PConstructor(Node):
 
 @dataclass(slots=True, eq=False)
 class PStruct(Node):
-    """A struct pattern, `Point { x: a, y: _ }`. `fields` is in source order."""
+    """A struct pattern, `Module.Name { field: p, … }`. A lone `field` means `field: field`."""
 
-    name: str
+    path: tuple[str, ...]
     fields: tuple[tuple[str, Pattern], ...]
 
 

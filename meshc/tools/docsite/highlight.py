@@ -12,7 +12,7 @@ from meshc.syntax.lexer import scan
 from meshc.syntax.token_kinds import KEYWORDS, NAME
 
 _CLASSES: Final = {
-    **dict.fromkeys((*KEYWORDS, "FROM", "FN", "DO_TC", "DERIVING"), "k"),
+    **dict.fromkeys((*KEYWORDS, "FROM", "FN", "DO_TC", "DERIVING", "MATCHING"), "k"),
     **dict.fromkeys(("STR", "SSTART", "STEXT", "SEND", "REGEX"), "s"),
     **dict.fromkeys(("IOPEN", "ICLOSE"), "i"),
     **dict.fromkeys(("INT", "FLOAT"), "n"),

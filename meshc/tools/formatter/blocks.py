@@ -197,10 +197,14 @@ def _lines_of(cx: Formatter, n: Node) -> list[Node]:
 
 @rule("arm_value", "arm_value_lines", "after_lines")
 def _arrow(cx: Formatter, n: Node) -> Part:
-    """Lay out an arrow and its body. A value or `do` stays on the line, and statements do not."""
+    """Lay out an arrow and its body. A value or `do` stays on the line, and statements do not.
+
+    A single `return` stays where it is written.
+    """
     arrow = cx.token(n.start)
     nodes = _after_arrow(cx, n)
-    if nodes[0].expr.name == "do_block" or _is_alone(cx, nodes):
+    is_inline = n.expr.name == "arm_value"
+    if nodes[0].expr.name == "do_block" or _is_alone(cx, nodes, any_kind=is_inline):
         return cx.with_spaces(arrow, nodes[0])
     return row(arrow, format_body(cx, nodes, between=HARD))
 
@@ -244,8 +248,8 @@ def _case(cx: Formatter, n: Node) -> Part:
 
 @rule("receive")
 def _receive(cx: Formatter, n: Node) -> Part:
-    word, do, arms, after, end = n.children
-    return _arms(cx, cx.spaced((word, do), "__"), [*arms.children, *after.children], end)
+    *head, arms, after, end = n.children
+    return _arms(cx, cx.spaced(head, "___"), [*arms.children, *after.children], end)
 
 
 def _arms(cx: Formatter, head: Part, arms: Sequence[Node], end: Node) -> Part:

@@ -198,10 +198,11 @@ def _json_body(cx: Formatter, n: Node) -> Part:
 
 @rule("struct_body")
 def _struct_body(cx: Formatter, n: Node) -> Part:
-    """Lay out a struct literal's fields, one per line if there are two or more."""
+    """Lay out a struct literal's fields, one per line if there are two or more with values."""
     opening, fields, closing = n.children
     elements = list_elements(cx, fields)
-    shape = Shape(spread=len(elements) > 1, pad=" " if elements else "")
+    has_values = any(element[0][0].expr.name == "field" for element in elements)
+    shape = Shape(spread=has_values and len(elements) > 1, pad=" " if elements else "")
     return format_bracketed(cx, opening, elements, closing, shape)
 
 

@@ -158,7 +158,7 @@ def _service_terminate(cx: Formatter, n: Node) -> Part:
 
 @rule("messages")
 def _messages(cx: Formatter, n: Node) -> Part:
-    return _definition(cx, n, "___", never, more=1)
+    return _definition(cx, n, "____", never, more=1)
 
 
 @rule("supervisor")

@@ -66,6 +66,7 @@ def highlights() -> str:
             f"((identifier) @keyword . {behind} (#any-of? @keyword {' '.join(_quoted(group))}))"
             for behind, group in _SOFT_KEYWORDS.items()
         ),
+        '("receive" . (identifier) @keyword.operator (#eq? @keyword.operator "matching"))',
         "(comment) @comment",
         "(block_comment) @comment",
     ]

@@ -48,6 +48,7 @@ def syntax() -> str:
         ("Constant", _any(token_classes.CONSTANTS)),
         ("Control", r"^\s*\zsfrom\ze\s\+\u"),
         ("Control", r"\<as\ze\s\+\u"),
+        ("Operator", r"\%(\<receive\s\+\)\@<=matching"),
         ("Declaration", r"\<deriving\ze\s*("),
         ("Declaration", rf"^\s*\zs\%({_or(token_classes.TESTS)}\)\ze\s*(.*)\s*do\>"),
         ("Declaration", rf"^\s*\zs\%({_or(token_classes.AROUND_TESTS)}\)\ze\s\+do\>"),

@@ -7,7 +7,7 @@ local names by following the same scopes.
 
 from __future__ import annotations
 
-from bisect import bisect_right
+from bisect import bisect_left, bisect_right
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -24,7 +24,7 @@ from meshc.types.typed import TypedModule
 
 Scope = dict[str, Symbol]
 
-DEFINITION, USE, IMPORT = "definition", "use", "import"
+DEFINITION, USE, IMPORT, SHORTHAND = "definition", "use", "import", "shorthand"
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,6 +42,17 @@ class Names:
     scopes: list[tuple[Span, Scope]]
     words: TokenIndex
     closures: set[tree.Node]
+
+    def replacement(self, place: Occurrence, text: str) -> str:
+        """Return the source that replaces `place` with `text`.
+
+        The `x` of `Point { x }` is both a field and a variable, and the other one must remain.
+        """
+        if place.role == SHORTHAND:
+            return f"{text}: {place.symbol.name}"
+        first = bisect_left(self.occurrences, place.span, key=lambda name: name.span)
+        field = self.occurrences[first]
+        return f"{field.symbol.name}: {text}" if field.role == SHORTHAND else text
 
     def at(self, offset: int) -> Occurrence | None:
         """Return the occurrence that contains `offset` or ends at it."""
@@ -99,7 +110,7 @@ def names_of(
     # Remove duplicates: each test contains a copy of its enclosing setup blocks.
     unique = {(name.span, name.role): name for name in reversed(walk.found)}
     walk.scopes.sort(key=lambda scope: (scope[0].start, -scope[0].end))
-    occurrences = sorted(unique.values(), key=lambda name: name.span)
+    occurrences = sorted(unique.values(), key=lambda name: (name.span, name.role != SHORTHAND))
     return Names(occurrences, walk.scopes, words, walk.closures)
 
 
@@ -304,8 +315,8 @@ class _Walk:
             self.visit(node.terminate.body, inner)
 
     def state(self, node: tree.Handler | tree.Messages | tree.Terminate, scope: Scope) -> None:
-        if node.state is not None and node.state_span is not None:
-            self.bind(node.state, node.state_span, scope, "parameter", node)
+        if node.state is not None:
+            self.parameter(tree.Param(node.state.span, node.state, None), scope)
 
     def supervisor(self, node: tree.SupervisorDef, scope: Scope) -> None:
         self.header(node, "supervisor")
@@ -423,12 +434,16 @@ class _Walk:
         self.each(node.args or (), scope)
 
     def pattern_struct(self, node: tree.PStruct, scope: Scope) -> None:
-        symbol = self.type_path(node.span.start, (node.name,))
+        symbol = self.type_path(node.span.start, node.path)
         for name, pattern in node.fields:
-            at = self.words.before(pattern.span.start, 2)
-            if symbol is not None and self.words.word(at) == name:
-                field = Symbol("field", symbol.module, name, symbol.name)
-                self.add(self.words.span(at), field)
+            at = self.words.before(pattern.span.start)
+            while self.words.word(at) == "(":
+                at -= 1
+            field = symbol and Symbol("field", symbol.module, name, symbol.name)
+            if self.words.word(at) == ":":
+                self.add(self.words.span(at - 1), field)
+            else:
+                self.add(pattern.span, field, SHORTHAND)
             self.visit(pattern, scope)
 
     # ------------------------------------------------------------ expressions
@@ -507,21 +522,21 @@ class _Walk:
         self.add(node.name_span, symbol, USE, node)
 
     def literal(self, node: tree.StructLiteral, scope: Scope) -> None:
-        symbol = None
-        if isinstance(node.name, tree.Name):
-            symbol = self.type_path(node.name.span.start, (node.name.name,))
+        symbol = self.type_path(node.name.span.start, node.path) if node.path else None
         for field in node.fields:
-            if symbol is not None:
-                owned = Symbol("field", symbol.module, field.name, symbol.name)
-                self.add(field.name_span, owned, USE, field.value)
-            self.visit(field.value, scope)
+            owned = symbol and Symbol("field", symbol.module, field.name, symbol.name)
+            self.field_value(field, owned, scope)
+
+    def field_value(self, field: tree.FieldInit, symbol: Symbol | None, scope: Scope) -> None:
+        role = SHORTHAND if field.name_span == field.value.span else USE
+        self.add(field.name_span, symbol, role, field.value)
+        self.visit(field.value, scope)
 
     def update(self, node: tree.StructUpdate, scope: Scope) -> None:
         self.visit(node.base, scope)
         for field in node.fields:
             symbol = self.meanings.field(self.typed.types.get(node.base), field.name)
-            self.add(field.name_span, symbol, USE, field.value)
-            self.visit(field.value, scope)
+            self.field_value(field, symbol, scope)
 
 
 _Walk.rules = {

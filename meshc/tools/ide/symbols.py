@@ -39,7 +39,8 @@ class Occurrence(NamedTuple):
     """An occurrence of a symbol in source code.
 
     Attributes:
-        role: `definition`, `implementation`, `use`, `pattern` or `import`.
+        role: `definition`, `implementation`, `use`, `pattern`, `import`, or `shorthand` for the
+            field of `Point { x }`, whose variable is another occurrence with the same span.
         node: The AST node that carries the name's type, if any.
     """
 

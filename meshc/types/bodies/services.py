@@ -24,6 +24,7 @@ from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.actors import note_typed_receive
 from meshc.types.expressions.blocks import infer_block, tail_span
 from meshc.types.expressions.control import scopes_of_arms
+from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.functions import (
     declare_signature,
     function_frame,
@@ -35,6 +36,7 @@ from meshc.types.expressions.patterns import check_pattern
 from meshc.types.expressions.try_operator import settle_exits
 from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.expressions.unused_values import UNUSED
+from meshc.types.matching.exhaustiveness import check_state_pattern
 from meshc.types.resolution.sendable import holds_python_objects
 from meshc.types.terms.term import (
     ERROR,
@@ -125,8 +127,7 @@ class ServiceChecking:
         self, cx: Context, client: ClientInfo, handler: tree.Handler, frame: Frame, reply: Type
     ) -> None:
         env = Env(None, frame)
-        if handler.state is not None:
-            env.names[handler.state] = self.state
+        self._bind_state(cx, env, handler.state)
         assert isinstance(client.type, TFun)
         types = client.type.params[client.ref.arity - len(handler.params) :]
         for param, type_ in zip(handler.params, types, strict=True):
@@ -154,8 +155,7 @@ class ServiceChecking:
         frame = self._frame(cx)
         frame.result = self.state
         env = Env(None, frame)
-        if messages.state is not None:
-            env.names[messages.state] = self.state
+        self._bind_state(cx, env, messages.state)
         inputs = [self.state, *self._init_params, *self._results.values(), *self._params]
         note_typed_receive(cx, messages, self.message, inputs)
         for inner, arm in scopes_of_arms(cx, env, messages.arms, self.message):
@@ -175,11 +175,19 @@ class ServiceChecking:
         frame = self._frame(cx)
         frame.kind = "actor"
         env = Env(None, frame)
-        if terminate.state is not None:
-            env.names[terminate.state] = self.state
+        self._bind_state(cx, env, terminate.state)
         infer_block(cx, env, terminate.body, UNUSED)
         cx.discarded.append(terminate.body)
         settle_exits(cx, frame)
+
+    def _bind_state(self, cx: Context, env: Env, pattern: tree.Pattern | None) -> None:
+        if pattern is None:
+            return
+        errors = cx.errors
+        check_bound_once(cx, [pattern])
+        check_pattern(cx, env, pattern, self.state)
+        if cx.errors == errors:
+            check_state_pattern(cx, pattern, self.state)
 
     def _state_label(self) -> list[Label]:
         known = prune(self.state)

@@ -354,9 +354,9 @@ def exported_elsewhere(cx: Context, name: str) -> list[str]:
     return [f"`{module}` exports it: {how}"]
 
 
-def declared(cx: Context, name: str) -> StructInfo | SumInfo | None:
-    """Resolve an unqualified name to a struct or sum type, following aliases."""
-    info = find_type(cx, (name,))
+def declared(cx: Context, *path: str) -> StructInfo | SumInfo | None:
+    """Resolve a possibly qualified name to a struct or sum type, following aliases."""
+    info = find_type(cx, path)
     if isinstance(info, AliasInfo):
         target = alias_target(cx, info)
         info = cx.world.type_of(target) if isinstance(target, TCon) else None
@@ -369,7 +369,7 @@ def declared_sum(cx: Context, name: str) -> SumInfo | None:
     return info if isinstance(info, SumInfo) else None
 
 
-def declared_struct(cx: Context, name: str) -> StructInfo | None:
-    """Resolve an unqualified name to a struct, following aliases."""
-    info = declared(cx, name)
+def declared_struct(cx: Context, *path: str) -> StructInfo | None:
+    """Resolve a possibly qualified name to a struct, following aliases."""
+    info = declared(cx, *path)
     return info if isinstance(info, StructInfo) else None

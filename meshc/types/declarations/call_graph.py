@@ -90,11 +90,11 @@ class _Mentions:
     ) -> None:
         local = local.union(*(pattern_names(param.pattern) for param in node.params))
         if isinstance(node, tree.Handler) and node.state is not None:
-            local |= {node.state}
+            local = local.union(pattern_names(node.state))
         self._inside(node, local)
 
-    def _terminate(self, node: tree.Terminate, local: frozenset[str]) -> None:
-        self._inside(node, local if node.state is None else local | {node.state})
+    def _with_state(self, node: tree.Messages | tree.Terminate, local: frozenset[str]) -> None:
+        self._inside(node, local.union(pattern_names(node.state) if node.state else ()))
 
     def _inside(self, node: tree.Node, local: frozenset[str]) -> None:
         self._stack.extend((child, local) for child in children(node))
@@ -112,7 +112,8 @@ _RULES: dict[type, Any] = {
     tree.ActorDef: _Mentions._with_params,
     tree.SupervisorDef: _Mentions._with_params,
     tree.Handler: _Mentions._with_params,
-    tree.Terminate: _Mentions._terminate,
+    tree.Messages: _Mentions._with_state,
+    tree.Terminate: _Mentions._with_state,
 }
 
 

@@ -164,7 +164,7 @@ def _pipe_into(cx: Context, env: Env, node: tree.Pipe, piped: Argument) -> Type:
             return check_arguments(cx, env, right, value, [piped])
         found = len(cx.diagnostics)
         type_ = apply(cx, env, node.span, right, [piped])
-        if isinstance(right, tree.Binary | tree.Try):
+        if isinstance(right, tree.Binary):
             _explain_binding(cx, right, found)
         return type_
     operation = remote_operation(cx, env, right.callee)
@@ -183,19 +183,17 @@ def _pipe_into(cx: Context, env: Env, node: tree.Pipe, piped: Argument) -> Type:
     return result
 
 
-def _explain_binding(cx: Context, right: tree.Binary | tree.Try, found: int) -> None:
+def _explain_binding(cx: Context, right: tree.Binary, found: int) -> None:
     """Explain that `x |> f == y` parses as `x |> (f == y)`, and drop the follow-on errors.
 
     The diagnostics from index `found` onwards belong to this pipe.
     """
     if len(cx.diagnostics) == found or cx.diagnostics[found].code not in _BINDING_CODES:
         return
-    while isinstance(right, tree.Binary) and isinstance(right.left, tree.Binary | tree.Try):
+    while isinstance(right.left, tree.Binary):
         right = right.left
-    operator, meant = "?", "(… |> …)?"
-    if isinstance(right, tree.Binary):
-        operator, meant = right.op, f"(… |> …) {right.op} …"
-    cx.diagnostics[found].helps[:] = [f"`{operator}` binds more tightly than `|>`: write `{meant}`"]
+    advice = f"`{right.op}` binds more tightly than `|>`: write `(… |> …) {right.op} …`"
+    cx.diagnostics[found].helps[:] = [advice]
     del cx.diagnostics[found + 1 :]
 
 

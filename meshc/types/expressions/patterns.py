@@ -20,6 +20,7 @@ from meshc.types.declarations.annotations import declared_struct, declared_sum, 
 from meshc.types.declarations.declarations import expected_variant, exported_variant, names_variant
 from meshc.types.environment.declarations import BUILT_IN_SUMS, SumInfo, VariantInfo
 from meshc.types.environment.scopes import Env
+from meshc.types.resolution.unknown_names import report_qualified_struct
 from meshc.types.terms.subtypes import is_subtype
 from meshc.types.terms.term import (
     ATOM,
@@ -323,13 +324,13 @@ def variant_shape(info: VariantInfo) -> str:
 def _check_struct(
     cx: Context, pattern: tree.PStruct, expected: Type, found: Binding, origin: Origin | None
 ) -> None:
-    info = declared_struct(cx, pattern.name)
+    info = declared_struct(cx, *pattern.path)
     if info is None:
-        unknown = pattern.name not in cx.scope.unresolved
-        if unknown and not may_be_unresolved(cx, pattern.name):
-            cx.error(
-                "E0010", f"unknown struct: {pattern.name}", pattern.span, label="not a known struct"
-            )
+        name = pattern.path[-1]
+        if len(pattern.path) > 1:
+            report_qualified_struct(cx, "E0010", pattern.path, pattern.span)
+        elif name not in cx.scope.unresolved and not may_be_unresolved(cx, name):
+            cx.error("E0010", f"unknown struct: {name}", pattern.span, label="not a known struct")
         for _, part in pattern.fields:
             _check(cx, part, ERROR, found, origin)
         return
@@ -340,7 +341,9 @@ def _check_struct(
     for name, part in pattern.fields:
         declared = info.fields.get(name)
         if declared is None:
-            at = cx.source.text.rfind(name, pattern.span.start, part.span.start)
+            is_shorthand = cx.source.text[: part.span.start].rstrip()[-1] != ":"
+            end = part.span.end if is_shorthand else part.span.start
+            at = cx.source.text.rfind(name, pattern.span.start, end)
             report_no_field(cx, type_, name, Span(at, at + len(name)))
         usable = agreed and declared is not None
         part_type = substitute(declared, dict(mapping)) if usable and declared else ERROR

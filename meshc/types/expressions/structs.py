@@ -27,11 +27,11 @@ from meshc.types.terms.term import ERROR, TCon, TVar, Type, prune, substitute
 
 @rule(tree.StructLiteral)
 def _struct_literal(cx: Context, env: Env, node: tree.StructLiteral, hint: Type | None) -> Type:
-    info = declared_struct(cx, node.name.name) if isinstance(node.name, tree.Name) else None
+    info = declared_struct(cx, *node.path) if node.path else None
     if info is None:
         for field in node.fields:
             infer(cx, env, field.value)
-        report_undefined_type(cx, node.name)
+        report_undefined_type(cx, node.path, node.name.span)
         return ERROR
     cx.refs[node] = info.ref
     mapping: dict[TVar, Type] = {variable: cx.fresh() for variable in info.variables}

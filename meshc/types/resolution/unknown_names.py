@@ -9,6 +9,7 @@ from meshc.diagnostics.other_language_names import help_for_name, keyword_for, m
 from meshc.diagnostics.suggest import change, did_you_mean, suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.token_kinds import KEYWORDS
+from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import find_trait
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.stdlib_signatures import in_library, library_module, library_modules
@@ -186,18 +187,15 @@ def report_no_member(cx: Context, node: tree.Field, qualifier: str) -> None:
     cx.error("E0004", message, node.name_span, label="not found", helps=helps)
 
 
-def report_undefined_type(cx: Context, node: tree.Expr) -> None:
+def report_undefined_type(cx: Context, path: tuple[str, ...], span: Span) -> None:
     """Report an undefined struct name in a struct literal (E0004)."""
-    if not isinstance(node, tree.Name):
-        cx.error(
-            "E0004",
-            "a struct literal requires an unqualified struct name",
-            node.span,
-            label="not a struct name",
-            helps=["use imported structs without the module name"],
-        )
+    if not path:
+        cx.error("E0004", "a struct literal starts with a name", span, label="not a struct name")
         return
-    name = node.name
+    name = path[-1]
+    if len(path) > 1:
+        report_qualified_struct(cx, "E0004", path, span)
+        return
     if name in cx.scope.unresolved:
         return
     structs = [key for key, info in cx.world.own.types.items()]
@@ -212,4 +210,24 @@ def report_undefined_type(cx: Context, node: tree.Expr) -> None:
         helps = [f"`{name}` is a sum type: use one of its variants"]
     elif (owner := private_owner(cx, name)) is not None:
         helps = [owner]
-    cx.error("E0004", f"undefined struct: {name}", node.span, label="not a struct", helps=helps)
+    cx.error("E0004", f"undefined struct: {name}", span, label="not a struct", helps=helps)
+
+
+def report_qualified_struct(cx: Context, code: str, path: tuple[str, ...], span: Span) -> None:
+    """Report that a name such as `Shapes.Point` is not a public struct of an imported module."""
+    *_, qualifier, name = path
+    if qualifier in cx.scope.unresolved:
+        return
+    module = cx.scope.qualifiers.get(qualifier)
+    types = cx.world.others[module].types if module is not None else {}
+    if module is None:
+        advice = f"`{qualifier}` is not an imported module"
+    elif name not in types:
+        near = suggest(name, [key for key, info in types.items() if info.public])
+        advice = suggestion_for(near) if near else f"`{module}` has no type `{name}`"
+    elif not types[name].public:
+        advice = f"`{name}` is private in `{module}`; add `pub` to its definition"
+    else:
+        advice = f"`{name}` is a type of `{module}`, but not a struct"
+    message = f"undefined struct: {'.'.join(path)}"
+    cx.error(code, message, span, label="not a struct", helps=[advice])

@@ -68,7 +68,6 @@ def test_pattern(source: str, tree_text: str) -> None:
 BAD_PATTERNS = [
     ('"a#{b}"', "string interpolation is not allowed in patterns"),
     ("[h | t]", "`|` does not split a list into head and tail"),
-    ("M.P { x: a }", "a struct name in a pattern cannot have a qualifier"),
     ("f(a)", "`f` cannot be a constructor: constructors begin with a capital letter"),
     ("a b", "expected `->`, found `b`"),
     ("a b c", "unexpected `b` after a pattern"),

@@ -15,7 +15,7 @@ RECOVERED = {
     "fn f(a) do\n  a |>\nend": "fn f(a) {(a |> ⟨error⟩)}",
     "fn f(a) do\n  g(1, a., 3)\nend": "fn f(a) {g(1, a., 3)}",
     "fn f(a) do\n  [1, 2,, 3]\nend": "fn f(a) {[1, 2, ⟨error⟩, 3]}",
-    "fn f(a) do\n  P { x: 1, y }\nend": "fn f(a) {P{x: 1, y: ⟨error⟩}}",
+    "fn f(a) do\n  P { x: 1, y: }\nend": "fn f(a) {P{x: 1, y: ⟨error⟩}}",
     "fn f(a) do\n  x = 3\n  x\nend": "fn f(a) {let x = 3; x}",
     "fn f(a) do\n  g(a,\nend": "fn f(a) {g(a)}",
     "fn f(a) do\n  case a do\n    1 -> 2\n    x ->\n  end\nend": (

@@ -145,7 +145,8 @@ def _(n: tree.PConstructor) -> str:
 
 @dump.register
 def _(n: tree.PStruct) -> str:
-    return f"{n.name}{{{', '.join(f'{name}: {dump(p)}' for name, p in n.fields)}}}"
+    fields = ", ".join(f"{name}: {dump(p)}" for name, p in n.fields)
+    return ".".join(n.path) + "{" + fields + "}"
 
 
 @dump.register
@@ -479,7 +480,7 @@ def _(n: tree.ActorDef) -> str:
 
 @dump.register
 def _(n: tree.Handler) -> str:
-    state = f" |{n.state}|" if n.state is not None else ""
+    state = f" |{dump(n.state)}|" if n.state is not None else ""
     return (
         f"{n.kind} {n.name}({_list(n.params)}){_optional(' :: ', n.result)}{state} {dump(n.body)}"
     )

@@ -241,7 +241,7 @@ class _Handler:
         if len(self.state) == 1:
             head += f" |{self.state[0]}|"
         elif self.state:
-            head += f" |state|\nlet {_tuple(self.state)} = state"
+            head += f" |{_tuple(self.state)}|"
         return f"{head}\n{body}\nend"
 
     def _finish(

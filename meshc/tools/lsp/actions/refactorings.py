@@ -192,6 +192,7 @@ def _inline(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeActi
                 statement.value, tree.Binary | tree.Pipe | tree.Unary | tree.If | tree.Case
             ):
                 value = f"({value})"
+            value = view.analysis.names.replacement(uses[0], value)
             gone = Span(statement.span.start, following.span.start)
             yield CodeAction(f"Inline `{name.symbol.name}`", INLINE, [(gone, ""), (use, value)])
             return

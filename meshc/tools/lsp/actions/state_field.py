@@ -43,7 +43,7 @@ def add_state_field(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[
 def _is_about_state(service: tree.ServiceDef, span: Span) -> bool:
     """Return whether a span is at the service's name, at `init` or at a state parameter."""
     places = [init.name_span for init in service.functions]
-    places += [part.state_span for part in _parts(service) if part.state_span is not None]
+    places += [part.state.span for part in _parts(service) if part.state is not None]
     return span.start <= service.name_span.end or any(
         place.start <= span.start <= place.end for place in places
     )
@@ -71,10 +71,10 @@ def _more_fields(view: View, service: tree.ServiceDef, struct: tree.StructDef) -
     default = " = 0" if service.is_entity else ""
     edits = [(Span(last.end, last.end), f"\n{indent}{name} :: Int{default}")]
     states = {
-        literal: part.state
+        literal: part.state.name
         for part in service.handlers
         for literal in below(part.body)
-        if part.state not in (None, "_")
+        if isinstance(part.state, tree.PName | tree.PAs)
     }
     for node in below(*view.analysis.module.tree.items):
         if isinstance(node, tree.StructLiteral) and _is_called(node.name, struct.name):
@@ -100,9 +100,9 @@ def _as_struct(
 ) -> list[Edit]:
     """Return edits that wrap the old state and the new field in a new struct."""
     parts = _parts(service)
-    if type_ is None or any(part.state is None for part in parts):
+    if type_ is None or not all(isinstance(p.state, tree.PName | tree.PWildcard) for p in parts):
         return []
-    named = [part.state for part in parts if part.state not in (None, "_", _STATE)]
+    named = [name for name in map(_state_name, parts) if name not in ("_", _STATE)]
     own = named[0] if named else "value"
     struct = f"{service.name}State"
     start = _beginning(view.text, service.span.start)
@@ -114,9 +114,10 @@ def _as_struct(
         if init.result is not None:
             edits.append((init.result.span, struct))
     for part in parts:
-        assert part.state_span is not None
-        if part.state != _STATE:
-            edits.append((part.state_span, _STATE))
+        assert part.state is not None
+        old_name = _state_name(part)
+        if old_name != _STATE:
+            edits.append((part.state.span, _STATE))
         bodies = [part.body] if isinstance(part, tree.Handler) else []
         if isinstance(part, tree.Messages):
             bodies = [arm.body for arm in part.arms]
@@ -126,16 +127,20 @@ def _as_struct(
                 if not isinstance(value, tree.Tuple) or len(value.items) != 2:
                     return []
                 value = value.items[0]
-            if isinstance(value, tree.Name) and value.name == part.state:
+            if isinstance(value, tree.Name) and value.name == old_name:
                 kept.add(value.span)
-                edits += [(value.span, _STATE)] if part.state != _STATE else []
+                edits += [(value.span, _STATE)] if old_name != _STATE else []
             else:
                 edits += _around(value, f"%{{{_STATE} | {own}: ", "}")
         for name in view.analysis.names.occurrences:
-            is_state = name.symbol.place == part.state_span.start and name.role == "use"
+            is_state = name.symbol.place == part.state.span.start and name.role == "use"
             if is_state and name.span not in kept:
-                edits.append((name.span, f"{_STATE}.{own}"))
+                edits.append((name.span, view.analysis.names.replacement(name, f"{_STATE}.{own}")))
     return edits
+
+
+def _state_name(part: tree.Handler | tree.Messages | tree.Terminate) -> str:
+    return part.state.name if isinstance(part.state, tree.PName) else "_"
 
 
 def _around(node: tree.Node, before: str, after: str) -> list[Edit]:

@@ -198,10 +198,9 @@ def _missing_fields(
     literal = literals[-1]
     if any(field.value.span.start < start < field.value.span.end for field in literal.fields):
         return None
-    name = literal.name.name if isinstance(literal.name, tree.Name) else ""
-    symbol = view.analysis.meanings.type_named((name,)) if name else None
+    symbol = view.analysis.meanings.type_named(literal.path) if literal.path else None
     interface = view.analysis.meanings.modules.get(symbol.module) if symbol else None
-    info = interface.types.get(name) if interface is not None else None
+    info = interface.types.get(literal.path[-1]) if interface is not None else None
     if not isinstance(info, StructInfo):
         return None
     written = {field.name for field in literal.fields if field.name_span.start != start}

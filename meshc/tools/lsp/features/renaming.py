@@ -51,6 +51,7 @@ def rename(view: View, offset: int, new: str) -> dict[str, Any]:
         elif written != old:
             # Skip other spellings: `self`, or the qualified name of an inline module's member.
             continue
+        text = analysis.names.replacement(place, text)
         positions = view.projects.positions(analysis.source)
         changes.setdefault(view.projects.uri_of(analysis.source), []).extend(
             {"range": positions.range(span), "newText": replacement}

@@ -1,6 +1,6 @@
 fn main() do
   case x do
-    1 -> return 2
+    1 -> let b = 2
     a if a > 3 -> 4
     [h | t] -> 5
     "a${b}" -> 6

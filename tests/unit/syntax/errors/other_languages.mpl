@@ -16,5 +16,3 @@ fn first(found) do
     n
   end
 end
-
-fn jar(lid, size) = Jar { lid, size }

@@ -2,7 +2,7 @@ import Tools
 
 fn main() do
   println("${Tools.hidden()} ${Tools.shwn()}")
-  let a = Tools.Box { x: 1 }
+  let a = Tools.Secret { x: 1 }
   let b :: Secret = 1
   println("${Tools.worker}")
 end
