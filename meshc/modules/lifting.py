@@ -22,13 +22,16 @@ A file without nested definitions is returned unchanged, at the cost of one rege
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import replace
 from operator import is_
 from typing import Any, ClassVar, TypeVar
 
 from meshc.diagnostics.diagnostic import Diagnostic, Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
+from meshc.modules.ambiguity import alias_advice, ambiguous_name
 from meshc.modules.exports import library_modules
+from meshc.modules.inline_imports import InlineImports
 from meshc.modules.local_scopes import (
     DEFINITIONS,
     Frame,
@@ -40,6 +43,7 @@ from meshc.modules.local_scopes import (
     lookup,
     lookup_module,
     lookup_qualifier,
+    scope_of_module,
 )
 from meshc.source import Source
 from meshc.syntax import tree
@@ -99,6 +103,7 @@ class _Lifter:
         lifted: The definitions lifted from the blocks of the current item.
         imports: The imports of other files.
         inline_imports: The paths of the imports of inline modules.
+        file_variants: The variants that the whole file can use.
         owner: The name of the current function, which qualifies the definitions in its blocks.
         inside: The scope of each inline module, keyed by the span of its name. A duplicate module
             has a scope too, although no name refers to it.
@@ -112,6 +117,7 @@ class _Lifter:
         self.lifted: list[tree.Statement] = []
         self.imports: list[tree.Statement] = []
         self.inline_imports: list[tuple[str, Span]] = []
+        self.file_variants: dict[str, Member] = {}
         self.owner = ""
         self.prefixes: set[str] = set()
         self.inside: dict[Span, LocalScope] = {}
@@ -120,9 +126,16 @@ class _Lifter:
         scope = LocalScope("")
         frame = Frame(None, scope)
         self.declare(scope, module.items)
+        self.file_variants = scope.variants
+        opened = [
+            name for m in scope.variants.values() for name in m.rivals or [m.name] if "." in name
+        ]
         items = self.items(module.items, frame, scope)
         return replace(
-            module, items=(*self.imports, *items), inline_imports=tuple(self.inline_imports)
+            module,
+            items=(*self.imports, *items),
+            inline_imports=tuple(self.inline_imports),
+            opened_sums=tuple(dict.fromkeys(opened)),
         )
 
     # ------------------------------------------------------------ declarations
@@ -149,8 +162,7 @@ class _Lifter:
                 )
                 continue
             scope.modules[item.name] = inner
-        for inner in scope.modules.values():
-            scope.open(inner)
+        scope.open_modules()
 
     def new_prefix(self, wanted: str) -> str:
         prefix, n = wanted + ".", 1
@@ -169,9 +181,11 @@ class _Lifter:
 
         Imports are processed first, because they may bring members of inline modules into scope.
         """
+        imports = InlineImports(scope)
         for item in items:
             if isinstance(item, tree.Import):
-                self.import_(item, frame, scope)
+                self.import_(item, frame, imports)
+        imports.mark_ambiguous()
         made: list[tree.Statement] = []
         for item in items:
             if not isinstance(item, tree.Import):
@@ -219,30 +233,31 @@ class _Lifter:
 
     # ------------------------------------------------------------ imports
 
-    def import_(self, item: tree.Import, frame: Frame, scope: LocalScope) -> None:
+    def import_(self, item: tree.Import, frame: Frame, imports: InlineImports) -> None:
         """Resolve an import of an inline module, or move any other import to the top level."""
         outermost = lookup_module(frame, item.path[0])
         module = outermost.find(item.path[1:]) if outermost is not None else None
         if module is None:
-            self.imports.append(self.changed(item, prefix=scope.prefix))
-            if scope.prefix:
-                scope.import_(item)
+            self.imports.append(self.changed(item, prefix=imports.scope.prefix))
+            imports.add_file(item)
             return
         self.inline_imports.append((".".join(item.path), item.path_span))
         if item.names is None:
-            scope.modules.setdefault(item.qualifier, module)
+            imports.add_module(item.qualifier, module)
         else:
             for name, span in item.names:
-                self.import_name(name, span, module, scope)
+                self.import_name(name, span, module, imports)
 
-    def import_name(self, name: str, span: Span, module: LocalScope, scope: LocalScope) -> None:
+    def import_name(
+        self, name: str, span: Span, module: LocalScope, imports: InlineImports
+    ) -> None:
         spaces: tuple[Space, ...] = ("value", "type")
         found = [
             (space, module.table(space)[name]) for space in spaces if name in module.table(space)
         ]
         public = [(space, member) for space, member in found if member.public]
         for space, member in public:
-            scope.table(space)[name] = member
+            imports.add_member(space, name, member)
         if public:
             return
         if found:
@@ -414,14 +429,15 @@ class _Lifter:
     def type_path(self, path: tuple[str, ...], span: Span, frame: Frame) -> tuple[str, ...]:
         if len(path) == 1:
             found = lookup(frame, path[0], "type")
+            if isinstance(found, tuple):
+                self.check_unambiguous(path[0], found[1].rivals, span)
             if isinstance(found, tuple) and "." in found[1].name:
                 return (found[1].name,)
             return path
-        qualifier = lookup_qualifier(frame, path[0])
-        if qualifier != path[0]:
-            return (qualifier, *path[1:])
-        outermost = lookup_module(frame, path[0])
-        module = outermost.find(path[1:-1]) if outermost is not None else None
+        outermost = self.used_module(frame, path[0], span)
+        if outermost is None:
+            return (lookup_qualifier(frame, path[0]), *path[1:])
+        module = outermost.find(path[1:-1])
         member = module.types.get(path[-1]) if module is not None else None
         if module is None or member is None:
             return path
@@ -432,11 +448,27 @@ class _Lifter:
 
     def pattern_name(self, node: tree.PName, frame: Frame) -> tree.Pattern:
         if node.name[:1].isupper():
-            found = lookup(frame, node.name, "variant")
-            if isinstance(found, tuple) and "." in found[1].name:
-                return tree.PConstructor(node.span, found[1].name, node.name, None)
+            sum_ = self.lifted_sum(node, frame)
+            if sum_ is not None:
+                return tree.PConstructor(node.span, sum_, node.name, None)
         frame.names.add(node.name)
         return node
+
+    def lifted_sum(
+        self, node: tree.PName | tree.PConstructor | tree.Name, frame: Frame
+    ) -> str | None:
+        """Return the lifted type of an unqualified variant, or None to leave it to the checker."""
+        variant = lookup(frame, node.name, "variant")
+        if not isinstance(variant, tuple):
+            return None
+        member = variant[1]
+        if member.rivals and member is self.file_variants.get(node.name):
+            # The expected type may select one of them.
+            return None
+        self.check_unambiguous(
+            node.name, [f"{sum_}.{node.name}" for sum_ in member.rivals], node.span
+        )
+        return member.name if "." in member.name else None
 
     def pattern_as(self, node: tree.PAs, frame: Frame) -> tree.PAs:
         pattern = self.visit(node.pattern, frame)
@@ -446,12 +478,10 @@ class _Lifter:
     def constructor(self, node: tree.PConstructor, frame: Frame) -> tree.PConstructor:
         qualifier = node.qualifier
         if qualifier is None:
-            found = lookup(frame, node.name, "variant")
-            if isinstance(found, tuple) and "." in found[1].name:
-                qualifier = found[1].name
+            qualifier = self.lifted_sum(node, frame)
         else:
             path = tuple(qualifier.split("."))
-            outermost = lookup_module(frame, path[0])
+            outermost = self.used_module(frame, path[0], node.span)
             module = outermost.find(path[1:]) if outermost is not None else None
             member = module.variants.get(node.name) if module is not None else None
             if module is not None and member is not None:
@@ -500,6 +530,9 @@ class _Lifter:
                 [f"write `{node.name}.` and the name of a function"],
             )
             return tree.ErrorExpr(node.span)
+        if found[0] == "variant" and self.lifted_sum(node, frame) is None:
+            return node
+        self.check_unambiguous(node.name, found[1].rivals, node.span)
         if "." not in found[1].name:
             return node
         return self.meaning(node.span, node.span, node.name, *found)
@@ -547,7 +580,7 @@ class _Lifter:
     def module_of(self, node: tree.Expr, frame: Frame) -> LocalScope | None:
         """Return the inline module that the expression before a dot refers to, or None."""
         if isinstance(node, tree.Name):
-            return lookup_module(frame, node.name)
+            return self.used_module(frame, node.name, node.span)
         if isinstance(node, tree.Field):
             outer = self.module_of(node.object, frame)
             return outer.modules.get(node.name) if outer is not None else None
@@ -555,10 +588,29 @@ class _Lifter:
 
     # ------------------------------------------------------------ diagnostics
 
+    def used_module(self, frame: Frame, name: str, span: Span) -> LocalScope | None:
+        """Return the inline module that a qualifier names, or None. Report an ambiguous one."""
+        scope = scope_of_module(frame, name)
+        if scope is None:
+            return None
+        rivals = scope.rivals.get(name)
+        if rivals is not None:
+            self.check_unambiguous(name, rivals, span, f"write {alias_advice(rivals[-1])}")
+        return scope.modules[name]
+
+    def check_unambiguous(
+        self, name: str, rivals: Sequence[str], span: Span, advice: str = ""
+    ) -> None:
+        """Report E0071, once, if a name has the meanings `rivals`."""
+        if rivals and all((d.code, d.span) != ("E0071", span) for d in self.diagnostics):
+            advice = advice or f"qualify it with its module, as in `{rivals[-1]}`"
+            self.diagnostics.append(ambiguous_name(self.source, span, name, rivals, advice))
+
     def check_public(
         self, module: LocalScope, member: Member, name: str, span: Span, frame: Frame
     ) -> None:
-        """Report E0004 if a private member is used outside its module."""
+        """Report E0004 if a private member is used outside its module, and E0071 if ambiguous."""
+        self.check_unambiguous(name, member.rivals, span)
         if member.public:
             return
         at: Frame | None = frame

@@ -37,10 +37,19 @@ Space = Literal["value", "type", "variant"]
 
 
 class Member(NamedTuple):
-    """A definition's qualified name and visibility. For a variant, `name` is that of its type."""
+    """A definition's qualified name and visibility. For a variant, `name` is that of its type.
+
+    If the source name is ambiguous, `rivals` holds the qualified names of all its meanings.
+    """
 
     name: str
     public: bool
+    rivals: tuple[str, ...] = ()
+
+    def beside(self, other: Member) -> Member:
+        """Return this member, marked as ambiguous if `other` is a different one."""
+        names = dict.fromkeys((*(self.rivals or [self.name]), *(other.rivals or [other.name])))
+        return self._replace(rivals=tuple(names)) if len(names) > 1 else self
 
 
 @dataclass(slots=True, eq=False)
@@ -49,6 +58,7 @@ class LocalScope:
 
     `prefix` qualifies their names, and is empty for a file. `modules` holds the nested inline
     modules by name. `qualifiers` holds the names under which this scope imports other files.
+    `rivals` holds the full names of the modules that each ambiguous name in `modules` stands for.
     """
 
     prefix: str
@@ -57,6 +67,7 @@ class LocalScope:
     variants: dict[str, Member] = field(default_factory=dict)
     modules: dict[str, LocalScope] = field(default_factory=dict)
     qualifiers: set[str] = field(default_factory=set)
+    rivals: dict[str, tuple[str, ...]] = field(default_factory=dict)
 
     @property
     def name(self) -> str:
@@ -96,12 +107,16 @@ class LocalScope:
         for name, _ in item.names:
             self.values[name] = self.types[name] = Member(self.prefix + name, False)
 
-    def open(self, module: LocalScope) -> None:
-        """Bring a module's public types and variants into this scope, as an import would."""
-        for mine, theirs in ((self.types, module.types), (self.variants, module.variants)):
-            for name, member in theirs.items():
-                if member.public:
-                    mine.setdefault(name, member)
+    def open_modules(self) -> None:
+        """Bring the public types and variants of the inline modules into scope, like imports."""
+        spaces: tuple[Space, ...] = ("type", "variant")
+        for space in spaces:
+            opened: dict[str, Member] = {}
+            for module in self.modules.values():
+                for name, member in module.table(space).items():
+                    if member.public and name not in self.table(space):
+                        opened[name] = opened.get(name, member).beside(member)
+            self.table(space).update(opened)
 
     def find(self, path: tuple[str, ...]) -> LocalScope | None:
         """Return the inline module at `path` relative to this scope, or None."""
@@ -169,12 +184,20 @@ def lookup(
 
 def lookup_module(frame: Frame | None, name: str) -> LocalScope | None:
     """Return the inline module called `name`, or None if it is undefined or shadowed."""
+    scope = scope_of_module(frame, name)
+    return scope.modules[name] if scope is not None else None
+
+
+def scope_of_module(frame: Frame | None, name: str) -> LocalScope | None:
+    """Return the scope in which `lookup_module` finds `name`, or None."""
     passed = False
     while frame is not None:
         if name in frame.names and not passed:
             return None
         if frame.scope is not None and name in frame.scope.modules:
-            return frame.scope.modules[name]
+            return frame.scope
+        if frame.scope is not None and name in frame.scope.qualifiers:
+            return None
         passed = passed or frame.barrier
         frame = frame.parent
     return None

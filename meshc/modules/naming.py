@@ -14,6 +14,15 @@ INPUT = "input of repl"
 """The name of the function that wraps an input of `meshc repl`. It is not a valid identifier."""
 
 
+def wire_name(module: str, name: str) -> str:
+    """Return the name that other nodes use for a function or actor of `module`.
+
+    Names from the entry module are unqualified, so that programs with different entry files can
+    call each other.
+    """
+    return name if module == ENTRY else f"{module}.{name}"
+
+
 @cache
 def python_name(mesh_name: str) -> str:
     """Return the name of the Python module that a Mesh module compiles to.

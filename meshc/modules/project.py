@@ -47,6 +47,7 @@ class ProjectModule:
     diagnostics: list[Diagnostic] = field(default_factory=list)
     written: Module | None = None
     package: Package | None = None
+    is_repl_input: bool = False
 
     def imports(self) -> list[Import]:
         """Return the top-level imports, which include those lifted from nested scopes."""

@@ -6,8 +6,8 @@ An import refers to a module of the program with exactly that name, if its packa
 found.
 
 `import A.B` makes the module available as `B`, and `import A.B as C` as `C`. If two imports bind
-the same qualifier or name, the later one wins. The names of a failed import are recorded as
-unresolved, so that their uses cause no further errors.
+the same qualifier or name, the scope records both, and the type checker reports the ambiguous uses.
+The names of a failed import are recorded as unresolved, so that their uses cause no further errors.
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ from meshc.discovery import Package, distance
 from meshc.modules.desugar_tests import TEST_NAMES
 from meshc.modules.exports import Exports, exports_of, library_modules
 from meshc.modules.import_paths import ImportPaths
+from meshc.modules.name_collisions import name_collisions
 from meshc.modules.project import Project, ProjectModule, import_chain
 from meshc.modules.scope import ModuleScope
 from meshc.source import Source
@@ -48,6 +49,8 @@ def resolve(project: Project) -> tuple[list[ModuleScope], list[Diagnostic]]:
     paths = ImportPaths(project.by_name.values())
     exports = {module: exports_of(module.tree) for module in project.by_name.values()}
 
+    diagnostics, shared_wire_names = name_collisions(project.modules)
+
     @cache
     def environment(package: Package | None) -> tuple[_Importables, Callable[..., ModuleScope]]:
         importable = paths.importable(package)
@@ -55,18 +58,19 @@ def resolve(project: Project) -> tuple[list[ModuleScope], list[Diagnostic]]:
         distances = {module.name: distance(package, module.package) for module in project.modules}
         return importables, partial(
             ModuleScope,
+            shared_wire_names=shared_wire_names,
             offers=_offers(importables),
             paths={path: module.name for path, module in importable.items()},
             distances={name: steps for name, steps in distances.items() if steps},
         )
 
     scopes: list[ModuleScope] = []
-    diagnostics: list[Diagnostic] = []
     earlier: set[ProjectModule] = set()
     for module in project.modules:
         diagnostics += module.diagnostics
         importables, new_scope = environment(module.package)
         scope = new_scope(module.name, module.source, module.tree, module.entry)
+        scope.is_repl_input = module.is_repl_input
         if is_test_file(module.source.path):
             scope.library_names.update(TEST_NAMES)
         cyclic: dict[ProjectModule, tree.Import] = {}
@@ -133,7 +137,7 @@ def _resolve_import(
         if module.name not in scope.visible:
             scope.visible = (*scope.visible, module.name)
         if item.names is None:
-            scope.qualifiers[item.prefix + item.qualifier] = module.name
+            _bind_qualifier(item.prefix + item.qualifier, module, scope, importables)
             return []
         return _import_names(item, item.names, module.name, scope, importables.exports[module])
     if item.names is None:
@@ -146,11 +150,40 @@ def _resolve_import(
             # project module under the same qualifier.
             if not item.prefix:
                 scope.qualifiers.pop(item.path[-1], None)
+                scope.shared_qualifiers.pop(item.path[-1], None)
             return []
     elif item.path[0] in importables.library:
         return _import_library_names(item, item.names, scope, importables)
     _leave_unresolved(item, scope)
     return [_module_not_found(scope.source, item.path_span, written, importables)]
+
+
+def _bind_qualifier(
+    qualifier: str, module: ProjectModule, scope: ModuleScope, importables: _Importables
+) -> None:
+    """Make `module` available as `qualifier`, in addition to any module that already is."""
+    earlier = scope.qualifiers.get(qualifier, module.name)
+    scope.qualifiers[qualifier] = module.name
+    if module.name not in scope.qualified:
+        scope.qualified = (*scope.qualified, module.name)
+    if earlier != module.name:
+        providers = scope.shared_qualifiers.setdefault(qualifier, {})
+        for other, exports in importables.exports.items():
+            if other.name in (earlier, module.name):
+                for name in sorted({*exports.public, *exports.variants}):
+                    modules = {*providers.get(name, ()), other.name}
+                    providers[name] = tuple(sorted(modules, key=scope.qualified.index))
+
+
+def _note_clash(name: str, module: str, scope: ModuleScope) -> None:
+    """Record that `name` is imported from `module`, if it already is from another project module.
+
+    A later import shadows a standard library function, so that is no clash.
+    """
+    earlier, _ = scope.names.get(name, (module, ""))
+    if (earlier != module or name in scope.shared_names) and not scope.is_repl_input:
+        modules = (*scope.shared_names.get(name, (earlier,)), module)
+        scope.shared_names[name] = tuple(dict.fromkeys(modules))
 
 
 def _leave_unresolved(item: tree.Import, scope: ModuleScope) -> None:
@@ -193,6 +226,7 @@ def _import_names(
     written = ".".join(item.path)
     for name, span in names:
         if name in exports.public:
+            _note_clash(item.prefix + name, module, scope)
             scope.library_names.pop(item.prefix + name, None)
             scope.names[item.prefix + name] = (module, name)
             continue
@@ -235,6 +269,7 @@ def _import_library_names(
     diagnostics: list[Diagnostic] = []
     for name, span in names:
         if name in available:
+            _note_clash(item.prefix + name, module, scope)
             scope.names.pop(item.prefix + name, None)
             scope.library_names[item.prefix + name] = f"{module}.{name}"
         else:

@@ -31,6 +31,11 @@ class ModuleScope:
             a variant, the name to import is its type.
         paths: The modules that this one can import, keyed by import path.
         distances: The `meshc.discovery.distance` of each module that is in another package.
+        qualified: The modules that are imported with `import`, whose services are in scope.
+        shared_qualifiers: For a qualifier of several modules, the modules that export each name.
+        shared_names: For a name that is imported from several modules, those modules.
+        shared_wire_names: The wire names and arities that several functions of the program have.
+        is_repl_input: Whether this is an input of the REPL, where a later definition shadows.
     """
 
     name: str
@@ -46,6 +51,11 @@ class ModuleScope:
     offers: Mapping[str, tuple[str, str]] = field(default_factory=dict)
     paths: Mapping[str, str] = field(default_factory=dict)
     distances: Mapping[str, int] = field(default_factory=dict)
+    qualified: tuple[str, ...] = ()
+    shared_qualifiers: dict[str, dict[str, tuple[str, ...]]] = field(default_factory=dict)
+    shared_names: dict[str, tuple[str, ...]] = field(default_factory=dict)
+    shared_wire_names: frozenset[tuple[str, int]] = frozenset()
+    is_repl_input: bool = False
 
     def reachable(self, modules: Iterable[str]) -> list[str]:
         """Return those of `modules` that this module could import, with the nearest ones last."""
@@ -54,4 +64,5 @@ class ModuleScope:
 
     def module_of(self, qualifier: str, member: str) -> str | None:
         """Return the project module in which to look up `qualifier.member`, or None."""
-        return self.qualifiers.get(qualifier)
+        providers = self.shared_qualifiers.get(qualifier, {}).get(member)
+        return providers[-1] if providers else self.qualifiers.get(qualifier)

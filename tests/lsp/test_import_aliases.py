@@ -66,3 +66,9 @@ def test_unused_alias_is_reported(shop: Editor) -> None:
 def test_quick_fix_uses_an_existing_alias(shop: Editor) -> None:
     text = "import Shop as Store\n\nfn main() = tot¦al()\n"
     assert "Store.total()" in apply_action(shop, text, "Write `Store.total`")
+
+
+def test_modules_that_share_a_qualifier_are_both_used(shop: Editor) -> None:
+    shop.open("pub fn count() = 2\n", "old/shop.mpl")
+    shop.open("import Shop\nimport Old.Shop\n\nfn main() = Shop.total() + Shop.count()\n")
+    assert shop.diagnostics() == []

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 
 from meshc.lower.core import Lowerer
 from meshc.lower.dictionaries.references import suspends, target
+from meshc.modules import naming
 from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef
 from meshc.types.terms.term import Scheme, Type
 from meshc.types.typed import TypedModule
@@ -35,12 +36,8 @@ def entry_points(
 
 
 def wire_name(ref: ActorRef | SupervisorRef | FunctionRef) -> str:
-    """Return the name that other nodes use for a function or actor.
-
-    Names from the entry module are unqualified, so that programs with different entry files can
-    call each other.
-    """
-    return ref.name if ref.module == "Main" else f"{ref.module}.{ref.name}"
+    """Return the name that other nodes use for a function or actor."""
+    return naming.wire_name(ref.module, ref.name)
 
 
 def entry_of(f: Lowerer, ref: ActorRef | SupervisorRef | FunctionRef) -> ast.expr:

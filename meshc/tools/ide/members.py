@@ -38,13 +38,13 @@ def members_of_module(analysis: Analysis, name: str) -> list[Member] | None:
         for function, overloads in meanings.modules[module].functions.items():
             if public_functions(overloads) is not None and "." not in function:
                 found += _members(analysis, Symbol("function", module, function), "function")
-        interface = meanings.modules[module]
+        imported = meanings.modules[module]
         exports = {
-            "actor": [*interface.actors],
-            "supervisor": [*interface.supervisors],
-            "service": [*interface.services],
-            "type": [type_name for type_name, _ in interface.public_types()],
-            "variant": [variant.ref.name for variant in interface.constructors()],
+            "actor": [*imported.actors],
+            "supervisor": [*imported.supervisors],
+            "service": [*imported.services],
+            "type": [type_name for type_name, _ in imported.public_types()],
+            "variant": [variant.ref.name for variant in imported.constructors()],
         }
         for kind, names in exports.items():
             found += [

@@ -359,11 +359,11 @@ class _Walk:
     def qualifier(self, span: Span, dotted: str, members: int) -> None:
         """Record the module at `span`, if `dotted` is a module followed by `members` names."""
         if members:
-            self.add(span, self.module_named(dotted.rsplit(".", members)[0]))
+            self.add(span, self.module_named(*dotted.rsplit(".", members)[:2]))
 
-    def module_named(self, qualifier: str) -> Symbol | None:
+    def module_named(self, qualifier: str, member: str = "") -> Symbol | None:
         """Return the module that a qualifier names. An alias is a symbol local to its file."""
-        module = self.meanings.scope.qualifiers.get(qualifier)
+        module = self.meanings.scope.module_of(qualifier, member)
         if module is None:
             return None
         alias = self.aliases.get(qualifier)
@@ -518,7 +518,14 @@ class _Walk:
                 self.add(node.object.span, Symbol("module", "", module), USE, node.object)
                 self.add(node.name_span, symbol, USE, node)
                 return
-        self.visit(node.object, scope)
+        qualifier = node.object
+        if (
+            isinstance(qualifier, tree.Name)
+            and qualifier.name in self.meanings.scope.shared_qualifiers
+        ):
+            self.add(qualifier.span, self.module_named(qualifier.name, node.name), USE, qualifier)
+        else:
+            self.visit(qualifier, scope)
         self.add(node.name_span, symbol, USE, node)
 
     def literal(self, node: tree.StructLiteral, scope: Scope) -> None:

@@ -132,7 +132,7 @@ class SymbolResolver:
             module, original = self.scope.names[name]
             if original in self.modules[module].services:
                 return Symbol("service", module, original)
-        for module in self.scope.qualifiers.values():
+        for module in self.scope.qualified:
             if name in self.modules[module].services:
                 return Symbol("service", module, name)
         return None

@@ -445,6 +445,10 @@ def _needs(
         scope.library_names,
         scope.visible,
         scope.distances,
+        scope.qualified,
+        scope.shared_qualifiers,
+        scope.shared_names,
+        scope.shared_wire_names,
         scope.entry,
         tuple(
             (name, closed[name].shape) if name in closed else module

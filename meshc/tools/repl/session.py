@@ -324,6 +324,7 @@ class Session:
         written = tree.Module(tree.Span(0, len(source.text)), (*needed, *items), None)
         lifted, found = lift_definitions(source, written)
         module = ProjectModule(name, name, file.relative, source, lifted, False, found, written)
+        module.is_repl_input = True
         self._shared.parsed[file] = module, []
         start = InputFile(_ENTRY, _ENTRY, f"import {name}\n".encode())
         files = [*self._files, file, start]

@@ -29,7 +29,13 @@ from meshc.types.constraints.errors import (
 )
 from meshc.types.constraints.origins import Origins
 from meshc.types.constraints.to_string_hints import to_string_help
-from meshc.types.environment.declarations import ActorInfo, GlobalInfo, ServiceInfo, Value
+from meshc.types.environment.declarations import (
+    ActorInfo,
+    GlobalInfo,
+    ServiceInfo,
+    Value,
+    VariantInfo,
+)
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import Ref
@@ -57,6 +63,7 @@ class Context:
     Attributes:
         level: The current `let` depth.
         values: The module-level names in scope, excluding the prelude.
+        shared_variants: The variants in scope for each name that several of them have.
         services: The services in scope.
         entity: The entity whose handler is being checked.
         has_services: Whether a type in this module can contain the pid of a known service.
@@ -92,6 +99,7 @@ class Context:
         self.types: dict[tree.Node, Type] = typed.types
         self.refs: dict[tree.Node, Ref] = typed.refs
         self.values: dict[str, Value] = {}
+        self.shared_variants: dict[str, list[VariantInfo]] = {}
         self.services: dict[str, ServiceInfo] = {}
         self.entity: ServiceInfo | None = None
         self.has_services = any(
@@ -116,6 +124,10 @@ class Context:
         self.local_runs: dict[tree.FunctionDef, list[tuple[tree.FunctionDef, ...]]] = {}
 
     # ------------------------------------------------------------ diagnostics
+
+    def report(self, error: Diagnostic) -> None:
+        """Report an error that another package has built."""
+        self.error(error.code, error.message, error.span, label=error.label, helps=error.helps)
 
     def error(
         self,

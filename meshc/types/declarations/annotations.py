@@ -120,7 +120,7 @@ def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]
     ):
         # The order is the precedence of `declare_services`, which runs after types are declared.
         places = [(cx.scope.name, name), cx.scope.names.get(name, (cx.scope.name, name))]
-        places += [(module, name) for module in reversed(cx.scope.qualifiers.values())]
+        places += [(module, name) for module in reversed(cx.scope.qualified)]
     else:
         return None
     for module, name in places:

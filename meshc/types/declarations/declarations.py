@@ -7,6 +7,7 @@ definitions does not matter.
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
@@ -17,6 +18,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import DERIVABLE
 from meshc.types.declarations.annotations import (
     alias_target,
+    declared_sum,
     find_type,
     type_variables,
     written_type,
@@ -205,18 +207,18 @@ def _declare_values(cx: Context) -> None:
         for name in _bound_by_let(cx, BUILT_IN_SUMS[error]):
             values.pop(name, None)
     for module in cx.scope.visible:
-        constructors = cx.world.others[module].constructors()
-        values.update((info.ref.name, info) for info in constructors)
+        _declare_constructors(cx, cx.world.others[module].constructors())
     for name, (module, original) in cx.scope.names.items():
         imported = exported_value(cx, module, original)
         if imported is not None:
             values[name] = imported
     own = cx.world.own
     values.update(dict.fromkeys(cx.scope.unresolved, Unresolved()))
-    for info in own.types.values():
-        # Variants of types in inline modules and blocks must be qualified with their type.
-        if isinstance(info, SumInfo) and "." not in info.name:
-            values.update(info.variants)
+    # Lifting has qualified the other variants of types in inline modules and blocks.
+    for name in (*cx.scope.tree.opened_sums, *(name for name in own.types if "." not in name)):
+        info = own.types.get(name)
+        if isinstance(info, SumInfo):
+            _declare_constructors(cx, info.variants.values())
     for group in clause_groups(cx, cx.scope.tree.items):
         _declare_function(cx, group)
     for item in cx.scope.tree.items:
@@ -235,6 +237,16 @@ def _declare_values(cx: Context) -> None:
     for name, functions in own.functions.items():
         values[name] = functions
     declare_services(cx)
+
+
+def _declare_constructors(cx: Context, variants: Iterable[VariantInfo]) -> None:
+    """Bring variants into scope, and record those whose names other user-defined variants have."""
+    for variant in variants:
+        name = variant.ref.name
+        earlier = cx.values.get(name)
+        if isinstance(earlier, VariantInfo) and earlier.of.module is not None:
+            cx.shared_variants.setdefault(name, [earlier]).append(variant)
+        cx.values[name] = variant
 
 
 def _bound_by_let(cx: Context, sum_: SumInfo) -> set[str]:
@@ -272,8 +284,11 @@ def exported_value(cx: Context, module: str, name: str) -> Value | None:
     return interface.process_definition(name)
 
 
-def exported_variant(cx: Context, qualifier: str, name: str) -> VariantInfo | None:
-    """Return the variant `qualifier.name` of a public type of an imported module, or None."""
+def qualified_variant(cx: Context, qualifier: str, name: str) -> VariantInfo | None:
+    """Return the variant `qualifier.name` of a sum type or of an imported module, or None."""
+    sum_ = declared_sum(cx, qualifier)
+    if sum_ is not None and name in sum_.variants:
+        return sum_.variants[name]
     module = cx.scope.module_of(qualifier, name)
     variants = cx.world.others[module].constructors() if module is not None else ()
     return {variant.ref.name: variant for variant in variants}.get(name)

@@ -66,13 +66,13 @@ def _check_imports(cx: Context, values: dict[str, Span]) -> None:
         if not isinstance(item, tree.Import) or item.names is None:
             continue
         for name, span in item.names:
-            is_found = name in cx.scope.names or name in cx.scope.library_names
-            if name in values and is_found:
+            lifted = item.prefix + name
+            if lifted in values and (lifted in cx.scope.names or lifted in cx.scope.library_names):
                 owner = ".".join(item.path)
                 cx.error(
                     "E0023",
                     f"`{name}` is defined here and imported from `{owner}`",
-                    values[name],
+                    values[lifted],
                     label="defined here",
                     labels=[Label(span, "imported here")],
                     helps=[

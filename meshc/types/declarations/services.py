@@ -34,7 +34,7 @@ def declare_services(cx: Context) -> None:
     In increasing precedence, the entries are: services of imported modules, services imported by
     name, and the module's own services.
     """
-    for module in cx.scope.qualifiers.values():
+    for module in cx.scope.qualified:
         cx.services.update(cx.world.others[module].services)
     for name, (module, original) in cx.scope.names.items():
         service = cx.world.others[module].services.get(original)

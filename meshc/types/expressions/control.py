@@ -31,6 +31,7 @@ from meshc.types.expressions.unused_values import RETURNED, UNUSED, check_effect
 from meshc.types.matching.exhaustiveness import check_arms, check_no_arms
 from meshc.types.matching.system_messages import alternatives, system_pattern_help, system_type
 from meshc.types.resolution.process_callbacks import report_outside_actor
+from meshc.types.resolution.shared_variants import narrow_by_patterns
 from meshc.types.terms.service_pids import has_service_pid
 from meshc.types.terms.subtypes import has_related_type
 from meshc.types.terms.term import (
@@ -141,6 +142,7 @@ def _case(cx: Context, env: Env, node: tree.Case, hint: Type | None) -> Type:
     errors = cx.errors
     branches = _Join(cx, env.frame, "arm", hint)
     origin = Origin(node.subject.span, "this value has type {}", subject)
+    narrow_by_patterns(cx, subject, (arm.pattern for arm in node.arms))
     for arm in node.arms:
         inner = env.child()
         check_bound_once(cx, [arm.pattern])

@@ -17,9 +17,10 @@ from meshc.types.constraints.errors import Origin, count, labelled
 from meshc.types.constraints.fields import report_no_field
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import declared_struct, declared_sum, may_be_unresolved
-from meshc.types.declarations.declarations import expected_variant, exported_variant, names_variant
+from meshc.types.declarations.declarations import names_variant, qualified_variant
 from meshc.types.environment.declarations import BUILT_IN_SUMS, SumInfo, VariantInfo
 from meshc.types.environment.scopes import Env
+from meshc.types.resolution.shared_variants import report_ambiguous_variant, variant_for
 from meshc.types.resolution.unknown_names import report_qualified_struct
 from meshc.types.terms.subtypes import is_subtype
 from meshc.types.terms.term import (
@@ -83,8 +84,9 @@ def _check(
         if names_variant(cx, pattern.name):
             info = cx.values[pattern.name]
             assert isinstance(info, VariantInfo)
-            info = expected_variant(info, expected)
-            _check_variant(cx, pattern, info, None, expected, found, origin)
+            variant = _unqualified(cx, pattern, info, expected)
+            if variant is not None:
+                _check_variant(cx, pattern, variant, None, expected, found, origin)
         else:
             # Bind a misspelled variant too, so that its uses cause no further errors.
             misspelt = _is_misspelt_variant(cx, pattern, expected)
@@ -269,18 +271,27 @@ def _constructor(cx: Context, pattern: tree.PConstructor, expected: Type) -> Var
     if pattern.qualifier is None:
         info = cx.values.get(name)
         if isinstance(info, VariantInfo):
-            return expected_variant(info, expected)
+            return _unqualified(cx, pattern, info, expected)
         _report_unknown_variant(cx, pattern, name, _sum_of(cx, expected))
         return None
+    variant = qualified_variant(cx, pattern.qualifier, name)
+    if variant is not None:
+        return variant
     sum_ = declared_sum(cx, pattern.qualifier)
-    if sum_ is not None and name in sum_.variants:
-        return sum_.variants[name]
-    exported = exported_variant(cx, pattern.qualifier, name)
-    if exported is not None:
-        return exported
     if sum_ is not None or pattern.qualifier not in cx.scope.unresolved:
         _report_unknown_variant(cx, pattern, f"{pattern.qualifier}.{name}", sum_)
     return None
+
+
+def _unqualified(
+    cx: Context, pattern: tree.Pattern, default: VariantInfo, expected: Type
+) -> VariantInfo | None:
+    """Return the variant that an unqualified name refers to, or report E0071 and return None."""
+    variant = variant_for(cx, default, expected)
+    if variant is None:
+        report_ambiguous_variant(cx, pattern.span, default)
+        cx.unify(expected, ERROR, pattern.span)
+    return variant
 
 
 def _check_variant(

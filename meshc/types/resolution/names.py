@@ -11,11 +11,12 @@ the actors, supervisors and variants of the imported module `M`.
 
 from __future__ import annotations
 
+from functools import partial
 from typing import get_args
 
 from meshc.syntax import tree
 from meshc.types.constraints.impl_lookup import find_trait
-from meshc.types.constraints.solver import Context, Deferred
+from meshc.types.constraints.solver import Context
 from meshc.types.constraints.stdlib_signatures import (
     flat_alias,
     library_function,
@@ -29,7 +30,7 @@ from meshc.types.declarations.annotations import (
     declared_sum,
     find_type,
 )
-from meshc.types.declarations.declarations import expected_variant, exported_value, exported_variant
+from meshc.types.declarations.declarations import exported_value, qualified_variant
 from meshc.types.dictionaries.passing import use_generic, use_library, use_local
 from meshc.types.environment.declarations import (
     ActorInfo,
@@ -56,6 +57,7 @@ from meshc.types.resolution.derived_functions import (
 )
 from meshc.types.resolution.methods_by_name import free_method, method_of_parameter, static_method
 from meshc.types.resolution.sendable import note_sent
+from meshc.types.resolution.shared_variants import defer_variant, variant_for
 from meshc.types.resolution.stream_bytes import stream_bytes
 from meshc.types.resolution.unknown_names import (
     report_no_member,
@@ -96,9 +98,10 @@ def value_of_name(
             return use_local(cx, node, local)
     value = global_value(cx, name)
     if isinstance(value, VariantInfo):
-        if value.of.module is None and name == "Overloaded":
-            return _shared_variant(cx, node, value)
-        value = expected_variant(value, hint)
+        variant = variant_for(cx, value, hint if arity is None else cx.result_hints.get(node))
+        if variant is None or (value.of.module is None and name == "Overloaded"):
+            return defer_variant(cx, node, value, partial(use, cx, node))
+        value = variant
     if value is None:
         later = env.later_function(name, arity if arity is not None else _expected_arity(hint))
         if later is not None:
@@ -115,21 +118,6 @@ def value_of_name(
             report_undefined(cx, env, node)
             return ERROR
     return use(cx, node, value, hint, arity)
-
-
-def _shared_variant(cx: Context, node: tree.Name, default: VariantInfo) -> Type:
-    """Resolve a variant name of several built-in types, as soon as its type is known."""
-    result = cx.fresh()
-
-    def resolve(expected: Type | None = None) -> None:
-        found = use(cx, node, expected_variant(default, expected))
-        failure = cx.unify(result, found, node.span)
-        if failure is not None:
-            cx.mismatch(failure, result, found, node.span)
-
-    cx.refs[node] = default.ref
-    cx.wait(Deferred(result, (), resolve, resolve), result, node.span)
-    return result
 
 
 def _arity(type_: Scheme | Type) -> int | None:
@@ -429,8 +417,5 @@ def _member_value(cx: Context, qualifier: str, name: str) -> Value | None:
     function = library_function(f"{qualifier.rpartition('.')[2]}.{name}")
     if function is not None:
         return function
-    sum_ = declared_sum(cx, qualifier)
-    if sum_ is not None and name in sum_.variants:
-        return sum_.variants[name]
-    static = static_member(cx, qualifier, name) or exported or exported_variant(cx, qualifier, name)
-    return Unresolved() if static is None and qualifier in cx.scope.unresolved else static
+    value = qualified_variant(cx, qualifier, name) or static_member(cx, qualifier, name) or exported
+    return Unresolved() if value is None and qualifier in cx.scope.unresolved else value

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from meshc.build.pipeline import CompilationFailed, analyse_program, compile_program
+from meshc.build.pipeline import CompilationFailed, analyse_program, compile_program, rendered
 from meshc.build.program import ENTRY_MODULE
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.discovery import discover
@@ -35,7 +35,10 @@ def result_of(project: Callable[[str], Path]) -> Callable[[str], object]:
 
     def run(text: str) -> object:
         inputs = discover(str(project(text.replace("@ main.mpl", "@ main.mpl\nfn main() = ()"))))
-        install(compile_program(inputs)[0].codes)
+        try:
+            install(compile_program(inputs)[0].codes)
+        except CompilationFailed as failure:
+            pytest.fail(rendered(failure.diagnostics, color=False), pytrace=False)
         __import__(ENTRY_MODULE)
         vars(sys.modules[ENTRY_MODULE])["__mesh_main__"]()
         return vars(sys.modules[ENTRY_MODULE])["result"]()

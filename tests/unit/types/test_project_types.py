@@ -82,7 +82,7 @@ fn main() = nil
     }
 
 
-def test_later_imports_shadow_earlier_ones(check_project: Callable[[str], Any]) -> None:
+def test_imports_may_provide_the_same_names(check_project: Callable[[str], Any]) -> None:
     project = check_project("""
 @ colours.mpl
 pub type Colour do
@@ -102,9 +102,8 @@ pub fn shout(s) = String.to_upper(s) <> "!"
 import Colours
 import Lights
 import String
-from Colours import f
 from Lights import f
-fn bare() = (Red, Green, Amber)
+fn bare() = (Lights.Red, Green, Amber)
 fn qualified() = (Colour.Red, Light.Red)
 fn function(x) = f(x)
 fn a_library_module_of_that_name(s) = String.length(String.shout(s))

@@ -1,0 +1,112 @@
+"""Resolution of a variant name that several sum types in scope have.
+
+The expected type selects the variant, as in OCaml's type-directed disambiguation. Without one, the
+name refers to the module's own variant. Otherwise it is ambiguous (E0071).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+
+from meshc.modules.ambiguity import ambiguous_name
+from meshc.syntax import tree
+from meshc.syntax.tree import Span
+from meshc.types.constraints.solver import Context, Deferred
+from meshc.types.declarations.declarations import expected_variant, qualified_variant
+from meshc.types.environment.declarations import SumInfo, VariantInfo
+from meshc.types.resolution.ambiguous_names import qualified_spelling
+from meshc.types.terms.term import ERROR, TCon, TFun, TVar, Type, prune
+
+
+def variant_for(cx: Context, default: VariantInfo, expected: Type | None) -> VariantInfo | None:
+    """Return the variant that a name refers to, or None if `expected` does not determine it.
+
+    `default` is the variant with that name in `cx.values`. `expected` is the type of the value,
+    or of the constructor function.
+    """
+    candidates = cx.shared_variants.get(default.ref.name)
+    if candidates is None:
+        return expected_variant(default, expected)
+    type_ = prune(expected) if expected is not None else None
+    type_ = prune(type_.result) if isinstance(type_, TFun) else type_
+    if isinstance(type_, TCon):
+        for variant in candidates:
+            if (variant.of.module, variant.of.name) == (type_.module, type_.name):
+                return variant
+    return None if type_ is not ERROR and _rivals(cx, default) else default
+
+
+def _rivals(cx: Context, default: VariantInfo) -> list[VariantInfo]:
+    """Return the variants that have the priority of `default`, if they are in several modules."""
+    if cx.scope.is_repl_input:
+        return []
+
+    def priority(variant: VariantInfo) -> tuple[bool, bool]:
+        return variant.of.module == cx.scope.name, "." in variant.of.name
+
+    rivals = [v for v in cx.shared_variants[default.ref.name] if priority(v) == priority(default)]
+    owners = {(variant.of.module, variant.of.name.rpartition(".")[0]) for variant in rivals}
+    return rivals if len(owners) > 1 else []
+
+
+def report_ambiguous_variant(cx: Context, span: Span, default: VariantInfo) -> None:
+    """Report a variant name for which `variant_for` has returned None."""
+    name = default.ref.name
+    meanings = [
+        f"{sum_.name}.{name}"
+        if sum_.module == cx.scope.name
+        else f"{sum_.module}.{sum_.name}.{name}"
+        for sum_ in (variant.of for variant in _rivals(cx, default))
+    ]
+    advice = f"write `{default.of.name.rpartition('.')[0]}.{name}`"
+    if default.of.module not in (None, cx.scope.name):
+        advice = qualified_spelling(cx, str(default.of.module), name)
+    cx.report(ambiguous_name(cx.source, span, name, meanings, f"annotate the type, or {advice}"))
+
+
+def defer_variant(
+    cx: Context, node: tree.Name, default: VariantInfo, use: Callable[[VariantInfo], Type]
+) -> Type:
+    """Return the type of a variant expression, and call `use` once that type selects a variant."""
+    result = cx.fresh()
+
+    def resolve(expected: Type | None = None) -> None:
+        variant = variant_for(cx, default, expected)
+        if variant is None and isinstance(expected, TFun):
+            cx.wait(Deferred(expected.result, (), resolve, resolve), cx.fresh(), node.span)
+        elif variant is None:
+            report_ambiguous_variant(cx, node.span, default)
+            cx.unify(result, ERROR, node.span)
+        else:
+            type_ = use(variant)
+            failure = cx.unify(result, type_, node.span)
+            if failure is not None:
+                cx.mismatch(failure, result, type_, node.span)
+
+    cx.refs[node] = default.ref
+    cx.wait(Deferred(result, (), resolve, resolve), result, node.span)
+    return result
+
+
+def narrow_by_patterns(cx: Context, subject: Type, patterns: Iterable[tree.Pattern]) -> None:
+    """Determine an unknown type from the first of `patterns` that names an unambiguous variant."""
+    for pattern in patterns:
+        if not cx.shared_variants or not isinstance(prune(subject), TVar):
+            return
+        if isinstance(pattern, tree.POr):
+            narrow_by_patterns(cx, subject, pattern.alternatives)
+        elif (sum_ := _sum_of(cx, pattern)) is not None:
+            arguments = tuple(cx.fresh() for _ in sum_.variables)
+            cx.unify(subject, TCon(sum_.name, arguments, sum_.module), pattern.span)
+
+
+def _sum_of(cx: Context, pattern: tree.Pattern) -> SumInfo | None:
+    """Return the sum type that a pattern matches, if its name determines one."""
+    if not isinstance(pattern, tree.PName | tree.PConstructor) or not pattern.name[:1].isupper():
+        return None
+    if isinstance(pattern, tree.PConstructor) and pattern.qualifier is not None:
+        variant = qualified_variant(cx, pattern.qualifier, pattern.name)
+    else:
+        default = cx.values.get(pattern.name)
+        variant = variant_for(cx, default, None) if isinstance(default, VariantInfo) else None
+    return variant.of if variant is not None else None
