@@ -50,4 +50,5 @@ def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
         effects.uses_processes,
         effects.uses_system_messages,
         frozenset(effects.dispatched),
+        frozenset(effects.selected.items()),
     )

@@ -49,6 +49,8 @@ class Effects:
         uses_system_messages: Whether a process of the program can be sent a system message.
         modules: The typed modules of the program, by name.
         dispatched: The (trait, method) pairs that are dispatched dynamically by class.
+        selected: The impls that dispatch tables hold where several share a class
+            (`Interface.selected`).
         traits: The module that declares each trait.
     """
 
@@ -60,6 +62,7 @@ class Effects:
     uses_system_messages: bool = False
     modules: dict[str, TypedModule] = field(default_factory=dict)
     dispatched: set[tuple[str, str]] = field(default_factory=set)
+    selected: dict[tuple[str, str], tuple[str, str]] = field(default_factory=dict)
     traits: dict[str, str] = field(default_factory=dict)
 
     def trait_suspends(self, ref: TraitRef) -> bool:
@@ -91,11 +94,10 @@ def analyse(modules: list[TypedModule]) -> Effects:
         uses_system_messages=not library.isdisjoint(_SUBSCRIBING),
         modules={module.name: module for module in modules},
         dispatched=program.dispatched,
-        traits={
-            trait.key: module.name
-            for module in modules
-            for trait in module.interface.traits.values()
+        selected={
+            slot: impl for module in modules for slot, impl in module.interface.selected.items()
         },
+        traits=_declaring_modules(modules),
     )
     for ref in program.library_values:
         if effects.library_suspends(ref.function):
@@ -105,6 +107,13 @@ def analyse(modules: list[TypedModule]) -> Effects:
     if program.uses_jobs:
         effects.portable = _portable(program, modules)
     return effects
+
+
+def _declaring_modules(modules: list[TypedModule]) -> dict[str, str]:
+    """Map each trait to its module. Of the redeclarations of a built-in trait, the largest wins."""
+    traits = [trait for module in modules for trait in module.interface.traits.values()]
+    traits.sort(key=lambda trait: len(trait.methods))
+    return {trait.key: trait.module for trait in traits if trait.module is not None}
 
 
 def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit]:

@@ -391,6 +391,8 @@ class Collector:
         for ref in passed:
             if isinstance(ref, PartialRef):
                 self.add_values([ref.function, *ref.passed], facts)
+            elif isinstance(ref, TraitRef):
+                self.add_value(self.program.dispatch(ref), ref.arity, facts)
             elif isinstance(ref, FunctionRef):
                 self.add_value((ref.module, ref.name, ref.arity), ref.arity, facts)
 

@@ -261,11 +261,7 @@ def _claim_imports(module: ModuleContext) -> None:
         elif isinstance(ref, DynamicMethodRef):
             methods_table(f, ref)
         elif isinstance(ref, TraitRef):
-            only = sole_implementation(module, ref)
-            if only is None:
-                table(f, ref)
-            else:
-                target(f, only)
+            _claim_method(f, ref)
         elif isinstance(ref, PartialRef):
             _claim_passed(f, ref)
         elif isinstance(ref, FunctionRef | ActorRef | ClientRef | VariantRef):
@@ -284,6 +280,15 @@ def _claim_imports(module: ModuleContext) -> None:
         module.names.import_name("meshrt.std.node", remote.operation, "node_" + remote.operation)
 
 
+def _claim_method(f: Lowerer, ref: TraitRef) -> None:
+    """Import the dispatch table of a method, or its only implementation."""
+    only = sole_implementation(f.module, ref)
+    if only is None:
+        table(f, ref)
+    else:
+        target(f, only)
+
+
 def _claim_passed(f: Lowerer, ref: PartialRef) -> None:
     """Import the functions that a partial application refers to.
 
@@ -293,6 +298,8 @@ def _claim_passed(f: Lowerer, ref: PartialRef) -> None:
     for passed in ref.passed:
         if isinstance(passed, PartialRef):
             _claim_passed(f, passed)
+        elif isinstance(passed, TraitRef):
+            _claim_method(f, passed)
         elif isinstance(passed, FunctionRef | LibraryRef):
             target(f, passed)
 

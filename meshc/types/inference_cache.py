@@ -169,10 +169,15 @@ class InferenceCache:
         if group is not None and group.roots == roots and group.needs == needs:
             self._restore(cx, group, subjects)
         else:
-            errors = cx.errors + len(cx.diagnostics)
+            # The cache restores neither diagnostics nor selections.
+            reported = cx.errors, len(cx.diagnostics), len(cx.selections)
             infer()
             group = _cache_entry(roots, needs, subjects)
-            if group is not None and cx.errors + len(cx.diagnostics) == errors:
+            if group is not None and reported == (
+                cx.errors,
+                len(cx.diagnostics),
+                len(cx.selections),
+            ):
                 self._pending.append(group)
         if group is None:
             shown: list[object] = [_shown(subject) for subject in subjects]

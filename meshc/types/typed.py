@@ -70,13 +70,17 @@ class Impl:
         target: The implementing type.
         methods: The function for each trait method, including inherited defaults.
         passed: The dictionary arguments for each method when it is dispatched dynamically.
+        title, class_name, is_registered: See `meshc.types.environment.traits.ImplInfo`.
     """
 
     trait: str
     target: TCon
     methods: dict[str, FunctionRef]
     definition: syntax.ImplDef
-    passed: dict[str, list[Passed | None]] = field(default_factory=dict)
+    passed: dict[str, list[Passed | None]]
+    title: str
+    class_name: str
+    is_registered: bool
 
 
 @dataclass(slots=True, eq=False)

@@ -15,19 +15,11 @@ from meshc.lower.dictionaries.references import suspending, suspends, table, tar
 from meshc.lower.foreign.conversions import class_of
 from meshc.lower.foreign.names import parse_expression, resolve_dotted
 from meshc.lower.pyast.names import Locals
-from meshc.types.dictionaries.passing import SHARED_CLASSES
-from meshc.types.environment.declarations import BUILT_IN_SUMS
 from meshc.types.environment.refs import PartialRef, TraitRef
-from meshc.types.terms.term import TCon
+from meshc.types.environment.traits import SHARED_CLASSES
 from meshc.types.typed import Impl, TypedModule
 from meshrt.library_types import LIBRARY_TYPES
 
-STDLIB_TRAITS = frozenset(
-    {
-        *("Display", "Debug", "Eq", "Ord", "Hash", "Iterable", "Iterator"),
-        *("Add", "Sub", "Mul", "Div", "Mod", "Neg"),
-    }
-)
 # Types whose values may be instances of subclasses. For example, Pid has subclasses for local
 # processes, jobs and remote processes, and some of them are defined later.
 _WITH_SUBCLASSES = [name for name, type_ in LIBRARY_TYPES.items() if type_.has_subclasses]
@@ -38,25 +30,12 @@ def impls(module: ModuleContext) -> Statements:
     f = Lowerer(module, Locals(module.names, None), None, False)
     out: Statements = []
     for impl in module.typed.impls:
-        known = impl.trait in STDLIB_TRAITS and impl.methods
-        if known and _can_register_impl(module, impl.target):
+        if impl.is_registered and impl.methods:
             before = f.py.at(impl.definition.span)
             out.append(_implement(f, impl))
             f.py.back(before)
     out += _tables(f)
     return out
-
-
-def _can_register_impl(module: ModuleContext, type_: TCon) -> bool:
-    """Return whether an impl for this type may be registered with the runtime.
-
-    Apart from the built-in sum types, standard library classes are excluded: the runtime uses them
-    too, and would pick up the program's formatting or equality. Python classes keep their own
-    behaviour.
-    """
-    if type_.module is None:
-        return type_.name in BUILT_IN_SUMS
-    return class_of(module, type_) is None
 
 
 def _implement(f: Lowerer, impl: Impl) -> ast.stmt:
@@ -85,10 +64,13 @@ def _tables(f: Lowerer) -> Statements:
         if effects.traits.get(trait) == module.typed.name:
             entries[trait, method] = []
     for impl in module.typed.impls:
-        # If two types share a class and both have impls, the type that owns the class wins. The
-        # shared class is always first in a type's list of classes.
+        selected = effects.selected.get((impl.trait, impl.class_name))
+        if selected not in (None, (module.typed.name, impl.title)):
+            continue
+        # Python code can pass values that the program does not. The type that owns a shared class
+        # then wins. That class is always first in a type's list of classes.
         owner = SHARED_CLASSES.get(impl.target.built_in)
-        skipped = int(owner is not None and _has_impl(f, impl.trait, owner))
+        skipped = int(selected is None and owner is not None and _has_impl(f, impl.trait, owner))
         for method, ref in impl.methods.items():
             if (impl.trait, method) in effects.dispatched:
                 function = target(f, PartialRef(ref, impl.passed.get(method, [])))

@@ -225,6 +225,8 @@ def apply(
 
 def function_value(f: Lowerer, ref: Ref | PartialRef) -> ast.expr:
     """Return a global function or a dictionary parameter as a function value."""
+    if isinstance(ref, TraitRef):
+        return method_value(f, ref)
     value = target(f, ref)
     return suspending(f, value) if suspends(f, ref) else value
 

@@ -46,6 +46,7 @@ def interface_of(source: Source, module: tree.Module, interface: Interface) -> M
         _functions(functions) for impl in interface.impls for functions in impl.methods.values()
     ]
     shape += sorted(map(str, interface.dispatched))
+    shape += sorted(map(str, interface.selected.items()))
     values = {name: _functions(functions) for name, functions in interface.functions.items()}
     values |= {name: _type(actor.type) for name, actor in interface.actors.items()}
     values |= {name: f"supervisor{_type(s.type)}" for name, s in interface.supervisors.items()}

@@ -70,7 +70,7 @@ def _default(cx: Context, trait: TraitInfo, name: str) -> MethodChecking:
     mapping: dict[TVar, Type] = {trait.self_type: own}
     for parameter in trait.params:
         mapping[parameter] = TVar(1)
-    bound.args = tuple(mapping[parameter] for parameter in trait.params)
+    overload.trait_args = bound.args = tuple(mapping[parameter] for parameter in trait.params)
     for key, variable in trait.associated.items():
         mapping[variable] = bound.associated[key] = TVar(1)
     for key, variable in trait.implied.items():
@@ -94,7 +94,7 @@ def _default(cx: Context, trait: TraitInfo, name: str) -> MethodChecking:
 
 
 def _method(cx: Context, impl: ImplInfo, name: str, overload: Overload) -> MethodChecking:
-    overload.of = impl.target
+    overload.of, overload.trait_args = impl.target, impl.args
     first = overload.clauses[0]
     params = first.clause.params
     names = {**impl.names_in_scope, **{name: cx.fresh() for name in first.type_params}}

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
+from meshc.types.environment.builtin_traits import KNOWN, RESERVED_KEYS
 from meshc.types.environment.traits import ImplInfo, TraitInfo, head_of
 from meshc.types.terms.subtypes import are_related
 from meshc.types.terms.term import (
@@ -39,7 +40,9 @@ def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
     if own is not None:
         return own
     imported = cx.scope.names.get(name)
-    modules = [*cx.scope.reachable(world.others), *cx.scope.visible]
+    # A module that is not imported cannot hide a built-in trait.
+    others = () if name in RESERVED_KEYS else cx.scope.reachable(world.others)
+    modules = [*others, *cx.scope.visible]
     if imported is not None:
         module, name = imported
         modules.append(module)
@@ -50,7 +53,7 @@ def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
         found = interface.traits.get(name) if interface is not None else None
         if found is not None:
             return found
-    return world.traits.by_key.get(name)
+    return KNOWN.get(name) or world.traits.by_key.get(name)
 
 
 def trait_name(key: str) -> str:

@@ -9,11 +9,13 @@ the traits that they derive.
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable
+from functools import partial
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import fits, impls_for, relate, trait_name
+from meshc.types.constraints.impl_selection import select_impl
 from meshc.types.constraints.json import JSON_TRAITS, json_help, json_parts
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.environment.declarations import BUILT_IN_SUMS
@@ -108,7 +110,9 @@ class TraitBound(Obligation):
             return
         if self.is_generic and self.trait in _WITH_OUTPUT:
             self._reject_static_impl(cx, prune(type_), at)
-        if self.args or self.associated:
+        if self.args and impls_for(cx, self.trait, type_):
+            self._select(cx, type_, at)
+        elif self.associated:
             relate(cx, type_, self.trait, self.args, self.associated, at)
         if (
             self.trait in _WITH_OUTPUT
@@ -117,6 +121,15 @@ class TraitBound(Obligation):
         ):
             # Inference assumed that the operator returns its operand type, so verify that.
             relate(cx, type_, self.trait, (), {"Output": type_}, at)
+
+    def _select(self, cx: Context, type_: Type, span: Span) -> None:
+        """Apply the impl of a generic trait that the trait's arguments select."""
+
+        def apply(impl: ImplInfo) -> None:
+            _require_bounds(cx, type_, span, self.origin, impl)
+            relate(cx, type_, self.trait, self.args, self.associated, span)
+
+        select_impl(cx, self.trait, type_, self.args, span, self.origin, apply)
 
     def _reject_static_impl(self, cx: Context, type_: Type, span: Span) -> None:
         """Report an operator impl for a library type, which generic code would ignore.
@@ -169,6 +182,13 @@ def trait_bound(cx: Context, variable: TVar, trait: str, span: Span) -> TraitBou
     bound = TraitBound(trait, span)
     bound.attach(cx, variable, span)
     return bound
+
+
+def has_bound(variable: TVar, trait: str) -> bool:
+    """Return whether `variable` is constrained to implement the trait with key `trait`."""
+    return any(
+        isinstance(bound, TraitBound) and bound.trait == trait for bound in variable.bounds or ()
+    )
 
 
 def bound_names(variable: TVar) -> list[str]:
@@ -269,7 +289,11 @@ def find_missing_trait(
                 continue
             impls = impls_for(cx, trait, part)
             if impls:
-                stack.extend(_required_bounds(impls[0], part))
+                if span is not None and impls[0].may_share_class and not impls[0].args:
+                    apply = partial(_require_bounds, cx, part, span, origin)
+                    select_impl(cx, trait, part, (), span, origin, apply)
+                elif len(impls) == 1:
+                    stack.extend(_required_bounds(impls[0], part))
                 continue
             if not _has(cx, part, trait):
                 return part, trait
@@ -310,6 +334,15 @@ def _find_missing_json(
             for inner, trait_of_inner in reversed(parts):
                 stack.append((inner, trait_of_inner, part if trait_of_inner == "JsonKey" else None))
     return None
+
+
+def _require_bounds(
+    cx: Context, type_: Type, span: Span, origin: Label | None, impl: ImplInfo
+) -> None:
+    """Require the arguments of `type_` to satisfy the bounds of its impl."""
+    con = prune(type_)
+    for arg, trait in _required_bounds(impl, con) if isinstance(con, TCon) else ():
+        require(cx, arg, trait, span, origin)
 
 
 def _required_bounds(impl: ImplInfo, con: TCon) -> list[tuple[Type, str]]:

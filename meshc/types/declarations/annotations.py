@@ -6,7 +6,7 @@ every depth. A generic type without type arguments gets fresh variables, which a
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 
 from meshc.diagnostics.other_language_names import help_for_type
 from meshc.diagnostics.suggest import suggest, suggestion_for
@@ -185,14 +185,20 @@ def _applied(cx: Context, info: TypeInfo, args: tuple[Type, ...], expr: tree.Typ
         _report_count(cx, expr, len(info.variables), len(args))
         return ERROR
     if isinstance(info, AliasInfo):
-        target = alias_target(cx, info)
-        mapping: dict[TVar, Type] = dict(zip(info.variables, args, strict=True))
-        for variable in info.inferred:
-            mapping[variable] = cx.fresh()
-        return substitute(target, mapping) if mapping else target
+        return alias_instance(cx, info, args)
     if isinstance(info, StructInfo):
         return TCon(info.name, args, info.module, info.module != cx.scope.name)
     return TCon(info.name, args, info.module)
+
+
+def alias_instance(cx: Context, info: AliasInfo, args: Sequence[Type] = ()) -> Type:
+    """Return the target of an alias for `args`, with fresh variables for omitted arguments."""
+    target = alias_target(cx, info)
+    mapping: dict[TVar, Type] = {
+        variable: cx.fresh() for variable in (*info.variables, *info.inferred)
+    }
+    mapping.update(zip(info.variables, args, strict=False))
+    return substitute(target, mapping) if mapping else target
 
 
 def alias_target(cx: Context, info: AliasInfo) -> Type:

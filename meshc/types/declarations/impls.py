@@ -17,8 +17,10 @@ from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound, has_builtin_impl
 from meshc.types.declarations.annotations import alias_target, find_type, written_type
 from meshc.types.declarations.declarations import clause_groups
-from meshc.types.declarations.interfaces import takes_self
+from meshc.types.declarations.interfaces import takes_self, unique_key
+from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
 from meshc.types.environment.declarations import (
+    BUILT_IN_SUMS,
     AliasInfo,
     StructInfo,
     SumInfo,
@@ -28,7 +30,7 @@ from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import ImplInfo, TraitInfo, TraitMethod
 from meshc.types.terms.print import show
-from meshc.types.terms.term import CONCRETE, GENERIC, TCon, TFun, TVar, Type, substitute
+from meshc.types.terms.term import GENERIC, TCon, TFun, TVar, Type, substitute
 from meshrt.library_types import LIBRARY_TYPES
 
 
@@ -68,7 +70,8 @@ def _declare(cx: Context, item: tree.ImplDef) -> ImplInfo | None:
     if not args:
         args = tuple(TVar(1) for _ in trait.params)
         variables = (*variables, *(arg for arg in args if isinstance(arg, TVar)))
-    impl = ImplInfo(trait, args, target, variables, item, cx.source, header, params)
+    impl = ImplInfo(trait, args, target, variables, item, cx.source, header, params, cx.scope.name)
+    _identify(cx, impl, target)
     unique = _is_unique(cx, impl)
     for bound in item.bounds:
         _declare_bound(cx, bound, params)
@@ -81,6 +84,25 @@ def _declare(cx: Context, item: tree.ImplDef) -> ImplInfo | None:
     if unique:
         cx.world.traits.add_impl(impl)
     return impl
+
+
+def _identify(cx: Context, impl: ImplInfo, target: TCon) -> None:
+    """Give a new impl its title, and record how the runtime represents its target."""
+    titles = {other.title for other in cx.world.own.impls}
+    short = f"{described(impl)} for {impl.target_name if impl.is_partial else target.name}"
+    qualified = f"{'.'.join((*impl.definition.trait[:-1], described(impl)))} for {impl.target_name}"
+    impl.title, number = qualified if short in titles else short, 1
+    while impl.title in titles:
+        number += 1
+        impl.title = f"{qualified}_{number}"
+    info = cx.world.type_of(target)
+    if isinstance(info, SumInfo) and info.python is not None:
+        impl.python_class = info.python.text.strip()
+    # The runtime uses the other library classes too, and Python classes keep their own behaviour.
+    is_program_class = target.module is not None or target.built_in in BUILT_IN_SUMS
+    impl.is_registered = (
+        impl.trait.key in RUNTIME_TRAITS and is_program_class and impl.python_class is None
+    )
 
 
 def header_span(cx: Context, item: tree.ImplDef) -> Span:
@@ -98,6 +120,11 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
     if isinstance(info, AliasInfo):
         target = alias_target(cx, info)
         if isinstance(target, TCon):
+            names = (*info.definition.type_params, *map(str, range(len(info.inferred))))
+            params.update((parameter, TVar(1)) for parameter in names)
+            variables = (*info.variables, *info.inferred)
+            target = substitute(target, dict(zip(variables, params.values(), strict=False)))
+            assert isinstance(target, TCon)
             return target
     elif info is not None:
         if isinstance(info, StructInfo):
@@ -133,7 +160,7 @@ def _undeclared(cx: Context, item: tree.ImplDef) -> TraitInfo:
     """Create an implicit trait for an impl that has no interface. Its impls define its methods."""
     name = item.trait[-1]
     trait = TraitInfo(
-        f"{cx.scope.name}.{name}" if name == CONCRETE else name,
+        unique_key(cx, name),
         name,
         cx.scope.name,
         TVar(GENERIC),
@@ -162,6 +189,17 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
                 label="implemented again here",
                 labels=[Label(other.header, "first implementation", other.source)],
                 helps=["remove one of them"],
+            )
+            return False
+        if impl.is_registered:
+            cx.error(
+                "E0067",
+                f"{shown} can be implemented only once for `{target.name}`",
+                impl.header,
+                label="implemented again here, for other type arguments",
+                labels=[Label(other.header, "first implementation", other.source)],
+                helps=[f"write one impl for `{target.name}`, or wrap each type in a struct"],
+                notes=["the standard library selects this impl by the class of a value"],
             )
             return False
     if trait.key != trait.name or (trait.module is not None and trait.undeclared):
@@ -281,9 +319,7 @@ def _takes_self(impl: ImplInfo, clauses: tuple[tree.FunctionDef, ...]) -> bool:
 
 def reference_name(impl: ImplInfo, method: str) -> str:
     """Return the internal function name for a method. It cannot collide with a user's function."""
-    target = impl.target
-    assert isinstance(target, TCon)
-    return f"{described(impl)} for {target.name}.{method}"
+    return f"{impl.title}.{method}"
 
 
 # ---------------------------------------------------------------- conformance to the trait

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.syntax import tree
-from meshc.syntax.walk import children
+from meshc.syntax import tree, walk
+from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import (
     find_type,
@@ -14,11 +14,20 @@ from meshc.types.declarations.annotations import (
     type_variables,
     written_type,
 )
-from meshc.types.environment.builtin_traits import KNOWN
+from meshc.types.environment.builtin_traits import KNOWN, RESERVED_KEYS
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import TraitInfo, TraitMethod
-from meshc.types.terms.term import CONCRETE, GENERIC, TFun, TVar, Type
+from meshc.types.terms.term import (
+    GENERIC,
+    TCon,
+    TFun,
+    TVar,
+    Type,
+    children,
+    free_variables,
+    substitute,
+)
 from meshrt.library_types import LIBRARY_TYPES
 
 
@@ -40,7 +49,7 @@ def declare_traits(cx: Context) -> None:
             )
             continue
         trait = TraitInfo(
-            _key(cx, item),
+            unique_key(cx, item.name),
             item.name,
             cx.scope.name,
             TVar(GENERIC),
@@ -53,28 +62,69 @@ def declare_traits(cx: Context) -> None:
         made.append((trait, item))
     for trait, item in made:
         _declare_methods(cx, trait, item)
+        _merge_with_built_in(cx, trait)
         cx.world.traits.add_trait(trait)
 
 
-def _key(cx: Context, item: tree.InterfaceDef) -> str:
-    """Return the key for a trait: its name, qualified with the module if that name is taken.
+def unique_key(cx: Context, name: str) -> str:
+    """Return the key for a new trait: its name, qualified with the module if that name is taken."""
+    taken = {*RESERVED_KEYS, *(trait.key for trait in cx.world.own.traits.values())}
+    key = name
+    while key in taken or key in cx.world.traits.by_key:
+        key = f"{cx.scope.name}.{key}"
+    return key
 
-    An interface that redeclares a built-in trait with all its required methods is treated as that
-    trait.
+
+def _merge_with_built_in(cx: Context, trait: TraitInfo) -> None:
+    """Treat an interface as the built-in trait of its name, if it has that trait's signatures.
+
+    It may add methods, unless an earlier module has done so. An omitted annotation stands for the
+    type in the built-in trait.
     """
-    known = KNOWN.get(item.name)
-    if known is not None:
-        names = {method.name for method in item.methods}
-        same = all(method.name in names for method in known.methods.values() if method.required)
-        return item.name if same else f"{cx.scope.name}.{item.name}"
-    is_taken = item.name in cx.world.traits.by_key or item.name == CONCRETE
-    return f"{cx.scope.name}.{item.name}" if is_taken else item.name
+    built_in = KNOWN.get(trait.name)
+    if built_in is None or len(built_in.params) != len(trait.params):
+        return
+    extensions = (trait, cx.world.traits.by_key[built_in.key])
+    if all(other.methods.keys() - built_in.methods.keys() for other in extensions):
+        return
+    if "Item" in built_in.associated and "Item" not in trait.associated:
+        return
+    mapping: dict[TVar, Type] = {built_in.self_type: trait.self_type}
+    mapping.update(zip(built_in.params, trait.params, strict=True))
+    for name, variable in built_in.associated.items():
+        if name in trait.associated or name in built_in.optional:
+            mapping[variable] = trait.associated.get(name, trait.self_type)
+    rigid: dict[TVar, Type] = {
+        variable: TCon(f"<{variable.id}>")
+        for variable in (trait.self_type, *trait.params, *trait.associated.values())
+    }
+    omitted: dict[TVar, Type] = {}
+    for name, expected in built_in.methods.items():
+        method = trait.methods.get(name)
+        if method is None:
+            if expected.required:
+                return
+            continue
+        rigid.update((variable, TCon(f"<{variable.id}>")) for variable in method.variables)
+        type_ = substitute(expected.type, mapping)
+        if method.has_self != expected.has_self or not fits(
+            substitute(type_, rigid), substitute(method.type, rigid)
+        ):
+            return
+        for part, expected_part in zip(children(method.type), children(type_), strict=True):
+            is_closed = all(variable in rigid for variable in free_variables([expected_part]))
+            if isinstance(part, TVar) and part not in rigid and is_closed:
+                omitted[part] = expected_part
+    trait.key, trait.extension = built_in.key, trait.key
+    trait.optional = built_in.optional & trait.associated.keys()
+    for method in trait.methods.values():
+        signature = substitute(method.type, omitted)
+        assert isinstance(signature, TFun)
+        method.type = signature
+    trait.implied = {key: part for key, part in trait.implied.items() if part not in omitted}
 
 
 def _declare_methods(cx: Context, trait: TraitInfo, item: tree.InterfaceDef) -> None:
-    known = KNOWN.get(trait.key)
-    if known is not None:
-        trait.optional = known.optional & trait.associated.keys()
     params = trait_params(trait)
     for signature in item.methods:
         earlier = trait.methods.get(signature.name)
@@ -168,7 +218,7 @@ def _letters(
                 and find_type(cx, node.path) is None
             ):
                 found.setdefault(name, TVar(GENERIC))
-        stack.extend(children(node))
+        stack.extend(walk.children(node))
     return found
 
 

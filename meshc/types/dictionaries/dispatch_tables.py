@@ -9,7 +9,7 @@ for those can be called only where the type is known statically (E0030).
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
@@ -29,7 +29,7 @@ from meshc.types.environment.refs import (
     target_of,
 )
 from meshc.types.environment.traits import ImplInfo
-from meshc.types.terms.term import TCon, TVar, Type, children, prune
+from meshc.types.terms.term import TCon, TVar, Type, children, prune, substitute
 
 
 def passed_by_class(cx: Context, impl: ImplInfo) -> dict[str, list[Passed | None]]:
@@ -38,37 +38,40 @@ def passed_by_class(cx: Context, impl: ImplInfo) -> dict[str, list[Passed | None
     for name in impl.names():
         overload = impl.method(name)
         if overload is not None and overload.dictionaries:
-            passed = _passed(cx, overload, impl.target)
+            passed = _passed(cx, overload, impl.target, impl.args)
             found[name] = list(passed) if passed is not None else []
     return found
 
 
-def _passed(cx: Context, overload: Overload, target: Type) -> list[Passed] | None:
+def _passed(
+    cx: Context, overload: Overload, target: Type, args: Sequence[Type]
+) -> list[Passed] | None:
     """Return a method's dictionary arguments for `target`, or None if it does not determine
     them.
     """
-    mapping = receiver_mapping(overload, target)
+    mapping = receiver_mapping(overload, target, args)
     found: list[Passed] = []
     for wanted in overload.dictionaries:
         variable = prune(wanted.variable)
         type_ = mapping.get(variable) if isinstance(variable, TVar) else variable
-        function = _function(cx, wanted, prune(type_)) if type_ is not None else None
+        trait_args = [substitute(arg, mapping) for arg in wanted.args]
+        function = _function(cx, wanted, prune(type_), trait_args) if type_ is not None else None
         if function is None:
             return None
         found.append(function)
     return found
 
 
-def _function(cx: Context, wanted: Dictionary, type_: Type) -> Passed | None:
+def _function(cx: Context, wanted: Dictionary, type_: Type, args: Sequence[Type]) -> Passed | None:
     if isinstance(type_, TVar):
         return None
-    impl = impl_with(cx, wanted.trait, type_, ())
+    impl = impl_with(cx, wanted.trait, type_, args)
     overload = impl.method(wanted.method) if impl is not None else None
     if overload is None:
         return built_in_default(type_) if wanted.trait == "Default" else None
     if not overload.dictionaries:
         return overload.ref
-    passed = _passed(cx, overload, type_)
+    passed = _passed(cx, overload, type_, args)
     return PartialRef(overload.ref, list(passed)) if passed is not None else None
 
 
@@ -85,7 +88,7 @@ def settle_tables(cx: Context) -> None:
                 continue
             if impl.trait.module is None and impl.trait.key != "Default":
                 _report(cx, impl, name, overload, _place(impl, name, overload), by_library=True)
-            elif _passed(cx, overload, impl.target) is None:
+            elif _passed(cx, overload, impl.target, impl.args) is None:
                 impl.undecided.add(name)
     uses: dict[tuple[str, str], Span] = {}
     for node, ref in cx.refs.items():
@@ -95,6 +98,9 @@ def settle_tables(cx: Context) -> None:
             if isinstance(trait, TraitRef):
                 span = node.name_span if isinstance(node, tree.Field) else node.span
                 uses.setdefault((trait.trait, trait.method), span)
+    for node, passed in cx.typed.dictionaries.items():
+        for trait in _dispatching(passed):
+            uses.setdefault((trait.trait, trait.method), node.span)
     own.dispatched = set(uses)
     for (key, name), span in sorted(uses.items(), key=lambda use: use[1]):
         for impl in cx.world.traits.impls_of(key):
@@ -113,6 +119,15 @@ def settle_tables(cx: Context) -> None:
             overload = impl.method(name)
             if overload is not None and evidence_parameters(overload.type):
                 _check_encoded_instants(cx, impl, name, overload)
+
+
+def _dispatching(passed: Iterable[Passed | None]) -> Iterator[TraitRef]:
+    """Yield the dictionary arguments that dispatch on the class of the receiver."""
+    for argument in passed:
+        if isinstance(argument, TraitRef):
+            yield argument
+        elif isinstance(argument, PartialRef):
+            yield from _dispatching(argument.passed)
 
 
 def _check_encoded_instants(cx: Context, impl: ImplInfo, name: str, overload: Overload) -> None:

@@ -15,15 +15,17 @@ uses are resolved as soon as their types are known.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
 from functools import partial
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.bytes_like import default_to_string
-from meshc.types.constraints.impl_lookup import impl_with, impls_for, trait_name
+from meshc.types.constraints.impl_lookup import trait_name
+from meshc.types.constraints.impl_selection import matching_impls, when_decided
 from meshc.types.constraints.solver import Context, Deferred
-from meshc.types.constraints.traits import bound_names, note_zero
+from meshc.types.constraints.traits import has_bound, note_zero
 from meshc.types.dictionaries.built_in_defaults import built_in_default
 from meshc.types.dictionaries.type_evidence import WITHOUT_DEFAULT, evidence_parameters
 from meshc.types.environment.declarations import ActorInfo, GlobalInfo, LibraryInfo
@@ -34,9 +36,10 @@ from meshc.types.environment.refs import (
     LocalFunction,
     PartialRef,
     Passed,
+    TraitRef,
     TypeEvidence,
 )
-from meshc.types.environment.traits import TraitInfo
+from meshc.types.environment.traits import SHARED_CLASSES, TraitInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     CONCRETE,
@@ -51,7 +54,6 @@ from meshc.types.terms.term import (
     resolve,
     substitute,
 )
-from meshrt.library_types import LIBRARY_TYPES
 
 Node = tree.Name | tree.Field
 Generic = Overload | ActorInfo | GlobalInfo
@@ -59,24 +61,25 @@ Generic = Overload | ActorInfo | GlobalInfo
 
 
 def dictionary_parameter(
-    owner: Overload | None, type_: Type, trait: str, method: str
+    owner: Overload | None, type_: Type, trait: str, method: str, args: tuple[Type, ...] = ()
 ) -> Dictionary | None:
     """Return the dictionary parameter that supplies `method` for a type variable in `owner`.
 
     The parameter is created if necessary. Return None if the variable lacks the `trait` bound, or
-    if no enclosing function can take the parameter.
+    if no enclosing function can take the parameter. `args` are the arguments of a generic trait.
     """
     variable = prune(type_)
     if not isinstance(variable, TVar):
         return None
-    if owner is None or trait_name(trait) not in bound_names(variable):
+    if owner is None or not has_bound(variable, trait):
         return None
+    needed = Dictionary(variable, trait, method, args)
     decider = _decider(owner, variable)
     if decider is not None:
-        return _parameter_of(decider, variable, trait, method)
+        return _parameter_of(decider, needed)
     around: Overload | None = owner
     while around is not None:
-        found = _existing(around, variable, trait, method)
+        found = _existing(around, needed)
         if found is not None:
             return found
         around = around.outer
@@ -113,7 +116,7 @@ def accepts_dictionaries(owner: Overload | None, variable: TVar, trait: str | No
     decider = _decider(owner, variable)
     if decider is None or decider.local is None:
         return False
-    return trait is None or trait_name(trait) in bound_names(variable)
+    return trait is None or has_bound(variable, trait)
 
 
 def _decider(owner: Overload | None, variable: TVar) -> Overload | None:
@@ -150,34 +153,27 @@ def bind_local(cx: Context, function: Overload, type_: Scheme | Type) -> None:
     cx.local_functions[id(type_)] = (type_, function)
 
 
-def _parameter_of(owner: Overload, variable: TVar, trait: str, method: str) -> Dictionary:
-    found = _existing(owner, variable, trait, method)
-    if found is None:
-        found = Dictionary(variable, trait, method)
-        owner.dictionaries.append(found)
-    return found
+def _parameter_of(owner: Overload, needed: Dictionary) -> Dictionary:
+    parameter = _existing(owner, needed)
+    if parameter is None:
+        parameter = replace(needed)
+        owner.dictionaries.append(parameter)
+    return parameter
 
 
-def _existing(owner: Overload, variable: TVar, trait: str, method: str) -> Dictionary | None:
-    for each in owner.dictionaries:
-        if (prune(each.variable), each.trait, each.method) == (variable, trait, method):
-            return each
-    return None
+def _existing(owner: Overload, needed: Dictionary) -> Dictionary | None:
+    key = _identity(needed)
+    return next((other for other in owner.dictionaries if _identity(other) == key), None)
+
+
+def _identity(dictionary: Dictionary) -> tuple[object, ...]:
+    types = map(resolve, (dictionary.variable, *dictionary.args))
+    return dictionary.trait, dictionary.method, *types
 
 
 def parameters(type_: Scheme | Type, function: Overload | None = None) -> tuple[Dictionary, ...]:
     """Return all dictionary parameters of a function with this type, in order."""
     return (*(function.dictionaries if function is not None else ()), *evidence_parameters(type_))
-
-
-_OWNERS: dict[str, str] = {}
-SHARED_CLASSES = {
-    name: owner
-    for name, type_ in LIBRARY_TYPES.items()
-    for class_ in type_.classes
-    if (owner := _OWNERS.setdefault(class_, name)) != name
-}
-"""Map from each type that shares a run-time class to the first type that uses that class."""
 
 
 def needs_type(cx: Context, trait: TraitInfo, name: str) -> bool:
@@ -328,6 +324,8 @@ def _pass_all(
     for at, wanted in enumerate(overload.dictionaries):
         variable = prune(wanted.variable)
         type_ = mapping.get(variable) if isinstance(variable, TVar) else variable
+        if wanted.args:
+            wanted = replace(wanted, args=tuple(substitute(arg, mapping) for arg in wanted.args))
         _pass(cx, node, passed, at, wanted, type_ if type_ is not None else cx.fresh())
 
 
@@ -342,10 +340,16 @@ def _pass(
     """Set `passed[at]` to the dictionary for one method, once its type is known."""
 
     def resume(known: Type) -> None:
-        passed[at] = function_for(cx, node, wanted, known)
+        def decided(_: object) -> None:
+            passed[at] = function_for(cx, node, wanted, known)
+
+        impls = partial(matching_impls, cx, wanted.trait, known, wanted.args)
+        when_decided(cx, (known, *wanted.args), impls, decided, node.span)
 
     def default() -> None:
-        passed[at] = dictionary_parameter(cx.owner, type_, wanted.trait, wanted.method)
+        passed[at] = dictionary_parameter(cx.owner, type_, wanted.trait, wanted.method, wanted.args)
+        if passed[at] is None:
+            passed[at] = _by_class(cx, wanted)
         if passed[at] is None:
             label = f"it needs `{wanted.method}` for a type that is unknown here"
             _report(cx, node, label, "annotate the result: `let value :: Int = …`")
@@ -353,12 +357,25 @@ def _pass(
     when_type_known(cx, node, type_, wanted.trait, resume, default)
 
 
+def _by_class(cx: Context, wanted: Dictionary) -> TraitRef | None:
+    """Return a dictionary argument that dispatches on the receiver's class, or None.
+
+    It serves callers that cannot take a dictionary themselves, such as actors.
+    """
+    trait = cx.world.traits.by_key.get(wanted.trait)
+    method = trait.methods.get(wanted.method) if trait is not None else None
+    if trait is None or trait.module is None or method is None or not method.has_self:
+        return None
+    return TraitRef(trait.key, method.name, len(method.type.params))
+
+
 def function_for(cx: Context, node: Node, wanted: Dictionary, known: Type) -> Passed | None:
     """Return the implementation of a method for a known type.
 
     The trait bound is checked separately. Report E0027 if several impls match.
     """
-    if len(impls_for(cx, wanted.trait, known)) > 1:
+    impls = matching_impls(cx, wanted.trait, known, wanted.args)
+    if len(impls) > 1 and not cx.errors:
         cx.error(
             "E0027",
             f"ambiguous method `{wanted.method}`: {show(known)} has more than one impl of "
@@ -367,33 +384,43 @@ def function_for(cx: Context, node: Node, wanted: Dictionary, known: Type) -> Pa
             label=f"`{node.name}` uses `{wanted.method}`, which is ambiguous for this type",
             helps=["call the method where the types are known, and pass its result"],
         )
-    impl = impl_with(cx, wanted.trait, known, ())
-    overload = impl.method(wanted.method) if impl is not None else None
+    overload = impls[0].method(wanted.method) if len(impls) == 1 else None
     if overload is None:
         return built_in_default(known) if wanted.trait == "Default" else None
     found = PartialRef(overload.ref, [])
+    mapping = partial(receiver_mapping, overload, known, wanted.args)
     if not isinstance(overload.type, Scheme) and free_variables([overload.type]):
         # The method has not been inferred yet.
-        cx.deferred.append(partial(_complete, cx, found, node, overload, known, cx.owner))
+        cx.deferred.append(partial(_complete, cx, found, node, overload, mapping, cx.owner))
         return found
     if not parameters(overload.type, overload):
         return overload.ref
-    _pass_to_method(cx, node, overload, known, found.passed)
+    _pass_to_method(cx, node, overload, mapping(), found.passed)
     return found
 
 
 def _pass_to_method(
-    cx: Context, node: Node, overload: Overload, known: Type, passed: list[Passed | None]
+    cx: Context,
+    node: Node,
+    overload: Overload,
+    mapping: dict[TVar, Type],
+    passed: list[Passed | None],
 ) -> None:
-    """Append the dictionaries for a method that is itself passed as a dictionary for `known`."""
-    _pass_all(cx, node, overload, receiver_mapping(overload, known), passed)
-    passed += receiver_evidence(overload, known)
+    """Append the dictionaries for a method that is itself passed as a dictionary."""
+    _pass_all(cx, node, overload, mapping, passed)
+    passed += _of_types(evidence_parameters(overload.type), mapping)
 
 
-def receiver_mapping(overload: Overload, type_: Type) -> dict[TVar, Type]:
-    """Return the substitution for a method's type parameters when its receiver has type `type_`."""
+def receiver_mapping(
+    overload: Overload, type_: Type, args: Sequence[Type] = ()
+) -> dict[TVar, Type]:
+    """Return the substitution for a method's type parameters when its receiver has type `type_`.
+
+    `args` are the arguments of the method's trait, if they are known.
+    """
     found: dict[TVar, Type] = {}
-    stack = [(overload.of, type_)] if overload.of is not None else []
+    stack = list(zip(overload.trait_args, args, strict=False))
+    stack += [(overload.of, type_)] if overload.of is not None else []
     while stack:
         general, known = map(prune, stack.pop())
         if isinstance(general, TVar):
@@ -408,12 +435,12 @@ def _complete(
     found: PartialRef,
     node: Node,
     overload: Overload,
-    known: Type,
+    mapping: Callable[[], dict[TVar, Type]],
     owner: Overload | None,
 ) -> None:
     """Run `_pass_to_method` for a method that was passed before it had been inferred."""
     cx.owner = owner
-    _pass_to_method(cx, node, overload, known, found.passed)
+    _pass_to_method(cx, node, overload, mapping(), found.passed)
     cx.owner = None
     cx.settle_open()
 
@@ -442,7 +469,9 @@ def settle_group(cx: Context, group: frozenset[Generic]) -> list[Use]:
                 if not isinstance(variable, TVar):
                     passed.append(function_for(cx, node, wanted, variable))
                 elif (decider := _decider(owner, variable)) is not None:
-                    passed.append(_parameter_of(decider, variable, wanted.trait, wanted.method))
+                    passed.append(_parameter_of(decider, replace(wanted, variable=variable)))
+                elif (dispatching := _by_class(cx, wanted)) is not None:
+                    passed.append(dispatching)
                 else:
                     of = f"{show(variable)}, but only a function can be generic over that type"
                     advice = (

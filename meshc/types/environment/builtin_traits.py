@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from meshc.types.environment.traits import TraitInfo, TraitMethod
 from meshc.types.terms.term import (
     BOOL,
+    CONCRETE,
     GENERIC,
     INT,
     ORDERING,
@@ -21,6 +22,7 @@ from meshc.types.terms.term import (
     option_of,
     result_of,
 )
+from meshrt.library_types import LIBRARY_TYPES
 
 # These variables can be shared, because every use substitutes its own types for them.
 _SELF, _PARAM, _ERROR, _OUTPUT, _ITEM, _ITER = (TVar(GENERIC) for _ in range(6))
@@ -91,3 +93,15 @@ _TRAITS = (
     _trait("Iterable", _method("iter", returns=_ITER), associated={"Item": _ITEM, "Iter": _ITER}),
 )
 KNOWN: dict[str, TraitInfo] = {trait.name: trait for trait in _TRAITS}
+
+IMPLICIT_TRAITS = ("Display", "Debug", "Eq", "Ord", "Hash")
+"""The traits whose methods the runtime calls on the components of a value."""
+RUNTIME_TRAITS = frozenset(
+    {*IMPLICIT_TRAITS, "Iterable", "Iterator", "Add", "Sub", "Mul", "Div", "Mod", "Neg"}
+)
+"""The traits whose impls are registered with the runtime (`meshrt.values.implement`)."""
+
+RESERVED_KEYS = frozenset({*KNOWN, CONCRETE, "Json", "Row", "Schema"}).union(
+    *(type_.traits for type_ in LIBRARY_TYPES.values())
+)
+"""The keys of all traits that the compiler knows, including those without an interface."""

@@ -288,6 +288,8 @@ class Interface:
     Attributes:
         methods: Impl methods and trait default methods, keyed by reference name and arity.
         dispatched: The (trait key, method name) pairs that the module dispatches dynamically.
+        selected: The impls that dispatch tables must hold for this module, as (module, title).
+            The key is (trait key, class name). See `meshc.types.dictionaries.shared_classes`.
         lost: The names in source text that was skipped because of a syntax error.
     """
 
@@ -301,6 +303,7 @@ class Interface:
     impls: list[ImplInfo] = field(default_factory=list)
     methods: dict[tuple[str, int], Overload] = field(default_factory=dict)
     dispatched: set[tuple[str, str]] = field(default_factory=set)
+    selected: dict[tuple[str, str], tuple[str, str]] = field(default_factory=dict)
     clustered_routes: list[ClusteredRoute] = field(default_factory=list)
     lost: frozenset[str] = frozenset()
 

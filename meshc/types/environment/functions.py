@@ -20,6 +20,7 @@ class Overload:
         has_scattered_clauses: Whether its clauses are not adjacent, which is already reported.
         dictionaries: The dictionary parameters for trait methods.
         of: For a method, the type of `Self` in `type`.
+        trait_args: For a method, the arguments of its trait in `type`.
         because: The spans from which each parameter type and the result type were inferred.
         local: For a function defined in a block or `let`, its definition or binding.
         outer: For a local function, the enclosing function.
@@ -34,6 +35,7 @@ class Overload:
     has_scattered_clauses: bool = False
     dictionaries: list[Dictionary] = field(default_factory=list)
     of: Type | None = None
+    trait_args: tuple[Type, ...] = ()
     because: tuple[Span | None, ...] = ()
     local: LocalFunction | None = None
     outer: Overload | None = None

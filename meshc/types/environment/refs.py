@@ -138,12 +138,14 @@ class Dictionary:
 
     It holds the implementation of `method` from the trait with key `trait`. If `method` is empty,
     it holds type evidence instead, such as a JSON encoder (`ToJson`) or a zero value (`ZERO`).
-    Inside the function, uses of the method refer to this object.
+    Inside the function, uses of the method refer to this object. `args` are the arguments of a
+    generic trait.
     """
 
     variable: TVar
     trait: str
     method: str = ""
+    args: tuple[Type, ...] = ()
 
 
 @dataclass(slots=True, eq=False)
@@ -188,7 +190,7 @@ class MethodRef:
     target: LibraryRef | FunctionRef | TraitRef | Dictionary | DynamicMethodRef
 
 
-Passed = FunctionRef | LibraryRef | Dictionary | PartialRef | TypeEvidence
+Passed = FunctionRef | LibraryRef | TraitRef | Dictionary | PartialRef | TypeEvidence
 """An argument for a dictionary parameter."""
 
 Ref = (

@@ -17,9 +17,19 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.environment.functions import Functions, Overload
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
+from meshrt.library_types import LIBRARY_TYPES
 
 Head = tuple[str | None, str]
 """A type constructor, as (Mesh module name, type name). The module is None for built-in types."""
+
+_OWNERS: dict[str, str] = {}
+SHARED_CLASSES = {
+    name: owner
+    for name, type_ in LIBRARY_TYPES.items()
+    for class_ in type_.classes
+    if (owner := _OWNERS.setdefault(class_, name)) != name
+}
+"""Map from each type that shares a run-time class to the first type that uses that class."""
 
 
 @dataclass(slots=True, eq=False)
@@ -53,6 +63,8 @@ class TraitInfo:
         module: The defining module, or None for a built-in trait.
         optional: The associated types that an impl may omit.
         undeclared: Whether the trait has impls but no `interface` declaration.
+        extension: For a redeclared built-in trait, the key of the bound that its additional
+            methods need. Only an impl of this declaration satisfies it.
     """
 
     key: str
@@ -68,6 +80,7 @@ class TraitInfo:
     definition: tree.InterfaceDef | None = None
     source: Source | None = None
     undeclared: bool = False
+    extension: str | None = None
 
     def variable(self, name: str) -> TVar | None:
         """Return the variable for a declared or implied associated type, or None."""
@@ -84,6 +97,10 @@ class ImplInfo:
             `target`, `args` and `associated` are expressed in them.
         header: The span of `impl Trait for Type`.
         names_in_scope: The type names that annotations may use in addition to the module's.
+        module: The module that contains the impl.
+        title: `Trait<Args> for Type`, which is unique among the impls of the module.
+        python_class: The Python class that the target represents, if it is a foreign type.
+        is_registered: Whether the runtime calls the impl for every value of the target's classes.
         methods: The impl's own methods, excluding the trait's defaults.
         undecided: The methods that cannot be dispatched dynamically
             (`meshc.types.dictionaries.dispatch_tables`).
@@ -97,6 +114,10 @@ class ImplInfo:
     source: Source
     header: Span
     names_in_scope: dict[str, Type]
+    module: str
+    title: str = ""
+    python_class: str | None = None
+    is_registered: bool = False
     associated: dict[str, Type] = field(default_factory=dict)
     methods: dict[str, Functions] = field(default_factory=dict)
     statics: set[str] = field(default_factory=set)
@@ -107,6 +128,35 @@ class ImplInfo:
         head = head_of(self.target)
         assert head is not None
         return head
+
+    @property
+    def is_partial(self) -> bool:
+        """Whether the impl applies only to some type arguments, as one for `List<Int>` does."""
+        target = prune(self.target)
+        args = target.args if isinstance(target, TCon) else ()
+        return len({arg for arg in map(prune, args) if isinstance(arg, TVar)}) < len(args)
+
+    @property
+    def class_name(self) -> str:
+        """A name for the run-time classes of the target. Types that share a class have the same."""
+        module, name = self.head
+        if module is None:
+            name = SHARED_CLASSES.get(name, name)
+            return next(iter(LIBRARY_TYPES[name].classes), name)
+        if self.python_class is None:
+            return f"{module}:{name}"
+        return self.python_class if "." in self.python_class else f"builtins.{self.python_class}"
+
+    @property
+    def may_share_class(self) -> bool:
+        """Whether the trait can have another impl for the same run-time class."""
+        module, name = self.head
+        return (
+            bool(self.args)
+            or self.is_partial
+            or self.python_class is not None
+            or (module is None and (name in SHARED_CLASSES or name in SHARED_CLASSES.values()))
+        )
 
     @property
     def target_name(self) -> str:
@@ -157,7 +207,14 @@ class Traits:
         self._of_method: dict[tuple[str, Head], list[ImplInfo]] = {}
 
     def add_trait(self, trait: TraitInfo) -> None:
-        self.by_key[trait.key] = trait
+        earlier = self.by_key.get(trait.key)
+        # Several modules can redeclare a built-in trait, but only one of them adds methods.
+        if (
+            earlier is None
+            or earlier.module is None
+            or trait.methods.keys() > earlier.methods.keys()
+        ):
+            self.by_key[trait.key] = trait
         for name in trait.methods:
             self.by_method.setdefault(name, []).append(trait)
 
@@ -169,6 +226,8 @@ class Traits:
     def add_impl(self, impl: ImplInfo) -> None:
         head = impl.head
         self._impls.setdefault((impl.trait.key, head), []).append(impl)
+        if impl.trait.extension is not None:
+            self._impls.setdefault((impl.trait.extension, head), []).append(impl)
         self._of_trait.setdefault(impl.trait.key, []).append(impl)
         for name in impl.names():
             self._of_method.setdefault((name, head), []).append(impl)
@@ -180,6 +239,11 @@ class Traits:
     def impls_of(self, key: str) -> list[ImplInfo]:
         """Return all impls of a trait."""
         return self._of_trait.get(key, [])
+
+    def shares_classes(self, key: str) -> bool:
+        """Return whether a trait has several impls for one run-time class."""
+        classes = [impl.class_name for impl in self.impls_of(key) if impl.may_share_class]
+        return len(set(classes)) < len(classes)
 
     def with_method(self, name: str, head: Head) -> list[ImplInfo]:
         """Return the impls for a type constructor that have a method called `name`."""

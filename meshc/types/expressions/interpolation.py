@@ -19,7 +19,7 @@ from meshc.types.dictionaries.passing import receiver_evidence
 from meshc.types.environment.refs import PartialRef
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.print import show
-from meshc.types.terms.term import STRING, TCon, TFun, Type, prune
+from meshc.types.terms.term import STRING, TCon, TFun, Type, free_variables, prune
 
 
 @rule(tree.Interpolation)
@@ -68,6 +68,9 @@ def _resolve(cx: Context, node: tree.Expr) -> None:
         return
     for trait, method in (("Display", "to_string"), ("Debug", "inspect")):
         impl = impl_with(cx, trait, known, ())
+        if impl is not None and impl.is_partial and free_variables([known]):
+            # Generic code can get a value that the impl does not cover.
+            return
         overload = impl.method(method) if impl is not None else None
         if overload is not None:
             cx.typed.interpolated[node] = PartialRef(

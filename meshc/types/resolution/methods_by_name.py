@@ -14,7 +14,7 @@ from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.solver import Context, Deferred, Pin
 from meshc.types.constraints.stdlib_signatures import trait_method
-from meshc.types.constraints.traits import TraitBound, find_missing_trait
+from meshc.types.constraints.traits import TraitBound, find_missing_trait, has_bound, trait_bound
 from meshc.types.dictionaries.passing import (
     accepts_dictionaries,
     dictionary_parameter,
@@ -240,12 +240,15 @@ class _Use:
         variable = prune(self.subject)
         assert isinstance(variable, TVar)
         if self.static:
-            dictionary = dictionary_parameter(self.owner, variable, trait.key, name)
+            dictionary = None
+            if has_bound(variable, trait.key):
+                type_ = dispatched(cx, variable, trait, trait.methods[name], self.span)[1]
+                args = trait_bound(cx, variable, trait.key, self.span).args
+                dictionary = dictionary_parameter(self.owner, variable, trait.key, name, args)
             if dictionary is None:
                 self._report_unknown()
                 return
             cx.refs[self.node] = dictionary
-            type_ = dispatched(cx, variable, trait, trait.methods[name], self.span)[1]
         else:
             cx.refs[self.node], type_ = bounded_method(cx, variable, trait, name, self.span)
         self._fit(type_)

@@ -25,7 +25,7 @@ from meshc.types.constraints.stdlib_signatures import (
 from meshc.types.constraints.traits import ARITHMETIC
 from meshc.types.constraints.tuples import TUPLE_FUNCTIONS, tuple_function
 from meshc.types.declarations.annotations import (
-    alias_target,
+    alias_instance,
     declared,
     declared_sum,
     find_type,
@@ -382,7 +382,7 @@ def _qualified_method(
     info = find_type(cx, (qualifier,))
     type_: Type | None = None
     if isinstance(info, AliasInfo):
-        type_ = alias_target(cx, info)
+        type_ = alias_instance(cx, info)
     elif info is not None:
         type_ = TCon(info.name, tuple(cx.fresh() for _ in info.variables), info.module)
     elif qualifier in LIBRARY_TYPES:

@@ -14,7 +14,8 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce, coerce_operands
 from meshc.types.constraints.dynamic_dispatch import has_rivals, open_method
 from meshc.types.constraints.impl_lookup import fits, trait_name
-from meshc.types.constraints.solver import Context, Deferred
+from meshc.types.constraints.impl_selection import when_decided
+from meshc.types.constraints.solver import Context
 from meshc.types.constraints.stdlib_signatures import trait_method
 from meshc.types.constraints.traits import (
     TraitBound,
@@ -28,6 +29,7 @@ from meshc.types.dictionaries.passing import (
     needs_type,
     use_generic,
 )
+from meshc.types.environment.builtin_traits import KNOWN
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import Dictionary, DynamicMethodRef, MethodRef, TraitRef
@@ -140,6 +142,8 @@ def dispatched(
 ) -> tuple[TraitRef, TFun]:
     """Return the reference and instantiated type of a trait method on a bounded type variable."""
     bound = trait_bound(cx, variable, trait.key, span)
+    if trait.extension is not None and method.name not in KNOWN[trait.key].methods:
+        trait_bound(cx, variable, trait.extension, span)
     mapping: dict[TVar, Type] = {trait.self_type: variable}
     used = free_variables([method.type])
     if trait.params:
@@ -170,8 +174,10 @@ def bounded_method(
     """
     ref, type_ = dispatched(cx, variable, trait, trait.methods[name], span)
     dictionary = None
-    if needs_type(cx, trait, name) or needs_evidence(cx, trait, name):
-        dictionary = dictionary_parameter(cx.owner, variable, trait.key, name)
+    is_shared = cx.world.traits.shares_classes(trait.key)
+    if is_shared or needs_type(cx, trait, name) or needs_evidence(cx, trait, name):
+        args = trait_bound(cx, variable, trait.key, span).args
+        dictionary = dictionary_parameter(cx.owner, variable, trait.key, name, args)
     return dictionary or ref, type_
 
 
@@ -198,24 +204,13 @@ def choose(
     `type_` is the type at this use, and may be partly unknown.
     """
     span = name_span(node)
-    parts = (*type_.params, type_.result)
-    waitings: list[Deferred] = []
-    decided = False
 
-    def attempt(*, last: bool = False) -> None:
-        nonlocal decided
-        if decided:
-            return
-        possible = [o for _, o in candidates if fits(_type_of(cx, o), type_)]
-        possible = possible or [
-            o for _, o in candidates if fits(_type_of(cx, o), type_, converts=True)
-        ]
-        open_ = any(prune(part).__class__ is TVar for part in parts)
-        if len(possible) > 1 and open_ and not last:
-            return
-        decided = True
-        for waiting in waitings:
-            waiting.done = True
+    def matching() -> list[Overload]:
+        types = [(o, _type_of(cx, impl, node.name, o)) for impl, o in candidates]
+        exact = [overload for overload, declared in types if fits(declared, type_)]
+        return exact or [o for o, declared in types if fits(declared, type_, converts=True)]
+
+    def decided(possible: list[Overload]) -> None:
         if len(possible) != 1:
             _report_choice(cx, node, candidates, type_, ambiguous=bool(possible))
             cx.unify(type_.result, ERROR, span)
@@ -232,23 +227,21 @@ def choose(
         if failure is not None:
             cx.mismatch(failure, found, type_, span)
 
-    attempt()
-    if decided:
-        return
-    for part in parts:
-        if prune(part).__class__ is TVar:
-            waiting = Deferred(part, parts, lambda _: attempt(), lambda: attempt(last=True))
-            waitings.append(waiting)
-            cx.open.append(waiting)
-            cx.bound(part, waiting, span)
+    when_decided(cx, (*type_.params, type_.result), matching, decided, span)
 
 
 def name_span(node: tree.Name | tree.Field) -> Span:
     return node.name_span if isinstance(node, tree.Field) else node.span
 
 
-def _type_of(cx: Context, overload: Overload) -> TFun:
-    type_ = prune(cx.instance(overload.type))
+def _type_of(cx: Context, impl: ImplInfo, name: str, overload: Overload) -> TFun:
+    """Return the type of a method of `impl`. A default method is specialized to the impl."""
+    trait = impl.trait
+    if name in impl.methods:
+        type_ = prune(cx.instance(overload.type))
+    else:
+        pairs = zip((trait.self_type, *trait.params), (impl.target, *impl.args), strict=True)
+        type_ = substitute(trait.methods[name].type, dict(pairs))
     assert isinstance(type_, TFun)
     return type_
 
@@ -264,7 +257,7 @@ def _report_choice(
     given = ", ".join(show(param) for param in type_.params)
     result = prune(type_.result)
     returns = f" and returns {show(result)}" if not isinstance(result, TVar) else ""
-    known = ", ".join(show(impl_head(impl)) for impl, _ in candidates)
+    known = ", ".join(show(impl_head(impl) if impl.args else impl.target) for impl, _ in candidates)
     if ambiguous:
         cx.error(
             "E0027",

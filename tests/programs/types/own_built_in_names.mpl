@@ -45,7 +45,11 @@ impl Kind for Int do
   fn kind(self) = "int"
 end
 
-fn play(n :: Int) -> Result = if n > 0 do Win else Loss end
+fn play(n :: Int) -> Result = if n > 0 do
+  Win
+else
+  Loss
+end
 
 fn price(n :: Int) -> Option = Dear(n)
 

@@ -7,10 +7,10 @@ end
 impl From<String> for M do
   fn from(n :: String) -> M do M { v: 0 } end
 end
-fn mk<T>(n :: Int) -> T where T: From do
+fn mk<T, S>(n :: S) -> T where T: From do
   T.from(n)
 end
 fn main() do
-  let b :: M = mk(4)
+  let b :: M = mk(panic("a value of any type"))
   println("${b}")
 end

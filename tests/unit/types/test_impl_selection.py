@@ -1,0 +1,76 @@
+"""Programs in which the types select no impl, or in which generic code would call the wrong one."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+LIBRARY = """
+@ lib.mpl
+pub interface Handles<E> do
+  fn handle(self, event :: E) -> String
+end
+pub interface Describe do
+  fn describe(self) -> String
+end
+pub struct Box<T> do
+  item :: T
+end deriving()
+pub type Numbers = Box<Int>
+pub type Words = Box<String>
+pub fn notify(handler, event) = handler.handle(event)
+pub fn description(x) = x.describe()
+@ main.mpl
+from Lib import Box, Numbers, Words, notify, description
+"""
+HANDLERS = """
+impl Handles<Int> for Bool do fn handle(self, event) = "number" end
+impl Handles<String> for Bool do fn handle(self, event) = "text" end
+"""
+NUMBERS = 'impl Describe for Numbers do fn describe(self) = "numbers" end\n'
+WORDS = 'impl Describe for Words do fn describe(self) = "words" end\n'
+DISPLAY = 'impl Display for Numbers do fn to_string(self) = "numbers" end\n'
+
+
+@pytest.mark.parametrize(
+    ("text", "code"),
+    [
+        (HANDLERS + "fn f() = notify(true, 1.5)", "E0006"),
+        (HANDLERS + "fn f(event) = notify(true, event)", "E0027"),
+        (HANDLERS + 'fn f() = notify(true, 1) <> notify(true, "a")', "E0067"),
+        (NUMBERS + 'fn f(x) = description(Box { item: x })\nfn g() = f("a")', "E0001"),
+        (NUMBERS + WORDS + "fn f(x) = description(Box { item: x })", "E0027"),
+        (
+            'impl Describe for Int do fn describe(self) = "number" end\n'
+            'impl Describe for DateTime do fn describe(self) = "time" end\n'
+            "fn f() = description(1) <> description(DateTime.utc_now())",
+            "E0067",
+        ),
+        (
+            "type Same<T> = Map<T, T>\n"
+            'impl Describe for Same do fn describe(self) = "same" end\n'
+            'fn f() = description(%{1 => "a"})',
+            "E0006",
+        ),
+        (DISPLAY + DISPLAY.replace("Numbers", "Words"), "E0067"),
+        (DISPLAY + 'fn f() = "${[Box { item: true }]}"', "E0067"),
+        ("interface Number do fn n(self) -> Int end\nfn f(x) = x.n()\nfn g() = f(1)", "E0006"),
+        (
+            "interface Display do\n  fn to_string(self) -> String\n  fn n(self) -> Int\nend\n"
+            "fn f(x) = x.n()\nfn g() = f(1)",
+            "E0006",
+        ),
+    ],
+)
+def test_program_is_rejected(check_project: Any, text: str, code: str) -> None:
+    checked = check_project(LIBRARY.lstrip() + text + "\nfn main() = ()\n")
+    assert [diagnostic.code for diagnostic in checked.diagnostics] == [code], checked.report()
+
+
+def test_later_module_cannot_replace_the_impl_of_a_dispatch_table(check_project: Any) -> None:
+    first = "from Lib import Box, Numbers, description\n" + NUMBERS
+    first += "pub fn f() = description(Box { item: 1 })\n"
+    main = "import First\n" + WORDS + 'fn main() = println(description(Box { item: "a" }))\n'
+    checked = check_project(f"{LIBRARY.lstrip()}{main}@ first.mpl\n{first}")
+    assert [diagnostic.code for diagnostic in checked.diagnostics] == ["E0067"]
