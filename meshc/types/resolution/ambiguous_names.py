@@ -114,7 +114,7 @@ def _uses(cx: Context, item: tree.Node) -> Iterator[tuple[Span, str, str, list[s
                 yield path(span, ".".join(node.trait), _traits)
                 yield path(span, ".".join(node.target), _types)
             case tree.PStruct():
-                yield path(node.span, node.name, _types)
+                yield path(node.span, ".".join(node.path), _types)
             case tree.PConstructor(qualifier=str(qualifier)):
                 is_type = "." in qualifier or _types(cx, qualifier)[1]
                 if qualifier in cx.scope.qualifiers and not is_type:
