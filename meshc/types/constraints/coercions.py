@@ -47,6 +47,9 @@ from meshrt.library_types import LIBRARY_TYPES
 COLLECTIONS = frozenset({"List", "Set", "Queue", "Map"})
 """The built-in types whose elements can be checked without consuming them."""
 
+NEUTRAL_TRAITS = frozenset({"Eq", "Ord", "Hash", "Display", "Debug"})
+"""The traits for which it makes no difference whether a value is a String or a Json."""
+
 _RESPONSE = TCon("HttpResponse")
 
 # The prefixes of the encoders' names. `JSON.encode` is missing, because it returns any text.
@@ -65,7 +68,7 @@ def coerce(
     so only the conversions that cost nothing apply.
     """
     if node is not None and prune(expected) == JSON and _is_determined_elsewhere(cx, node, found):
-        cx.unify(found, JSON_TEXT, span)
+        infer_as_text(cx, found, span)
     failure = cx.unify(expected, found, span)
     if failure is None:
         return None
@@ -91,6 +94,19 @@ def coerce(
     except _Inconvertible as inconvertible:
         return inconvertible.failure or failure
     return None
+
+
+def infer_as_text(cx: Context, type_: Type, span: Span) -> None:
+    """Infer the type of a value that is used as Json, where any text is acceptable.
+
+    An unknown type becomes `JSON_TEXT`. It becomes Json if the value is already encoded or passed
+    to an interface, because that code has no conversion.
+    """
+    variable = prune(type_)
+    if isinstance(variable, TVar):
+        traits = {getattr(bound, "trait", None) for bound in variable.bounds or ()} - {None}
+        is_text = traits <= NEUTRAL_TRAITS or "Concat" in traits
+        cx.unify(variable, JSON_TEXT if is_text else JSON, span)
 
 
 def _is_valid_json(cx: Context, node: tree.Node) -> bool:
@@ -139,6 +155,7 @@ def join(cx: Context, first: Type, second: Type, span: Span) -> tuple[Failure | 
     Return the failure or None, and a type to which both values convert at no cost. It may cover
     the pids of different services.
     """
+    _keep_parameter_open(cx, first, second, span)
     failure = cx.unify(first, second, span, mixes=True)
     if failure is not None:
         if not are_related(failure.left, failure.right):
@@ -159,9 +176,23 @@ def widen_variable(cx: Context, variable: TVar, found: Type, span: Span) -> None
     The caller guarantees that no code has consumed a value of the variable's current type.
     """
     if variable.ref is not None:
+        _keep_parameter_open(cx, variable.ref, found, span)
         common = _common_type(variable.ref, found, is_upper=True)
         if common is not variable.ref and coerce(cx, common, variable.ref, span) is None:
             variable.ref = common
+
+
+def _keep_parameter_open(cx: Context, first: Type, second: Type, span: Span) -> None:
+    """Let an unannotated parameter accept any text if it only shares a place with a Json value."""
+    function = cx.owner.type if cx.owner is not None else None
+    for unknown, other in ((prune(first), second), (prune(second), first)):
+        if (
+            isinstance(unknown, TVar)
+            and prune(other) == JSON
+            and isinstance(function, TFun)
+            and any(prune(parameter) is unknown for parameter in function.params)
+        ):
+            infer_as_text(cx, unknown, span)
 
 
 def _common_type(first: Type, second: Type, *, is_upper: bool) -> Type:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.builtin_traits import KNOWN, RESERVED_KEYS
 from meshc.types.environment.traits import ImplInfo, TraitInfo, head_of
@@ -192,10 +193,15 @@ def relate(
 
 
 def _expect_type(cx: Context, key: str, name: str, wanted: Type, found: Type, span: Span) -> None:
-    failure = cx.unify(wanted, found, span)
+    method, colon, place = name.partition(":")
+    if not colon:
+        failure = cx.unify(wanted, found, span)
+    elif place == "result":
+        failure = coerce(cx, wanted, found, span)
+    else:
+        failure = coerce(cx, found, wanted, span)
     if failure is None:
         return
-    method, colon, place = name.partition(":")
     if not colon:
         what = f"`{name}` of {trait_name(key)} is {{found}} here, but {{expected}} is needed"
     elif place == "result":

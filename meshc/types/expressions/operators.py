@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshc.diagnostics.suggest import change
 from meshc.syntax import tree
-from meshc.types.constraints.coercions import coerce, join
+from meshc.types.constraints.coercions import coerce, infer_as_text, join
 from meshc.types.constraints.errors import READ_DECIMAL, UNWRAP, labelled, number_help
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
@@ -12,7 +12,6 @@ from meshc.types.constraints.traits import ARITHMETIC, require
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.reserved_names import calls_not
 from meshc.types.resolution.operators import note_operator, outcome
-from meshc.types.terms.subtypes import JSON_TEXT
 from meshc.types.terms.term import (
     BOOL,
     ERROR,
@@ -22,7 +21,6 @@ from meshc.types.terms.term import (
     RANGE,
     STRING,
     TCon,
-    TVar,
     Type,
     list_of,
     prune,
@@ -99,10 +97,8 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     if op == "<>" and _concatenates_text(cx, node, left, right):
         return STRING
     if JSON in (prune(left), prune(right)) and op not in _SAME_TYPE:
-        # An operand of unknown type can be any text.
         for operand in (left, right):
-            if isinstance(prune(operand), TVar):
-                cx.unify(operand, JSON_TEXT, node.right.span)
+            infer_as_text(cx, operand, node.right.span)
     failure, left = join(cx, left, right, node.right.span)
     if failure is not None:
         cx.mismatch(

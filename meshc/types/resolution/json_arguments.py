@@ -9,24 +9,28 @@ from __future__ import annotations
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.coercions import COLLECTIONS, widen_variable
+from meshc.types.constraints.coercions import (
+    COLLECTIONS,
+    NEUTRAL_TRAITS,
+    infer_as_text,
+    widen_variable,
+)
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import ZERO, TraitBound
 from meshc.types.environment.refs import LibraryRef, target_of
 from meshc.types.terms.service_pids import same_shape
 from meshc.types.terms.subtypes import JSON_TEXT, as_encoded
-from meshc.types.terms.term import JSON, TCon, TFun, TVar, Type, children, prune
+from meshc.types.terms.term import JSON, STRING, TCon, TFun, TVar, Type, children, prune
 
 _CONTAINERS = COLLECTIONS | {"Option", "Result"}
-# String has these traits whenever Json has them, and they do not encode a value.
-_NEUTRAL_TRAITS = frozenset({"Eq", "Ord", "Hash", "Display", "Debug", ZERO})
 
 
 def accepted_type(cx: Context, callee: tree.Expr, parameter: Type, found: Type, span: Span) -> Type:
     """Prepare `parameter` for an argument of type `found`, and return the type to convert it to."""
     if parameter == JSON and isinstance(target_of(cx.refs.get(callee)), LibraryRef):
         # A library function parses the text itself, and defines its result for invalid text.
-        return JSON_TEXT
+        infer_as_text(cx, found, span)
+        return STRING
     variables = cx.type_arguments.get(callee)
     if variables:
         if any(isinstance(variable, TVar) and variable.bounds for variable in variables):
@@ -67,7 +71,7 @@ def _can_widen(cx: Context, callee: tree.Expr, variable: TVar) -> bool:
         and variable in cx.type_arguments[callee]
         and isinstance(function, TFun)
         and all(
-            isinstance(bound, TraitBound) and bound.trait in _NEUTRAL_TRAITS
+            isinstance(bound, TraitBound) and bound.trait in {*NEUTRAL_TRAITS, ZERO}
             for bound in variable.bounds or ()
         )
         and (function.result is variable or not _mentions(function.result, variable))

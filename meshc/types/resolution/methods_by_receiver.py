@@ -30,6 +30,7 @@ from meshc.types.environment.scopes import Env
 from meshc.types.environment.traits import ImplInfo, TraitInfo, head_of
 from meshc.types.resolution.arguments import Argument, check_arguments, infer_all
 from meshc.types.resolution.conversions import call_conversion, converts
+from meshc.types.resolution.json_arguments import accepted_type
 from meshc.types.resolution.trait_methods import (
     bounded_method,
     choose,
@@ -38,7 +39,19 @@ from meshc.types.resolution.trait_methods import (
     methods_of,
 )
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ANYTHING, ERROR, Scheme, TCon, TFun, TTuple, TVar, Type, prune
+from meshc.types.terms.subtypes import JSON_TEXT
+from meshc.types.terms.term import (
+    ANYTHING,
+    ERROR,
+    JSON,
+    Scheme,
+    TCon,
+    TFun,
+    TTuple,
+    TVar,
+    Type,
+    prune,
+)
 
 
 def call_on(
@@ -53,7 +66,7 @@ def call_on(
     if field is not None:
         cx.types[callee] = field
         return check_arguments(cx, env, callee, field, arguments)
-    impls = methods_of(cx, known, name)
+    impls = (known is JSON_TEXT and methods_of(cx, JSON, name)) or methods_of(cx, known, name)
     if is_ambiguous(cx, callee, known, impls):
         infer_all(cx, env, arguments)
         return ERROR
@@ -63,7 +76,7 @@ def call_on(
         return call_conversion(cx, callee, known)
     if isinstance(known, TCon) and known.module is None:
         # Json is a subtype of String, so it also has the String methods.
-        for owner in ("Json", "String") if known.name == "Json" else (known.name,):
+        for owner in ("Json", "String") if known is JSON_TEXT or known == JSON else (known.name,):
             function = library_function(f"{owner}.{name}", len(arguments) + 1)
             if function is not None and takes(function, TCon(owner, known.args)):
                 return call_library(cx, env, callee, known, function, arguments)
@@ -128,7 +141,8 @@ def _apply(
     if not isinstance(known, TFun) or not known.params:
         infer_all(cx, env, arguments)
         return ERROR
-    failure = coerce(cx, known.params[0], receiver, callee.object.span, callee.object)
+    accepted = accepted_type(cx, callee, known.params[0], receiver, callee.object.span)
+    failure = coerce(cx, accepted, receiver, callee.object.span, callee.object)
     if failure is not None:
         cx.mismatch(failure, known.params[0], receiver, callee.object.span)
     return check_arguments(cx, env, callee, TFun(known.params[1:], known.result), arguments)

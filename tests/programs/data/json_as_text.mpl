@@ -17,6 +17,39 @@ else
   "not found"
 end
 
+fn or_name(is_found, name) = if is_found do
+  json {}
+else
+  name
+end
+
+fn or_default(text, fallback) = Json.parse(text).unwrap_or(fallback)
+
+interface Describe do
+  fn describe(self)
+end
+
+impl Describe for Int do
+  fn describe(self) = json { number: self }
+end
+
+fn loudly(value) = shout(value.describe())
+
+fn embedded_first(document) do
+  let wrapped = json { data: document }
+  let age :: Int? = Json.find(document, "/age")
+  "${wrapped} ${age}"
+end
+
+fn embedded_last(document) do
+  let age :: Int? = Json.find(document, "/age")
+  "${json { data: document }} ${age == document.find("/age")} ${document.describe()}"
+end
+
+impl Describe for Json do
+  fn describe(self) = json { document: self }
+end
+
 fn clause(0) = json {}
 fn clause(_) = "clause"
 
@@ -64,5 +97,7 @@ fn main() do
     _ -> ()
   end
   println(Json.encode(["text", json {}]))
+  println("${or_name(false, "ann")} ${or_default("x", "bob")} ${loudly(1)}")
+  println("${embedded_first(json { age: 7 })} ${embedded_last(json { age: 7 })}")
   Log.info("fields", "x")
 end
