@@ -15,7 +15,7 @@ from meshrt.process import run as run_process
 from meshrt.sql import execute as running
 from meshrt.sql.fragment import parameter
 from meshrt.sql.handle import Handle, Nested, give_back, message
-from meshrt.sql.pool import open_pool
+from meshrt.sql.pool import Pool, open_pool
 from meshrt.values import Err, Ok
 
 if TYPE_CHECKING:
@@ -26,7 +26,6 @@ if TYPE_CHECKING:
     from meshrt.sql.database import Pool as AnyPool
     from meshrt.sql.execute import Running
     from meshrt.sql.handle import Session
-    from meshrt.sql.pool import Pool
 
     Work = Callable[[Process, Pool], Running]
 
@@ -186,6 +185,10 @@ class _OneTransaction:
         failed = result.__class__ is Err
         yield from nested.execute(me, "ROLLBACK" if failed else "COMMIT", ())
         return result
+
+    # The `Pg` functions accept a pool too.
+    run = Pool.run
+    transact = Pool.transact
 
     def checkout(self, me: Process) -> Running:
         return Ok(Handle(Nested(self._session), "PgConn"))

@@ -198,6 +198,12 @@ def test_migration_must_define_up_and_down(project: Project, text: str, lacking:
     assert lines[2:] == [f"error: meshc migrate: migrations/1_half.mpl must define {lacking}"]
 
 
+def test_pool_of_a_migration_can_be_used_as_a_connection(project: Project) -> None:
+    body = 'println("${Pg.begin(pool).is_err()} ${Pg.transaction(pool, fn _ -> Ok(1) end)}")'
+    project.add("1_pool", f"{UP} do\n  {body}\n  Ok(0)\nend\n{DOWN} = Ok(0)")
+    assert project.migrate("up")[:2] == (0, "true Ok(1)\n")
+
+
 @pytest.mark.parametrize("text", [f"{UP} = Ok(nothing)", f"{UP} do\n  Ok(0)"])
 def test_compile_error_in_a_migration_is_reported(project: Project, text: str) -> None:
     project.add("1_half", text)
