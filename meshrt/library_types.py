@@ -287,7 +287,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         # An arbitrary Python object.
         LibraryType("Python", unsendable="a Python object"),
         # The type of an expression that never returns.
-        LibraryType("Never"),
+        LibraryType("Never", traits=_ORDERED),
     )
 }
 

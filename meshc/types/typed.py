@@ -152,7 +152,8 @@ class TypedModule:
             node that calls the function implicitly.
         interpolated: The impl method that formats each interpolated expression, if it has one.
         conversions: The conversion function for each `?` that converts its error.
-        endings: The variant (`Ok` or `Some`) for each exit point whose `()` is implicitly wrapped.
+        endings: The variant (`Ok` or `Some`) for each exit point whose `()` is implicitly wrapped,
+            or `Never` if the function is declared not to return.
         errors: The number of errors, including follow-on errors that were not reported.
         linked_spawns: The equivalent `spawn` node for each `spawn_link` call.
         bound_kinds: The kinds of system message that the ordinary patterns of a `receive` match
@@ -189,7 +190,9 @@ class TypedModule:
     dictionaries: dict[syntax.Node, list[Passed | None]] = field(default_factory=dict)
     interpolated: dict[syntax.Expr, PartialRef] = field(default_factory=dict)
     conversions: dict[syntax.Try, FunctionRef | LibraryRef] = field(default_factory=dict)
-    endings: dict[syntax.Block | syntax.Return, Literal["Ok", "Some"]] = field(default_factory=dict)
+    endings: dict[syntax.Block | syntax.Return, Literal["Ok", "Some", "Never"]] = field(
+        default_factory=dict
+    )
     methods: list[Function] = field(default_factory=list)
     impls: list[Impl] = field(default_factory=list)
     errors: int = 0

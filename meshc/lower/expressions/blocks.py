@@ -32,7 +32,13 @@ def block(f: Lowerer, node: tree.Block, dest: Destination, out: Statements) -> N
 
 
 def _success(f: Lowerer, end: tree.Block | tree.Return) -> ast.expr:
-    """Return the `Ok(())` or `Some(())` that a `()` result is implicitly converted to."""
+    """Return the `Ok(())` or `Some(())` that a `()` result is implicitly converted to.
+
+    A function that is declared not to return panics instead.
+    """
+    if f.module.typed.endings[end] == "Never":
+        message = f.py.constant("a function with the result type Never returned")
+        return f.py.call(f.runtime("meshrt.std.prelude", "panic"), [message])
     variant = f.runtime("meshrt.values", f.module.typed.endings[end])
     return f.py.call(variant, [f.py.constant(None)])
 

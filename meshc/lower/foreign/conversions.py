@@ -179,6 +179,8 @@ class Conversions:
         match type_.built_in:
             case "Python":
                 return value
+            case "Never":
+                return f"{self.runtime('wrong')}({value}, 'Never')"
             case "Int":
                 fits = f"{value}.__class__ is int and {-(2**63)} <= {value} <= {2**63 - 1}"
                 return f"({value} if {fits} else {self.runtime('to_int')}({value}))"

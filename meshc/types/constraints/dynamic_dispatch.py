@@ -27,7 +27,6 @@ from meshc.types.environment.refs import DynamicMethodRef, TraitRef
 from meshc.types.environment.traits import TraitInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
-    ANYTHING,
     BOOL,
     ERROR,
     Scheme,
@@ -37,6 +36,7 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     children,
+    fits_anything,
     prune,
 )
 from meshrt.library_types import LIBRARY_TYPES
@@ -202,7 +202,7 @@ class MethodBound(Obligation):
 
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
         at = self.span or span or Span(0, 0)
-        if isinstance(type_, TCon) and type_.built_in in ANYTHING:
+        if isinstance(type_, TCon) and fits_anything(type_):
             cx.unify(self.result, ERROR, at)
             return
         name = self.ref.name

@@ -14,7 +14,6 @@ from meshc.types.constraints.stdlib_signatures import library, library_module
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
-    ANYTHING,
     ERROR,
     INT,
     TCon,
@@ -22,6 +21,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    fits_anything,
     prune,
     substitute,
 )
@@ -128,7 +128,7 @@ def field_type(cx: Context, type_: Type, name: str) -> Type | None:
     type_ = prune(type_)
     if not isinstance(type_, TCon):
         return None
-    if type_.built_in in ANYTHING:
+    if fits_anything(type_):
         return ERROR
     info = cx.world.struct(type_)
     if info is None:

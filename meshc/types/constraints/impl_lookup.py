@@ -11,7 +11,6 @@ from meshc.types.environment.builtin_traits import KNOWN, RESERVED_KEYS
 from meshc.types.environment.traits import ImplInfo, TraitInfo, head_of
 from meshc.types.terms.subtypes import are_related
 from meshc.types.terms.term import (
-    ANYTHING,
     INT,
     TCon,
     TFun,
@@ -19,6 +18,7 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     children,
+    fits_anything,
     free_variables,
     prune,
     substitute,
@@ -74,7 +74,7 @@ def fits(pattern: Type, type_: Type, *, converts: bool = False) -> bool:
         if left is right or left.__class__ is TVar or right.__class__ is TVar:
             continue
         if left.__class__ is TCon and right.__class__ is TCon:
-            if left.built_in in ANYTHING or right.built_in in ANYTHING:
+            if fits_anything(left) or fits_anything(right):
                 continue
             if left.name != right.name or left.module != right.module:
                 if converts and are_related(left, right):

@@ -15,7 +15,7 @@ from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.impl_lookup import associated_type, impl_with, instance
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ANYTHING, ERROR, INT, TCon, TTuple, TVar, Type
+from meshc.types.terms.term import ERROR, INT, TCon, TTuple, TVar, Type, fits_anything
 
 _OF_ONE_TYPE = frozenset({"List", "Set", "Queue", "Iter"})
 
@@ -27,7 +27,7 @@ def item_type(cx: Context, type_: Type) -> Type | None:
     """
     if not isinstance(type_, TCon):
         return None
-    if type_.built_in in ANYTHING:
+    if fits_anything(type_):
         return ERROR
     for trait in ("Iterable", "Iterator"):
         impl = impl_with(cx, trait, type_, ())

@@ -11,7 +11,16 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ANYTHING, STRING, TCon, TVar, Type, list_of, map_of, prune
+from meshc.types.terms.term import (
+    STRING,
+    TCon,
+    TVar,
+    Type,
+    fits_anything,
+    list_of,
+    map_of,
+    prune,
+)
 
 ANY = TCon("Any")
 
@@ -62,9 +71,7 @@ def _decide(cx: Context, type_: Type, span: Span) -> None:
     elif isinstance(known, TCon) and known.built_in == "Map":
         cx.unify(known.args[0], STRING, span)
         _decide(cx, known.args[1], span)
-    elif known not in (STRING, ANY) and not (
-        isinstance(known, TCon) and known.built_in in ANYTHING
-    ):
+    elif known not in (STRING, ANY) and not (isinstance(known, TCon) and fits_anything(known)):
         cx.error(
             "E0001",
             f"expected String, Map or List, found {show(known)}",

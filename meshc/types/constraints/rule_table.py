@@ -15,6 +15,7 @@ from typing import Any, TypeVar
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.scopes import Env
+from meshc.types.terms.never import open_never
 from meshc.types.terms.service_pids import widen
 from meshc.types.terms.term import Type
 
@@ -39,6 +40,8 @@ def infer(cx: Context, env: Env, node: tree.Expr, hint: Type | None = None) -> T
     """Infer, record and return the type of an expression."""
     type_ = _RULES[node.__class__](cx, env, node, hint)
     cx.types[node] = type_
+    if cx.has_never:
+        type_ = open_never(type_, cx.level)
     if hint is not None and cx.has_services:
         # A pid that is used as a plain `Pid` must not pass its service on to its neighbours.
         return widen(type_, hint, mixes=False)

@@ -67,6 +67,7 @@ class Context:
         services: The services in scope.
         entity: The entity whose handler is being checked.
         has_services: Whether a type in this module can contain the pid of a known service.
+        has_never: Whether a type in this module can contain a written `Never`.
         type_arguments: The variables that instantiate each use of a generic name.
         result_hints: The expected result type of each call, keyed by its callee.
         operands: The argument expressions of each call, keyed by its callee.
@@ -106,6 +107,7 @@ class Context:
         self.has_services = any(
             isinstance(item, tree.ServiceDef) for item in scope.tree.items
         ) or any(other.services for other in world.others.values())
+        self.has_never = any(module.mentions_never for module in world.modules.values())
         self.type_arguments: dict[tree.Node, tuple[Type, ...]] = {}
         self.result_hints: dict[tree.Node, Type | None] = {}
         self.operands: dict[tree.Node, list[tree.Expr | None]] = {}

@@ -22,7 +22,6 @@ from meshc.types.environment.declarations import BUILT_IN_SUMS
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
-    ANYTHING,
     CONCRETE,
     TCon,
     TFun,
@@ -30,6 +29,7 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     children,
+    fits_anything,
     is_address,
     prune,
 )
@@ -285,7 +285,7 @@ def find_missing_trait(
             if lacking is not None:
                 return lacking
         elif part.__class__ is TCon:
-            if part.built_in in ANYTHING:
+            if fits_anything(part):
                 continue
             impls = impls_for(cx, trait, part)
             if impls:
@@ -327,7 +327,7 @@ def _find_missing_json(
                 TraitBound(wanted, span, origin).attach(cx, part, span)
         elif isinstance(part, TFun):
             return part, trait
-        elif not (isinstance(part, TCon) and part.built_in in ANYTHING):
+        elif not (isinstance(part, TCon) and fits_anything(part)):
             parts = json_parts(cx, part, wanted)
             if parts is None:
                 return keyed or part, trait

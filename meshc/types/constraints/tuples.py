@@ -15,7 +15,16 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ANYTHING, ERROR, INT, TCon, TFun, TTuple, TVar, Type
+from meshc.types.terms.term import (
+    ERROR,
+    INT,
+    TCon,
+    TFun,
+    TTuple,
+    TVar,
+    Type,
+    fits_anything,
+)
 
 _PLACES = {"Tuple.first": 0, "Tuple.second": 1, "Tuple.nth": None}
 
@@ -66,7 +75,7 @@ class ComponentBound(Obligation):
         if isinstance(type_, TTuple):
             if self.component is not None:
                 self._settle_as(cx, type_, self.component, at)
-        elif isinstance(type_, TCon) and type_.built_in in ANYTHING:
+        elif isinstance(type_, TCon) and fits_anything(type_):
             self._fail(cx, at)
         elif not (isinstance(type_, TCon) and type_.built_in == "Tuple"):
             self._report(cx, f"expected Tuple, found {show(type_)}", "this is not a tuple", at)

@@ -26,6 +26,7 @@ from meshc.types.environment.declarations import (
 from meshc.types.terms.term import (
     ERROR,
     GENERIC,
+    UNINHABITED,
     UNIT,
     TCon,
     TFun,
@@ -44,7 +45,7 @@ from meshrt.library_types import LIBRARY_TYPES
 
 _NAMED: dict[str, TCon] = {
     name: TCon(name) for name, type_ in LIBRARY_TYPES.items() if not type_.parameters
-}
+} | {UNINHABITED.name: UNINHABITED}
 
 
 def type_params(names: Iterable[str]) -> dict[str, TVar]:

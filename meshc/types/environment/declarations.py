@@ -290,6 +290,7 @@ class Interface:
         dispatched: The (trait key, method name) pairs that the module dispatches dynamically.
         selected: The impls that dispatch tables must hold for this module, as (module, title).
             The key is (trait key, class name). See `meshc.types.dictionaries.shared_classes`.
+        mentions_never: Whether the word `Never` occurs in the module's source.
         lost: The names in source text that was skipped because of a syntax error.
     """
 
@@ -305,6 +306,7 @@ class Interface:
     dispatched: set[tuple[str, str]] = field(default_factory=set)
     selected: dict[tuple[str, str], tuple[str, str]] = field(default_factory=dict)
     clustered_routes: list[ClusteredRoute] = field(default_factory=list)
+    mentions_never: bool = False
     lost: frozenset[str] = frozenset()
 
     @property

@@ -39,6 +39,7 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     expand_pid,
+    fits_anything,
     pid_of,
     prune,
 )
@@ -185,7 +186,7 @@ def _spawn(cx: Context, env: Env, node: tree.Spawn, hint: Type | None) -> Type:
     known = prune(type_)
     if not isinstance(known, TFun | TVar):
         infer_all(cx, env, arguments)
-        if not (isinstance(known, TCon) and known.built_in in ANYTHING):
+        if not (isinstance(known, TCon) and fits_anything(known)):
             _report_no_function(cx, node.target, known)
         return PID
     check_arguments(cx, env, node.target, type_, arguments)

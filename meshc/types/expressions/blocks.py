@@ -30,7 +30,18 @@ from meshc.types.expressions.unused_values import (
     drop_lists,
     ends_in_loops,
 )
-from meshc.types.terms.term import ERROR, NEVER, UNIT, Scheme, TCon, TFun, TVar, Type, prune
+from meshc.types.terms.term import (
+    ERROR,
+    NEVER,
+    UNINHABITED,
+    UNIT,
+    Scheme,
+    TCon,
+    TFun,
+    TVar,
+    Type,
+    prune,
+)
 from meshc.types.typed import GenericLet
 
 SUCCESS: dict[str, Literal["Some", "Ok"]] = {"Option": "Some", "Result": "Ok"}
@@ -219,6 +230,10 @@ def unify_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
     result = prune(frame.result)
     if isinstance(result, TCon) and is_wrapped_unit(result) and is_unit(cx, end):
         cx.typed.endings[end.node] = SUCCESS[result.name]
+        return
+    if result is UNINHABITED and is_unit(cx, end):
+        # An endless loop has the type `()`, so only a run-time check can tell that it is endless.
+        cx.typed.endings[end.node] = "Never"
         return
     if prune(frame.result) == UNIT and drop_lists(cx, end.node):
         found = UNIT

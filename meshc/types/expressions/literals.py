@@ -13,6 +13,7 @@ from meshc.types.environment.scopes import Env
 from meshc.types.expressions.reserved_names import is_bound_constant
 from meshc.types.resolution.duplicate_keys import check_keys
 from meshc.types.resolution.names import value_of_name
+from meshc.types.terms.never import as_component
 from meshc.types.terms.print import show
 from meshc.types.terms.subtypes import as_encoded
 from meshc.types.terms.term import (
@@ -119,9 +120,8 @@ def _tuple(cx: Context, env: Env, node: tree.Tuple, hint: Type | None) -> Type:
         known = prune(hint)
         if isinstance(known, TTuple) and len(known.items) == len(node.items):
             hints = known.items
-    return TTuple(
-        tuple(infer(cx, env, item, wanted) for item, wanted in zip(node.items, hints, strict=True))
-    )
+    items = (infer(cx, env, item, wanted) for item, wanted in zip(node.items, hints, strict=True))
+    return TTuple(tuple(as_component(item, cx.level) for item in items))
 
 
 @rule(tree.List)
@@ -163,6 +163,7 @@ def _unify_items(cx: Context, items: list[tuple[tree.Expr, Type]], what: str) ->
     if not items:
         return cx.fresh()
     first, type_ = items[0]
+    type_ = as_component(type_, cx.level)
     for item, found in items[1:]:
         failure, type_ = join(cx, type_, found, item.span)
         if failure is not None:

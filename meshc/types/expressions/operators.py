@@ -12,6 +12,7 @@ from meshc.types.constraints.traits import ARITHMETIC, require
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.reserved_names import calls_not
 from meshc.types.resolution.operators import note_operator, outcome
+from meshc.types.terms.never import as_component
 from meshc.types.terms.term import (
     BOOL,
     ERROR,
@@ -133,7 +134,7 @@ def _concatenates_text(cx: Context, node: tree.Binary, left: Type, right: Type) 
 
 def _prepended(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     """Return the type of `x :: xs`, which prepends `x` to a list."""
-    failure, wanted = join(cx, list_of(left), right, node.right.span)
+    failure, wanted = join(cx, list_of(as_component(left, cx.level)), right, node.right.span)
     if failure is None:
         return wanted
     first, rest = (cx.source.text[n.span.start : n.span.end] for n in (node.left, node.right))

@@ -28,7 +28,6 @@ from meshc.types.expressions.blocks import (
 from meshc.types.resolution.conversions import conversion
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
-    ANYTHING,
     ERROR,
     UNIT,
     TCon,
@@ -36,6 +35,7 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     children,
+    fits_anything,
     prune,
     result_of,
 )
@@ -78,7 +78,7 @@ def _operand(cx: Context, node: tree.Try, operand: Type, kind: _Kind) -> TCon | 
     if isinstance(known, TVar):
         known = _wrap(cx, kind, cx.fresh())
         cx.unify(operand, known, node.operand.span)
-    if isinstance(known, TCon) and known.built_in in ANYTHING:
+    if isinstance(known, TCon) and fits_anything(known):
         return None
     if _kind_of(known) is None or not isinstance(known, TCon) or not known.args:
         cx.error(
@@ -115,7 +115,7 @@ def _mark(node: tree.Try) -> Span:
 def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon) -> None:
     """Check that the function's result type accepts the `Err` or `None` that `?` propagates."""
     result = prune(frame.result)
-    if isinstance(result, TCon) and result.built_in in ANYTHING:
+    if isinstance(result, TCon) and fits_anything(result):
         return
     labels = result_origin(frame)
     if not labels and frame.ends:
@@ -251,7 +251,7 @@ def _ends_as(cx: Context, frame: Frame, end: ExitPoint, kind: _Kind) -> bool:
     if is_unit(cx, end) or unused:
         cx.typed.endings[end.node] = SUCCESS[kind]
         return cx.unify(frame.result, _wrap(cx, kind, UNIT), end.span) is None
-    if isinstance(found, TVar) or (isinstance(found, TCon) and found.built_in in ANYTHING):
+    if isinstance(found, TVar) or (isinstance(found, TCon) and fits_anything(found)):
         found = _wrap(cx, kind, cx.fresh())
     if _kind_of(found) != kind:
         return False

@@ -36,10 +36,10 @@ from meshc.types.resolution.duplicate_keys import check_keys
 from meshc.types.resolution.json_arguments import accepted_type
 from meshc.types.resolution.process_callbacks import runs_callbacks_in_process
 from meshc.types.resolution.sendable import note_captured, note_sent
+from meshc.types.terms.never import as_component
 from meshc.types.terms.print import show
 from meshc.types.terms.service_pids import has_service_pid
 from meshc.types.terms.term import (
-    ANYTHING,
     ATOM,
     ERROR,
     INT,
@@ -48,6 +48,7 @@ from meshc.types.terms.term import (
     TFun,
     TVar,
     Type,
+    fits_anything,
     map_of,
     prune,
 )
@@ -86,7 +87,8 @@ def infer_argument(cx: Context, env: Env, argument: Argument, hint: Type | None)
 
 def infer_all(cx: Context, env: Env, arguments: Sequence[Argument]) -> tuple[Type, ...]:
     """Infer all arguments without type hints, and return their types."""
-    return tuple(infer_argument(cx, env, argument, None) for argument in arguments)
+    types = (infer_argument(cx, env, argument, None) for argument in arguments)
+    return tuple(as_component(type_, cx.level) for type_ in types)
 
 
 def _keyword_map(
@@ -97,7 +99,7 @@ def _keyword_map(
     if isinstance(known, TCon) and known.built_in == "Map" and len(known.args) == 2:
         wanted = known.args[1]
     check_keys(cx, ((keyword.name, keyword.name_span) for keyword in keywords))
-    first = _keyword_value(cx, env, keywords[0].value, wanted)
+    first = as_component(_keyword_value(cx, env, keywords[0].value, wanted), cx.level)
     for keyword in keywords[1:]:
         found = _keyword_value(cx, env, keyword.value, wanted)
         failure, first = join(cx, first, found, keyword.value.span)
@@ -175,7 +177,7 @@ def check_arguments(
             cx.mismatch(failure, wanted, known, callee.span, "this is called")
             return ERROR
         return result
-    if not (isinstance(known, TCon) and known.built_in in ANYTHING):
+    if not (isinstance(known, TCon) and fits_anything(known)):
         _report_no_function(cx, callee, known, arguments)
     return ERROR
 

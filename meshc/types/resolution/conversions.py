@@ -22,13 +22,13 @@ from meshc.types.environment.refs import FunctionRef, LibraryRef, MethodRef
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
-    ANYTHING,
     ERROR,
     FLOAT,
     STRING,
     TCon,
     TFun,
     Type,
+    fits_anything,
     prune,
     result_of,
     substitute,
@@ -57,7 +57,7 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
     def resume(known: Type) -> None:
         found = conversion(cx, callee, receiver, known, trait)
         if found is None:
-            if not (isinstance(known, TCon) and known.built_in in ANYTHING):
+            if not (isinstance(known, TCon) and fits_anything(known)):
                 _report_none(cx, span, receiver, known, trait)
             return
         ref, type_ = found

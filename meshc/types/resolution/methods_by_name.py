@@ -35,12 +35,12 @@ from meshc.types.resolution.trait_methods import (
 )
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
-    ANYTHING,
     ERROR,
     TCon,
     TFun,
     TVar,
     Type,
+    fits_anything,
     free_variables,
     prune,
     substitute,
@@ -168,7 +168,7 @@ class _Use:
         ]
         arity = len(self.type.params)
         found = [(i, o) for i in impls if (o := i.method(node.name, arity)) is not None]
-        if isinstance(known, TCon) and known.built_in in ANYTHING:
+        if isinstance(known, TCon) and fits_anything(known):
             self._fit(ERROR)
         elif len({impl.trait.key for impl in impls}) > 1:
             is_ambiguous(cx, node, known, impls)

@@ -41,7 +41,6 @@ from meshc.types.resolution.trait_methods import (
 from meshc.types.terms.print import show
 from meshc.types.terms.subtypes import JSON_TEXT
 from meshc.types.terms.term import (
-    ANYTHING,
     ERROR,
     JSON,
     Scheme,
@@ -50,6 +49,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    fits_anything,
     prune,
 )
 
@@ -59,7 +59,7 @@ def call_on(
 ) -> Type:
     """Check a method call on a receiver of known type, and return the result type."""
     name = callee.name
-    if isinstance(known, TCon) and known.built_in in ANYTHING:
+    if isinstance(known, TCon) and fits_anything(known):
         infer_all(cx, env, arguments)
         return ERROR
     field = field_type(cx, known, name)

@@ -145,14 +145,22 @@ JSON = TCon("Json")
 ORDERING = TCon("Ordering")
 PID = TCon("Pid")
 UNIT = TTuple(())
+# The type of an expression that does not complete, such as `return`. It unifies with every type.
 NEVER = TCon("Never")
+# The type that the annotation `Never` denotes. Only its identity distinguishes it from `NEVER`.
+UNINHABITED = TCon("Never")
 # The type of an expression with an already reported error. It unifies with every type.
 ERROR = TCon("<error>")
 ANYTHING = frozenset({ERROR.name, NEVER.name})
-"""The `built_in` names of the types that unify with every type."""
+"""The `built_in` names of the types that have no values."""
 
 CONCRETE = "Concrete"
 """The pseudo-trait of a type whose printed form is needed at run time. Every type satisfies it."""
+
+
+def fits_anything(con: TCon) -> bool:
+    """Return whether `con` unifies with every type, and satisfies every bound."""
+    return con.built_in in ANYTHING and con is not UNINHABITED
 
 
 def list_of(item: Type) -> TCon:

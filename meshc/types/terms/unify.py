@@ -2,7 +2,7 @@
 
 Two constructors unify if they have the same name and defining module. These pairs also unify:
 
-- `Never` or the error type, and any type
+- the type of `return` or the error type, and any type
 - a constructor without arguments and its applications, such as `Pid` and `Pid<M>`
 - a database pool and its connections
 - the standard library's `Tuple` and any tuple
@@ -20,7 +20,7 @@ from typing import Any, Literal
 
 from meshc.syntax.tree import Span
 from meshc.types.terms.term import (
-    ANYTHING,
+    NEVER,
     UNIT,
     TCon,
     TFun,
@@ -29,6 +29,7 @@ from meshc.types.terms.term import (
     Type,
     children,
     expand_pid,
+    fits_anything,
     is_open_address,
     prune,
     service_type,
@@ -141,7 +142,7 @@ def _unify_heads(
     elif left.__class__ is TCon or right.__class__ is TCon:
         con, other = (left, right) if left.__class__ is TCon else (right, left)
         if con.__class__ is TCon and (
-            con.built_in in ANYTHING or (con.built_in == "Tuple" and other.__class__ is TTuple)
+            fits_anything(con) or (con.built_in == "Tuple" and other.__class__ is TTuple)
         ):
             return None
     return Failure("mismatch", left, right)
@@ -168,15 +169,14 @@ def same_module(left: TCon, right: TCon) -> bool:
 
 
 def _agree_by_name(left: TCon, right: TCon) -> bool:
-    names = {left.built_in, right.built_in}
-    if not names.isdisjoint(ANYTHING):
+    if fits_anything(left) or fits_anything(right):
         return True
-    return names == _DATABASES
+    return {left.built_in, right.built_in} == _DATABASES
 
 
 def _bind(variable: TVar, type_: Type, triggered: Triggered, span: Span | None) -> Failure | None:
     if type_.__class__ is TCon:
-        if type_.built_in == "Never":
+        if type_ is NEVER:
             # Unreachable code must not constrain the type of reachable code.
             return None
         if not type_.args:
