@@ -85,6 +85,7 @@ def fits(pattern: Type, type_: Type, *, converts: bool = False) -> bool:
         elif left.__class__ is not right.__class__:
             con, other = (left, right) if left.__class__ is TCon else (right, left)
             if isinstance(con, TCon) and con.built_in == "Tuple" and isinstance(other, TTuple):
+                stack.extend((shape, other) for shape in con.args)
                 continue
             return False
         elif len(children(left)) != len(children(right)):

@@ -2,8 +2,8 @@
 
 The result has the type of the selected component, even if the tuple is a parameter of the enclosing
 function or the library function is used as a value. In those cases the tuple's type variable gets a
-`ComponentBound`, as with field access. A parameter that is annotated as `Tuple` also gets one, so
-that the function accepts any tuple. Elsewhere, the components of a `Tuple` value are untyped.
+`ComponentBound`, as with field access. The annotation `Tuple` is a type variable with such a bound,
+so it stands for one inferred tuple type.
 """
 
 from __future__ import annotations
@@ -77,7 +77,9 @@ class ComponentBound(Obligation):
                 self._settle_as(cx, type_, self.component, at)
         elif isinstance(type_, TCon) and fits_anything(type_):
             self._fail(cx, at)
-        elif not (isinstance(type_, TCon) and type_.built_in == "Tuple"):
+        elif isinstance(type_, TCon) and type_.built_in == "Tuple":
+            cx.bound(type_.args[0], self, at)
+        else:
             self._report(cx, f"expected Tuple, found {show(type_)}", "this is not a tuple", at)
 
     def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
@@ -125,7 +127,7 @@ class ComponentBound(Obligation):
 
 
 def any_tuple(cx: Context, span: Span) -> TVar:
-    """Return the type for a parameter that is annotated as `Tuple`."""
+    """Return the type that the annotation `Tuple` denotes."""
     type_ = cx.fresh()
     ComponentBound(None, None, span).attach(cx, type_, span)
     return type_

@@ -11,9 +11,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from meshc.diagnostics.other_language_names import help_for_type
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
+from meshc.syntax.tree import Span
 from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import find_trait
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.tuples import any_tuple
 from meshc.types.environment.declarations import (
     BUILT_IN_STRUCTS,
     BUILT_IN_SUMS,
@@ -186,19 +188,21 @@ def _applied(cx: Context, info: TypeInfo, args: tuple[Type, ...], expr: tree.Typ
         _report_count(cx, expr, len(info.variables), len(args))
         return ERROR
     if isinstance(info, AliasInfo):
-        return alias_instance(cx, info, args)
+        return alias_instance(cx, info, expr.span, args)
     if isinstance(info, StructInfo):
         return TCon(info.name, args, info.module, info.module != cx.scope.name)
     return TCon(info.name, args, info.module)
 
 
-def alias_instance(cx: Context, info: AliasInfo, args: Sequence[Type] = ()) -> Type:
+def alias_instance(cx: Context, info: AliasInfo, span: Span, args: Sequence[Type] = ()) -> Type:
     """Return the target of an alias for `args`, with fresh variables for omitted arguments."""
     target = alias_target(cx, info)
     mapping: dict[TVar, Type] = {
         variable: cx.fresh() for variable in (*info.variables, *info.inferred)
     }
     mapping.update(zip(info.variables, args, strict=False))
+    # Only the annotation `Tuple` has a bound.
+    mapping.update((part, any_tuple(cx, span)) for part in info.inferred if part.bounds)
     return substitute(target, mapping) if mapping else target
 
 
@@ -248,6 +252,8 @@ def _is_unknown_name(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type
 
 def _built_in(cx: Context, name: str, args: tuple[Type, ...], expr: tree.TypeName) -> Type:
     needed = len(LIBRARY_TYPES[name].parameters)
+    if name == "Tuple" and not args:
+        return any_tuple(cx, expr.span)
     if len(args) == needed:
         return TCon(name, args) if args else _NAMED[name]
     if args:

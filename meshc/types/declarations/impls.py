@@ -24,13 +24,14 @@ from meshc.types.environment.declarations import (
     AliasInfo,
     StructInfo,
     SumInfo,
+    TypeInfo,
     parameter_names,
 )
 from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import ImplInfo, TraitInfo, TraitMethod
 from meshc.types.terms.print import show
-from meshc.types.terms.term import GENERIC, TCon, TFun, TVar, Type, substitute
+from meshc.types.terms.term import GENERIC, TCon, TFun, TVar, Type, substitute, tuple_of
 from meshrt.library_types import LIBRARY_TYPES
 
 
@@ -117,6 +118,9 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
     name = item.target[-1]
     span = Span(header.end - len(name), header.end)
     info = find_type(cx, item.target)
+    if _names_any_tuple(cx, item, info):
+        params["0"] = shape = TVar(1)
+        return tuple_of(shape)
     if isinstance(info, AliasInfo):
         target = alias_target(cx, info)
         if isinstance(target, TCon):
@@ -154,6 +158,14 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
             helps=[suggestion_for(near) if near else f"define or import `{name}` first"],
         )
     return None
+
+
+def _names_any_tuple(cx: Context, item: tree.ImplDef, info: TypeInfo | None) -> bool:
+    """Return whether the target of an impl is `Tuple`, or an alias for it."""
+    if isinstance(info, AliasInfo):
+        target = alias_target(cx, info)
+        return isinstance(target, TVar) and bool(target.bounds)
+    return info is None and item.target == ("Tuple",)
 
 
 def _undeclared(cx: Context, item: tree.ImplDef) -> TraitInfo:

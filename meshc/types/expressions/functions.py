@@ -14,7 +14,6 @@ from meshc.types.constraints.origins import reasons
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import declare_bound
-from meshc.types.constraints.tuples import any_tuple
 from meshc.types.declarations.annotations import written_type
 from meshc.types.environment.declarations import ActorInfo
 from meshc.types.environment.functions import Overload
@@ -29,7 +28,7 @@ from meshc.types.expressions.try_operator import settle_exits
 from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.expressions.unused_values import RETURNED, UNUSED
 from meshc.types.matching.exhaustiveness import check_clauses
-from meshc.types.terms.term import ERROR, TCon, TFun, TVar, Type, pid_of, prune
+from meshc.types.terms.term import ERROR, TFun, TVar, Type, pid_of, prune
 
 
 def parameter_types(
@@ -49,8 +48,6 @@ def parameter_types(
             if earlier is not param and earlier.annotation is not None:
                 labels = [Label(earlier.annotation.span, "the first clause declares it here")]
             declared = written_type(cx, param.annotation, frame.type_params)
-            if isinstance(declared, TCon) and declared.built_in == "Tuple":
-                declared = any_tuple(cx, param.annotation.span)
             failure = cx.unify(type_, declared, param.annotation.span)
             if failure is not None:
                 cx.mismatch(

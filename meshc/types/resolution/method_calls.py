@@ -45,7 +45,7 @@ from meshc.types.resolution.trait_methods import (
     bound_trait,
     method_by_class,
 )
-from meshc.types.terms.term import ERROR, TCon, TFun, TVar, Type, prune
+from meshc.types.terms.term import ERROR, TCon, TFun, TVar, Type, prune, tuple_of
 from meshrt.library_types import LIBRARY_TYPES
 
 
@@ -153,7 +153,8 @@ class _Undecided:
             self._call_trait(variable, traits[0])
         elif len(owners) == 1 and not traits and not self._is_only_a_field(owners[0]):
             args = tuple(cx.fresh() for _ in LIBRARY_TYPES[owners[0]].parameters)
-            cx.unify(variable, TCon(owners[0], args), at)
+            owner = tuple_of(cx.fresh()) if owners[0] == "Tuple" else TCon(owners[0], args)
+            cx.unify(variable, owner, at)
         elif several is not None:
             self._call_by_class(variable, several)
         elif not traits and is_field(cx, name) and all(map(self._is_only_a_field, owners)):

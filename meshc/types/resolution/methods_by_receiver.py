@@ -22,6 +22,7 @@ from meshc.types.constraints.stdlib_signatures import (
     trait_method,
 )
 from meshc.types.constraints.traits import DERIVABLE
+from meshc.types.constraints.tuples import TUPLE_FUNCTIONS, tuple_function
 from meshc.types.dictionaries.passing import use_generic, use_library
 from meshc.types.environment.declarations import LibraryInfo, StructInfo
 from meshc.types.environment.functions import Functions
@@ -74,6 +75,8 @@ def call_on(
         return _call_impl(cx, env, callee, known, impls, arguments)
     if converts(name) and not arguments:
         return call_conversion(cx, callee, known)
+    if head_of(known) == (None, "Tuple") and f"Tuple.{name}" in TUPLE_FUNCTIONS:
+        return _call_tuple_function(cx, env, callee, known, arguments)
     if isinstance(known, TCon) and known.module is None:
         # Json is a subtype of String, so it also has the String methods.
         for owner in ("Json", "String") if known is JSON_TEXT or known == JSON else (known.name,):
@@ -158,6 +161,17 @@ def call_library(
 ) -> Type:
     cx.refs[callee] = MethodRef(LibraryRef(function.function))
     type_ = use_library(cx, callee, function, callee.name_span)
+    return _apply(cx, env, callee, receiver, type_, arguments)
+
+
+def _call_tuple_function(
+    cx: Context, env: Env, callee: tree.Field, receiver: Type, arguments: Sequence[Argument]
+) -> Type:
+    """Check a call such as `pair.first()`, whose type is that of the tuple's component."""
+    function = library_function(f"Tuple.{callee.name}")
+    assert function is not None
+    cx.refs[callee] = MethodRef(LibraryRef(function.function))
+    type_ = tuple_function(cx, function.function.name, callee.name_span, called=False)
     return _apply(cx, env, callee, receiver, type_, arguments)
 
 

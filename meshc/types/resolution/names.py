@@ -382,7 +382,7 @@ def _qualified_method(
     info = find_type(cx, (qualifier,))
     type_: Type | None = None
     if isinstance(info, AliasInfo):
-        type_ = alias_instance(cx, info)
+        type_ = alias_instance(cx, info, node.span)
     elif info is not None:
         type_ = TCon(info.name, tuple(cx.fresh() for _ in info.variables), info.module)
     elif qualifier in LIBRARY_TYPES:

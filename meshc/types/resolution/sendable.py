@@ -40,7 +40,6 @@ _UNSTORABLE = {
     "Pid": "a pid",
     "Iter": "an iterator",
     "Any": "a value of unknown type",
-    "Tuple": "a tuple of unknown type",
 }
 
 

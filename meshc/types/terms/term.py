@@ -179,6 +179,11 @@ def result_of(ok: Type, error: Type) -> TCon:
     return TCon("Result", (ok, error))
 
 
+def tuple_of(shape: Type) -> TCon:
+    """Return the type of `self` in `impl … for Tuple`. It unifies with the tuple type `shape`."""
+    return TCon("Tuple", (shape,))
+
+
 def pid_of(message: Type) -> TCon:
     return TCon("Pid", (message,))
 

@@ -5,7 +5,7 @@ Two constructors unify if they have the same name and defining module. These pai
 - the type of `return` or the error type, and any type
 - a constructor without arguments and its applications, such as `Pid` and `Pid<M>`
 - a database pool and its connections
-- the standard library's `Tuple` and any tuple
+- `Tuple<S>` (`tuple_of`) and a tuple that unifies with `S`
 
 Pids that belong to different services do not unify. A pid of no known service unifies with both.
 
@@ -141,9 +141,11 @@ def _unify_heads(
         return None
     elif left.__class__ is TCon or right.__class__ is TCon:
         con, other = (left, right) if left.__class__ is TCon else (right, left)
-        if con.__class__ is TCon and (
-            fits_anything(con) or (con.built_in == "Tuple" and other.__class__ is TTuple)
-        ):
+        assert isinstance(con, TCon)
+        if fits_anything(con):
+            return None
+        if con.built_in == "Tuple" and con.args and other.__class__ is TTuple:
+            stack.append((con.args[0], right) if con is left else (left, con.args[0]))
             return None
     return Failure("mismatch", left, right)
 

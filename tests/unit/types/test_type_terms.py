@@ -50,7 +50,7 @@ def unified(left: Type, right: Type) -> str | None:
         (ERROR, TTuple((INT, BOOL))),
         (PID, pid_of(INT)),
         (pid_of(STRING), PID),
-        (TCon("Tuple"), TTuple((INT, BOOL))),
+        (TCon("Tuple", (TVar(1),)), TTuple((INT, BOOL))),
         (TCon("List"), list_of(INT)),
     ],
 )
