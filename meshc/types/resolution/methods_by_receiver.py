@@ -40,7 +40,7 @@ from meshc.types.resolution.trait_methods import (
     methods_of,
 )
 from meshc.types.terms.print import show
-from meshc.types.terms.subtypes import JSON_TEXT
+from meshc.types.terms.subtypes import is_json_text
 from meshc.types.terms.term import (
     ERROR,
     JSON,
@@ -67,7 +67,7 @@ def call_on(
     if field is not None:
         cx.types[callee] = field
         return check_arguments(cx, env, callee, field, arguments)
-    impls = (known is JSON_TEXT and methods_of(cx, JSON, name)) or methods_of(cx, known, name)
+    impls = (is_json_text(known) and methods_of(cx, JSON, name)) or methods_of(cx, known, name)
     if is_ambiguous(cx, callee, known, impls):
         infer_all(cx, env, arguments)
         return ERROR
@@ -79,7 +79,7 @@ def call_on(
         return _call_tuple_function(cx, env, callee, known, arguments)
     if isinstance(known, TCon) and known.module is None:
         # Json is a subtype of String, so it also has the String methods.
-        for owner in ("Json", "String") if known is JSON_TEXT or known == JSON else (known.name,):
+        for owner in ("Json", "String") if is_json_text(known) or known == JSON else (known.name,):
             function = library_function(f"{owner}.{name}", len(arguments) + 1)
             if function is not None and takes(function, TCon(owner, known.args)):
                 return call_library(cx, env, callee, known, function, arguments)

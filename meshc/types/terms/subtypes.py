@@ -8,15 +8,20 @@ from __future__ import annotations
 
 from meshc.types.terms.term import JSON, TCon, Type, children, prune, rebuilt
 
-JSON_TEXT = TCon("String")
+JSON_TEXT = TCon("String", is_json_text=True)
 """A String that inference has widened from Json, as in `if ok do json {} else text end`.
 
-It equals `STRING`, so it is recognized by identity. It differs only where it is encoded: the
-program has always embedded such a value as a document, so it is validated instead of quoted.
+It equals `STRING`, and differs only where the value is used as a document. Quoting would encode the
+Json branch twice, so encoding converts the value to Json instead.
 """
 
 _SUPERTYPES = {"Json": "String", **dict.fromkeys(("Iter", "Query", "Expr", "Changeset"), "Ptr")}
 _RELATED = frozenset({*_SUPERTYPES, *_SUPERTYPES.values()})
+
+
+def is_json_text(type_: Type) -> bool:
+    """Return whether a pruned type is `JSON_TEXT`, or a copy of it from a cache."""
+    return isinstance(type_, TCon) and type_.is_json_text
 
 
 def is_subtype(lower: Type, upper: Type) -> bool:
@@ -56,7 +61,7 @@ def as_encoded(type_: Type) -> Type:
         part = prune(written)
         if id(part) not in done:
             parts = tuple(map(visit, children(part)))
-            done[id(part)] = JSON if part is JSON_TEXT else rebuilt(part, parts)
+            done[id(part)] = JSON if is_json_text(part) else rebuilt(part, parts)
         return written if done[id(part)] is part else done[id(part)]
 
     return visit(type_)

@@ -59,6 +59,8 @@ class TCon:
 
     `pid` is set on a service that is used as a type argument, as in `Name<Counter>`. It is the type
     of the service's pid. No value has such a type.
+
+    `is_json_text` is set on the String `meshc.types.terms.subtypes.JSON_TEXT`.
     """
 
     name: str
@@ -67,6 +69,7 @@ class TCon:
     qualified: bool = field(default=False, compare=False)
     services: frozenset[TCon] = field(default=frozenset(), compare=False)
     pid: TCon | None = field(default=None, compare=False)
+    is_json_text: bool = field(default=False, compare=False)
 
     @property
     def built_in(self) -> str:

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import pickle
+
 import pytest
 
 from meshc.types.constraints.traits import TraitBound
 from meshc.types.terms.print import show, show_pair, show_scheme, show_signature
 from meshc.types.terms.schemes import generalise, instantiate
+from meshc.types.terms.subtypes import JSON_TEXT, as_encoded
 from meshc.types.terms.term import (
     BOOL,
     ERROR,
@@ -180,3 +183,8 @@ def test_signatures_are_printed_in_canonical_form() -> None:
     assert show_signature(TFun((literal, INT), UNIT)) == "(Main.P, Int)"
     a, b = TVar(1), TVar(1)
     assert show_signature(Scheme((a, b), TFun((b, a, b), UNIT))) == "(A, B, A)"
+
+
+def test_text_widened_from_json_is_encoded_as_json_after_serialization() -> None:
+    assert as_encoded(pickle.loads(pickle.dumps(list_of(JSON_TEXT)))) == list_of(JSON)
+    assert as_encoded(list_of(STRING)) == list_of(STRING)
