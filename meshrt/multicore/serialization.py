@@ -19,6 +19,7 @@ from typing import Any, Final
 from meshrt.library import LIBRARY
 from meshrt.multicore.portable_functions import is_portable
 from meshrt.multicore.portable_stdlib import is_portable_stdlib_function
+from meshrt.process.core.spawning import ActorStarter
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import Struct, Variant
 from meshrt.values.collections.list import List
@@ -192,6 +193,7 @@ _REDUCERS: Final[dict[type, Callable[[Any], Any]]] = {
     Range: lambda value: (Range, (value.start, value.stop)),
     Decimal: lambda value: (decimal_of, (value.text(),)),
     FunctionType: _function,
+    ActorStarter: lambda value: (ActorStarter, (value.entry,)),
     Suspending: lambda value: (Suspending, (value.generator,)),
     type: _as_usual,
 }

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Generator, Mapping
 from itertools import count
 from types import CodeType
 from typing import Any, Final
@@ -106,10 +106,27 @@ def spawn_entry(entry: Callable[..., Any], *arguments: Any) -> Process:
     return process
 
 
+class ActorStarter:
+    """The generator function of an actor that is used as a value. Calling it spawns the actor.
+
+    The actor's code must not run in the caller, whose mailbox has another message type.
+    """
+
+    __slots__ = ("entry",)
+
+    def __init__(self, entry: Callable[..., Any]) -> None:
+        self.entry = entry
+
+    def __call__(self, me: Process, *arguments: Any) -> Generator[Any, Any, Process]:
+        yield from ()
+        return spawn_entry(self.entry, *arguments)
+
+
 def spawn_value(function: Callable[..., Any], *arguments: Any) -> Process:
     """Start a process that calls a function value, which need not be an actor."""
     if function.__class__ is Suspending:
-        return spawn_entry(function.generator, *arguments)
+        entry = function.generator
+        return spawn_entry(entry.entry if entry.__class__ is ActorStarter else entry, *arguments)
     return spawn(call_plain, function, *arguments)
 
 

@@ -1,10 +1,16 @@
-# An actor that never suspends is an ordinary value: it can be bound, passed, chosen and captured.
+# An actor is an ordinary value: it can be bound, passed, chosen and captured.
 actor adds(to :: Pid, n :: Int) do
   tell(to, n + 1)
 end
 
 actor doubles(to :: Pid, n :: Int) do
   tell(to, n * 2)
+end
+
+actor forwards(to :: Pid) do
+  receive do
+    n -> tell(to, n)
+  end
 end
 
 fn tell(to :: Pid, n :: Int) do
@@ -37,4 +43,11 @@ fn main() do
     end
   end
   println("${List.reduce(answers, 0, fn sum, n -> sum + n end)}")
+  # Calling the value spawns the actor, so it does not read the caller's mailbox.
+  for pid in List.map([me], forwards) do
+    send(pid, 7)
+  end
+  receive do
+    n -> println("${n + 0}")
+  end
 end
