@@ -11,15 +11,18 @@ from collections.abc import Sequence
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
-from meshc.syntax.tail_calls import tail_callees
+from meshc.syntax.tail_calls import final_statements, tail_callees
+from meshc.syntax.walk import descendants
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.errors import count, labelled, service_help
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import ActorInfo, SupervisorInfo
 from meshc.types.environment.functions import Functions
+from meshc.types.environment.refs import ActorRef
 from meshc.types.environment.scopes import Env
-from meshc.types.matching.system_messages import ALL_KINDS, is_unconstrained, kinds_of_type
+from meshc.types.expressions.unused_values import UNUSED
+from meshc.types.matching.system_messages import ALL_KINDS, is_only_printed, kinds_of_type
 from meshc.types.resolution.arguments import Argument, check_arguments, infer_all, note_arguments
 from meshc.types.resolution.names import definition_named, use
 from meshc.types.resolution.process_callbacks import report_outside_actor
@@ -63,14 +66,14 @@ def note_typed_receive(
 ) -> None:
     """Record that `node` binds every system message if its mailbox is in effect untyped.
 
-    That is the case if the process is generic in its message type and only prints or compares its
+    That is the case if the process is generic in its message type and only prints its
     messages. The type must not occur in `inputs`, through which a message could reach typed code.
     """
 
     def record() -> None:
         variable = prune(message)
         is_generic = isinstance(variable, TVar) and variable.level == GENERIC
-        if is_generic and is_unconstrained(variable) and variable not in _reachable(inputs):
+        if is_generic and is_only_printed(variable) and variable not in _reachable(inputs):
             cx.typed.bound_kinds[node] = ALL_KINDS
 
     cx.deferred.append(record)
@@ -257,20 +260,18 @@ def call_actor(
 ) -> Type:
     """Check a direct call to an actor.
 
-    Inside the actor's own body, the call starts the next iteration. As a tail call from another
-    actor, it switches the process to this actor. Neither form returns. Any other call is an error.
+    A tail call from the actor's own body starts the next iteration, and one from another actor
+    switches the process to this actor. Neither returns. Any other call from the actor's own body
+    runs the body again. All remaining calls are errors.
     """
     type_ = use(cx, callee, actor)
     cx.types[callee] = type_
     caller = env.frame.actor
+    is_last = caller is not None and callee in tail_callees(caller.definition.body)
     if caller is actor:
         check_arguments(cx, env, callee, type_, arguments)
-        return NEVER
-    if (
-        caller is not None
-        and isinstance(actor, ActorInfo)
-        and any(callee is last for last in tail_callees(caller.definition.body))
-    ):
+        return NEVER if is_last else _nested_result(cx, env, callee, caller)
+    if caller is not None and isinstance(actor, ActorInfo) and is_last:
         check_arguments(cx, env, callee, type_, arguments)
         _expect_same_messages(cx, env, callee, caller, type_)
         return NEVER
@@ -288,6 +289,43 @@ def call_actor(
         + ["an actor can switch to another actor only with a tail call"] * (caller is not None),
     )
     return ERROR
+
+
+def _nested_result(cx: Context, env: Env, callee: tree.Expr, actor: ActorInfo) -> Type:
+    """Return the type of an actor's non-tail call to itself: `()`, unless it never returns."""
+    if cx.result_hints.get(callee) is UNUSED:
+        return UNIT
+    result = TVar(env.frame.level)
+
+    def check() -> None:
+        used = prune(result)
+        is_generic = isinstance(used, TVar) and used.level == GENERIC
+        if _may_return(cx, actor) and (is_generic or cx.unify(UNIT, used, callee.span)):
+            cx.error(
+                "E0065",
+                f"actor `{actor.ref.name}` has no result, but this call is used as {show(used)}",
+                callee.span,
+                label="this call is not in tail position, so it returns `()`",
+                helps=["make it the last expression, or compute the value with a function"],
+            )
+
+    cx.deferred.append(check)
+    return result
+
+
+def _may_return(cx: Context, actor: ActorInfo) -> bool:
+    """Return whether an actor's body can finish other than by calling itself or by crashing."""
+    body = actor.definition.body
+    if not body.statements or any(
+        isinstance(node, tree.Return) or (isinstance(node, tree.Block) and not node.statements)
+        for node in descendants(body)
+    ):
+        return True
+    for last in final_statements(body):
+        ref = cx.refs.get(last.callee) if isinstance(last, tree.Call | tree.Pipe) else None
+        if ref != actor.ref and (isinstance(ref, ActorRef) or cx.types.get(last) is not NEVER):
+            return True
+    return False
 
 
 def _expect_same_messages(

@@ -12,6 +12,7 @@ from meshc.types.constraints.errors import Origin, labelled, pid_annotation
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.simplification import simplify_bounds
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.value_restriction import restrict
 from meshc.types.declarations.annotations import written_type
 from meshc.types.declarations.declarations import clause_groups, names_variant
 from meshc.types.dictionaries.passing import bind_local, local_function, parameters
@@ -147,6 +148,7 @@ def infer_let(cx: Context, env: Env, node: tree.Let) -> Type:
     cx.level -= 1
     generic = isinstance(pattern, tree.PName) and _is_function(cx, node.value)
     simplify_bounds(cx, [value], pattern.span)
+    restrict(cx, node.value, value)
     for bound, type_ in bindings.items():
         if not generic:
             keep_monomorphic(type_, cx.level)

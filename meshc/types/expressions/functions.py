@@ -14,6 +14,7 @@ from meshc.types.constraints.origins import reasons
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import declare_bound
+from meshc.types.constraints.value_restriction import mark_actor_state
 from meshc.types.declarations.annotations import written_type
 from meshc.types.environment.declarations import ActorInfo
 from meshc.types.environment.functions import Overload
@@ -220,6 +221,11 @@ class FunctionState:
     def require_bounds(self, cx: Context) -> None:
         if isinstance(self.subject, Overload):
             require_bounds(cx, self.frame, self.subject.clauses[0])
+
+    def mark_state(self, cx: Context) -> None:
+        """Mark the stateful variables of an actor. Call this before generalizing the group."""
+        if isinstance(self.subject, ActorInfo) and self.frame.message is not None:
+            mark_actor_state(cx, self.subject.definition, self.type.params, self.frame.message)
 
     def generalise(self, cx: Context) -> None:
         if isinstance(self.subject, Overload):

@@ -8,6 +8,7 @@ from meshc.diagnostics.suggest import suggest
 from meshc.syntax import tree
 from meshc.types.constraints.rule_table import rule
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.value_restriction import mark_stateful
 from meshc.types.environment.declarations import SumInfo
 from meshc.types.environment.scopes import Env
 from meshc.types.foreign.expressions import NotAllowed, first_name, is_called, parsed
@@ -45,6 +46,8 @@ def _python_code(cx: Context, env: Env, node: tree.PythonCode, hint: Type | None
     result = env.frame.result
     params = [_parameter(env, name) for name in node.parameters or ()]
     cx.typed.foreign[node] = TFun(tuple(params), result)
+    # A Python function can return a mutable object.
+    mark_stateful(cx, result)
     check_options(cx, node, (*PLACES, "with"))
     _check_text(cx, node, dict(zip(node.parameters or (), params, strict=True)))
     if "with" in node.options and not _takes_body(params, result):

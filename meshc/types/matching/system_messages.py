@@ -36,8 +36,9 @@ SYSTEM_TYPES: Final = {kind: TTuple((ATOM, *parts.values())) for kind, parts in 
 
 ALL_KINDS: Final = frozenset(SYSTEM_TYPES)
 
+_PRINTING: Final = ("Display", "Debug")
 # The traits that every system message and each of its parts implement.
-_UNIVERSAL_TRAITS: Final = ("Display", "Debug", "Eq", "Hash")
+_UNIVERSAL_TRAITS: Final = (*_PRINTING, "Eq", "Hash")
 
 
 def alternatives(pattern: tree.Pattern) -> list[tree.Pattern]:
@@ -88,11 +89,15 @@ def system_pattern_help(pattern: tree.Pattern) -> list[str]:
     return []
 
 
-def is_unconstrained(type_: Type) -> bool:
-    """Return whether a type is a variable whose values are at most printed, compared or hashed."""
+def is_only_printed(type_: Type) -> bool:
+    """Return whether a type is a variable whose values are at most printed."""
+    return _requires_only(type_, _PRINTING)
+
+
+def _requires_only(type_: Type, traits: tuple[str, ...]) -> bool:
     variable = prune(type_)
     return isinstance(variable, TVar) and all(
-        getattr(bound, "trait", None) in _UNIVERSAL_TRAITS or bound.general(None) is None
+        getattr(bound, "trait", None) in traits or bound.general(None) is None
         for bound in variable.bounds or ()
     )
 
@@ -111,7 +116,7 @@ def kinds_of_type(type_: Type, instances: Iterable[Mapping[TVar, Type]]) -> froz
                 return chosen[expected] == actual
             chosen[expected] = actual
             arguments = (mapping[expected] for mapping in instances if expected in mapping)
-            return is_unconstrained(expected) and all(
+            return _requires_only(expected, _UNIVERSAL_TRAITS) and all(
                 is_valid(argument, actual, chosen) for argument in arguments
             )
         if isinstance(expected, TTuple) and isinstance(actual, TTuple):

@@ -23,6 +23,7 @@ from meshc.types.constraints.traits import (
     has_builtin_impl,
     trait_bound,
 )
+from meshc.types.constraints.value_restriction import mark_stateful
 from meshc.types.dictionaries.passing import (
     dictionary_parameter,
     needs_evidence,
@@ -160,6 +161,8 @@ def dispatched(
             mapping[own] = known
     for own in method.variables:
         mapping[own] = cx.fresh()
+        # Any impl may run, including one that spawns a process for values of this type.
+        mark_stateful(cx, mapping[own])
     type_ = substitute(method.type, mapping)
     assert isinstance(type_, TFun)
     return TraitRef(trait.key, method.name, len(type_.params)), type_
