@@ -49,6 +49,7 @@ def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
         frozenset(effects.value_arities),
         effects.uses_processes,
         effects.uses_system_messages,
+        effects.uses_typed_monitors,
         frozenset(effects.dispatched),
         frozenset(effects.selected.items()),
     )

@@ -32,6 +32,7 @@ from meshc.types.environment.refs import (
     MethodRef,
     TraitRef,
 )
+from meshc.types.resolution.typed_monitors import TYPED_MONITORS
 from meshc.types.typed import TypedModule
 from meshrt.library import LibraryFunction
 
@@ -47,6 +48,7 @@ class Effects:
         value_arities: The arities of the function values that may suspend.
         uses_processes: Whether the program needs the scheduler, and therefore Trio.
         uses_system_messages: Whether a process of the program can be sent a system message.
+        uses_typed_monitors: Whether such a message can stand for a message of the program's own.
         modules: The typed modules of the program, by name.
         dispatched: The (trait, method) pairs that are dispatched dynamically by class.
         selected: The impls that dispatch tables hold where several share a class
@@ -60,6 +62,7 @@ class Effects:
     value_arities: set[int] = field(default_factory=set)
     uses_processes: bool = False
     uses_system_messages: bool = False
+    uses_typed_monitors: bool = False
     modules: dict[str, TypedModule] = field(default_factory=dict)
     dispatched: set[tuple[str, str]] = field(default_factory=set)
     selected: dict[tuple[str, str], tuple[str, str]] = field(default_factory=dict)
@@ -92,6 +95,7 @@ def analyse(modules: list[TypedModule]) -> Effects:
     effects = Effects(
         uses_processes=program.uses_processes,
         uses_system_messages=not library.isdisjoint(_SUBSCRIBING),
+        uses_typed_monitors=not library.isdisjoint(TYPED_MONITORS),
         modules={module.name: module for module in modules},
         dispatched=program.dispatched,
         selected={
@@ -145,7 +149,7 @@ def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit
 
 
 # The library functions after which the runtime sends system messages to the caller.
-_SUBSCRIBING = ("Process.monitor", "Process.trap_exit", "Node.monitor")
+_SUBSCRIBING = ("Process.monitor", "Process.trap_exit", "Node.monitor", *TYPED_MONITORS)
 
 
 def _library_names(modules: list[TypedModule]) -> set[str]:

@@ -17,7 +17,7 @@ from meshrt.crash_report import report_failed_call
 from meshrt.node.bootstrap import LAUNCHED, BadEnvironment, describe_bind, plan
 from meshrt.node.driver import ALREADY_STARTED, CANNOT_BIND, STARTED, Node
 from meshrt.node.joining import wait_for_peers
-from meshrt.node.remote_pid import pid_to_triple
+from meshrt.node.remote_pid import RemotePid, pid_to_triple
 from meshrt.node.state.calls import TIMEOUT
 from meshrt.node.state.effects import NOCONNECTION
 from meshrt.node.state.name_table import is_global_name
@@ -29,6 +29,7 @@ from meshrt.process.core.process import NULL_PID, Process, current
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn_entry
+from meshrt.process.core.system_messages import NO_REPLACEMENT
 from meshrt.values import Err, Ok
 from meshrt.values.structs.bootstrap_status import BootstrapStatus
 
@@ -142,13 +143,24 @@ def nodes() -> list[str]:
     return program_node().cluster.nodes()
 
 
-def monitor(name: str) -> int:
-    """Monitor the node `name`. Return 0, or 1 if this node is not started or `name` is empty."""
+def node_of(pid: Pid) -> str:
+    """Return the name of the node of a process, or "" for the null pid."""
+    if isinstance(pid, RemotePid):
+        return pid.triple.node
+    return "" if pid == NULL_PID else self_name()
+
+
+def monitor(name: str, replacement: object = NO_REPLACEMENT) -> int:
+    """Monitor the node `name`. Return 0, or 1 if this node is not started or `name` is empty.
+
+    The caller receives `replacement`, if it is given, instead of `nodedown`, and no `nodeup`.
+    """
     node = program_node()
     if not node.cluster.started or not name:
         return 1
     number = current().number
     node.watch_exit(number)
+    node.monitor_messages.setdefault(number, {})[name] = replacement
     node.cluster.monitor_node(number, name)
     node.flush()
     return 0
@@ -156,7 +168,9 @@ def monitor(name: str) -> int:
 
 def demonitor(name: str) -> int:
     """Stop monitoring a node. Return 0, or 1 if the caller was not monitoring it."""
-    return 0 if program_node().cluster.demonitor_node(current().number, name) else 1
+    node, number = program_node(), current().number
+    node.monitor_messages.get(number, {}).pop(name, None)
+    return 0 if node.cluster.demonitor_node(number, name) else 1
 
 
 def spawn(

@@ -53,7 +53,7 @@ from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import PROCESSES, Process, local
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.core.system_messages import system_message
+from meshrt.process.core.system_messages import NO_REPLACEMENT, system_message
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Atom
 
@@ -92,6 +92,8 @@ class Node:
         measure(self.cluster)
         self.find = PROCESSES.get
         self._attended: set[int] = set()
+        # The replacement of `nodedown` for each node monitor, by process number and node name.
+        self.monitor_messages: dict[int, dict[str, object]] = {}
         self._flushing = False
         self.is_starting = False
         self._wire: TransportConfig | None = None
@@ -343,6 +345,7 @@ class Node:
 
     def _process_exited(self, process: Process) -> None:
         self._attended.discard(process.number)
+        self.monitor_messages.pop(process.number, None)
         reason = do.NOPROC
         if process.exit_reason is not None:
             reason = reason_to_wire(process.exit_reason, self.cluster)
@@ -490,8 +493,15 @@ class Node:
 
     def _notify(self, effect: do.Notify) -> None:
         process = local(effect.number)
-        if effect.kind != "global_conflict" or process.trap_exit:
-            process.send(system_message(Atom(effect.kind), effect.name))
+        replacement = NO_REPLACEMENT
+        if effect.kind == "global_conflict":
+            is_delivered = process.trap_exit
+        else:
+            messages = self.monitor_messages.get(effect.number, {})
+            replacement = messages.get(effect.name, NO_REPLACEMENT)
+            is_delivered = effect.kind == "nodedown" or replacement is NO_REPLACEMENT
+        if is_delivered:
+            process.send(system_message(Atom(effect.kind), effect.name, replacement=replacement))
 
     def _signal_exit(self, effect: do.SignalExit) -> None:
         if not effect.linked and (ms := shutdown_timeout(effect.reason)) is not None:

@@ -166,6 +166,19 @@ def self_name() -> str:
     return api.self_name()
 
 
+@mesh("Node.of", "(Pid) -> String", process=True, reads=True)
+def node_of(pid: Pid) -> str:
+    """Return the name of the node on which a process runs or ran.
+
+    For a local process, the result is `Node.self()`. For the null pid, it is `""`.
+
+    Example: Node.of(Process.self()) == Node.self()
+    """
+    from meshrt.node import api
+
+    return api.node_of(pid)
+
+
 @mesh("Node.list", "() -> List<String>", process=True, reads=True)
 def list_nodes() -> List:
     """Return the sorted names of the connected nodes.
@@ -191,6 +204,22 @@ def monitor(name: str) -> int:
     from meshrt.node import api
 
     return api.monitor(name)
+
+
+@mesh("Node.monitor/2", "(String, T) -> Int", process=True)
+def monitor_with(name: str, message: object) -> int:
+    """Subscribe the calling process to the loss of a node, with a message of its own type.
+
+    The process receives `message` whenever the node is lost, and immediately if it is not
+    connected. It receives nothing when the node reconnects. A process has one subscription per
+    node, so a later `Node.monitor` replaces this one. The call is allowed where `receive` is, and
+    in a service that has a `receive`. Returns 0, or 1 if this program is not a node.
+
+    Example: Node.monitor("shop@localhost:4370", "lost") == 1
+    """
+    from meshrt.node import api
+
+    return api.monitor(name, message)
 
 
 @mesh("Node.demonitor", "(String) -> Int", process=True)

@@ -90,16 +90,33 @@ def monitor(pid: Pid | int) -> int:
 
     Example: Process.demonitor(Process.monitor(Process.self())) == 0
     """
-    if isinstance(pid, int):
-        from meshrt.process.core.process import NULL_PID, local
+    return _caller().watch(_monitored(pid))
 
-        pid = local(pid) if pid > 0 else NULL_PID
-    return _caller().watch(pid)
+
+@mesh("Process.monitor/2", "(Pid, T) -> Int", process=True)
+def monitor_with(pid: Pid | int, message: object) -> int:
+    """Monitor a process with a message of the caller's own type, and return the reference.
+
+    When the process exits, the caller receives `message` once, instead of a `:down` message. If the
+    process has already exited, the message arrives immediately. It also arrives if the node of the
+    process is lost. The call is allowed where `receive` is, and in a service that has a `receive`.
+
+    Example: Process.demonitor(Process.monitor(Process.self(), "exited")) == 0
+    """
+    return _caller().watch(_monitored(pid), message)
+
+
+def _monitored(pid: Pid | int) -> Pid:
+    if not isinstance(pid, int):
+        return pid
+    from meshrt.process.core.process import NULL_PID, local
+
+    return local(pid) if pid > 0 else NULL_PID
 
 
 @mesh("Process.demonitor", "(Int) -> Int", process=True)
 def demonitor(ref: int) -> int:
-    """Remove a monitor, and discard its `:down` message if that has already arrived.
+    """Remove a monitor, and discard its message if that has already arrived.
 
     Returns 0, or 1 if the caller has no such monitor.
 

@@ -73,6 +73,10 @@ def test_nodes_detect_failures_and_recover() -> None:
     )
 
 
+def test_typed_monitors_work_across_nodes() -> None:
+    traces("cluster/monitors.test.mpl", "--sim-seed", "0")
+
+
 def test_starting_node_waits_for_its_peers() -> None:
     trace = traces(JOINING, "--sim-seed", "0")
     line = "start: continuing without 10.0.0.1 after 15 s (MESH_JOIN_TIMEOUT_MS)"

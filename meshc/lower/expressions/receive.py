@@ -103,10 +103,11 @@ class _Arms:
     def unwrap(self) -> Statements:
         """Return code that replaces a system message with its content, if an arm can match that."""
         py = self.f.py
-        if not self.is_possible or not any(
+        matches_content = self.f.module.effects.uses_typed_monitors or any(
             row.condition is not None or any(map(system_kinds, alternatives(row.pattern)))
             for row in self.rows
-        ):
+        )
+        if not (self.is_possible and matches_content):
             return []
         self.system = self.f.temporary("system")
         unwrapped = [

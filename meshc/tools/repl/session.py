@@ -353,7 +353,7 @@ class Session:
         inputs = Inputs(".", False, None, files, _ENTRY)
         analysis = analyse_program(inputs, needs_main=False, shared=self._shared)
         # A later input can make a process that runs this code monitor another.
-        analysis.effects.uses_system_messages = True
+        analysis.effects.uses_system_messages = analysis.effects.uses_typed_monitors = True
         return analysis
 
     def _used_modules(self, module: ProjectModule) -> list[InputFile]:

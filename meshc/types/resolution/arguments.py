@@ -36,6 +36,7 @@ from meshc.types.resolution.duplicate_keys import check_keys
 from meshc.types.resolution.json_arguments import accepted_type
 from meshc.types.resolution.process_callbacks import runs_callbacks_in_process
 from meshc.types.resolution.sendable import note_captured, note_sent
+from meshc.types.resolution.typed_monitors import check_typed_monitor
 from meshc.types.terms.never import as_component
 from meshc.types.terms.print import show
 from meshc.types.terms.service_pids import has_service_pid
@@ -148,6 +149,8 @@ def check_arguments(
             infer_all(cx, env, arguments)
             return known.result
         ref = cx.refs.get(callee)
+        if known.params:
+            check_typed_monitor(cx, env.frame, callee, known.params[-1])
         if not (
             isinstance(ref, LibraryRef) and _are_swapped(cx, env, ref, arguments, known.params)
         ):
@@ -397,7 +400,7 @@ def _is_process_number(cx: Context, callee: tree.Expr, found: Type) -> bool:
     ref = cx.refs.get(callee)
     return (
         isinstance(ref, LibraryRef)
-        and ref.function.name == "Process.monitor"
+        and ref.function.name in ("Process.monitor", "Process.monitor/2")
         and prune(found) == INT
     )
 

@@ -9,6 +9,8 @@ from __future__ import annotations
 from itertools import count
 from typing import TYPE_CHECKING
 
+from meshrt.process.core.system_messages import NO_REPLACEMENT
+
 if TYPE_CHECKING:
     from meshrt.process.core.pid import Pid
 
@@ -16,22 +18,29 @@ _references = count(1)
 
 
 class Monitors:
-    """The monitors on a process (`watchers`), and the monitors that it holds (`targets`)."""
+    """The monitors on a process (`watchers`), and the monitors that it holds (`targets`).
 
-    __slots__ = ("targets", "watchers")
+    `replacements` has the program's own message for each typed monitor in `targets`.
+    """
+
+    __slots__ = ("replacements", "targets", "watchers")
 
     def __init__(self) -> None:
         self.watchers: dict[tuple[Pid, int], None] = {}
         self.targets: dict[int, Pid] = {}
+        self.replacements: dict[int, object] = {}
 
-    def watch(self, target: Pid) -> int:
+    def watch(self, target: Pid, replacement: object = NO_REPLACEMENT) -> int:
         """Record that the process monitors `target`, and return a new reference."""
         ref = next(_references)
         self.targets[ref] = target
+        if replacement is not NO_REPLACEMENT:
+            self.replacements[ref] = replacement
         return ref
 
     def unwatch(self, ref: int) -> Pid | None:
         """Remove the process's monitor `ref`. Return its target, or None if `ref` is unknown."""
+        self.replacements.pop(ref, None)
         return self.targets.pop(ref, None)
 
     def add(self, ref: int, watcher: Pid) -> None:

@@ -43,6 +43,7 @@ from meshrt.process.core.scheduler import BLOCKED, BUDGET, Posted, ready, schedu
 from meshrt.process.core.system_messages import (
     DOWN,
     EXIT,
+    NO_REPLACEMENT,
     SystemMessage,
     flush_down,
     system_message,
@@ -535,11 +536,14 @@ class Process(Pid):
         """The innermost frame of the greenlet in which the process is parked, or None."""
         return None if self._greenlet is None else self._greenlet.gr_frame
 
-    def watch(self, target: Pid) -> int:
-        """Monitor `target` and return a unique positive reference."""
+    def watch(self, target: Pid, replacement: object = NO_REPLACEMENT) -> int:
+        """Monitor `target` and return a unique positive reference.
+
+        The process receives `replacement`, if it is given, instead of the `down` message.
+        """
         if self._monitors is None:
             self._monitors = Monitors()
-        ref = self._monitors.watch(target)
+        ref = self._monitors.watch(target, replacement)
         target.monitor(ref, self)
         return ref
 
@@ -569,8 +573,11 @@ class Process(Pid):
             self._monitors.remove(ref, watcher)
 
     def down(self, ref: int, target: Pid, reason: Reason) -> None:
-        if self._monitors is not None and self._monitors.unwatch(ref) is not None:
-            self.send(system_message(DOWN, ref, target, reason.text))
+        if self._monitors is None:
+            return
+        replacement = self._monitors.replacements.get(ref, NO_REPLACEMENT)
+        if self._monitors.unwatch(ref) is not None:
+            self.send(system_message(DOWN, ref, target, reason.text, replacement=replacement))
             scheduler.wake()
 
     # Termination.

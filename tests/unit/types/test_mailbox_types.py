@@ -83,6 +83,22 @@ def test_a_function_that_hides_state_has_one_type(check: Check, start: str) -> N
     assert errors(check, start, "let put = start([])\nput(1)\nput(1.5)") == ["E0001"]
 
 
+@pytest.mark.parametrize(
+    ("definitions", "code"),
+    [
+        ("actor a(p) do\nProcess.monitor(p, 1.5)\nreceive do 1 -> () end\nend", "E0001"),
+        ('actor a() do\nreceive do 1 -> "n" |> Node.monitor(1.5) end\nend', "E0001"),
+        ("fn helper(p) = Process.monitor(p, 1)", "E0015"),
+        ("service S do\ncast Watch(p) do |n| Process.monitor(p, 1) end\nend", "E0015"),
+        ("let watch :: Fun(Pid, Int) -> Int = Process.monitor", "P0002"),
+    ],
+)
+def test_a_monitor_delivers_only_the_message_type_of_its_caller(
+    check: Check, definitions: str, code: str
+) -> None:
+    assert errors(check, definitions, "()") == [code]
+
+
 def test_values_without_state_are_generalized(check: Check) -> None:
     body = f"""
         let p = spawn(show)
