@@ -19,14 +19,17 @@ from meshc.syntax.walk import children, descendants
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import FunctionRef, LibraryRef, LocalRef
 
-# The library modules whose callbacks all run in the process of a connection, a stream or a job.
-_MODULES: Final = frozenset({"HTTP", "Http", "Job", "Ws"})
+CALLBACK_MODULES: Final = frozenset({"HTTP", "Http", "Job", "Ws"})
+"""The library modules whose callbacks all run in the process of a connection, stream or job."""
 
 
 def runs_callbacks_in_process(cx: Context, callee: tree.Expr) -> bool:
     """Return whether `callee` runs its function arguments in another process."""
     target = cx.typed.target(callee)
-    return isinstance(target, LibraryRef) and target.function.name.partition(".")[0] in _MODULES
+    return (
+        isinstance(target, LibraryRef)
+        and target.function.name.partition(".")[0] in CALLBACK_MODULES
+    )
 
 
 def report_outside_actor(cx: Context, code: str, what: str, span: Span, help_: str) -> None:

@@ -165,6 +165,21 @@ def holds_python_objects(world: GlobalEnv, type_: Type) -> bool:
     return any(not _is_shared(code) for _, code in _python_objects(world, type_))
 
 
+def may_hold_function(world: GlobalEnv, type_: Type) -> bool:
+    """Return whether a value of `type_` may be or contain a function, or be a job with one."""
+    entered: set[tuple[str | None, str]] = set()
+    stack = [type_]
+    while stack:
+        part = prune(stack.pop())
+        if isinstance(part, TFun | TVar):
+            return True
+        stack.extend(children(part))
+        if isinstance(part, TCon) and (part.module, part.name) not in entered:
+            entered.add((part.module, part.name))
+            stack.extend(_types_inside(world.type_of(part), part))
+    return False
+
+
 def _types_inside(info: TypeInfo | None, con: TCon) -> Iterable[Type]:
     """Return the field or payload types of a project type, instantiated for `con`."""
     if info is None or isinstance(info, AliasInfo):

@@ -99,6 +99,80 @@ def test_a_monitor_delivers_only_the_message_type_of_its_caller(
     assert errors(check, definitions, "()") == [code]
 
 
+RUNNERS = """
+actor strings(task) do
+  receive do text -> println(text) end
+  task()
+end
+actor any(task) do task() end
+actor tasks() do
+  receive do task -> task() end
+end
+"""
+NEEDS_INT = 'let task = fn -> receive do n -> println("${n + 1}") end end'
+
+
+@pytest.mark.parametrize(
+    ("definitions", "body"),
+    [
+        ("", "spawn(strings, task)"),
+        ("", 'let pid = spawn(any, task)\nsend(pid, "text")'),
+        ("", "for item in [(1, fn -> task() end)] do send(spawn(tasks), Tuple.second(item)) end"),
+        ("", "Timer.send_after(spawn(tasks), 1, task)"),
+        ("", "[task].map(fn f -> spawn(strings, f) end)"),
+        ("", "let start = strings\nstart(task)"),
+        ("fn ship(f) = send(spawn(tasks), f)", "task |> ship"),
+        ("actor relay(f) do spawn(strings, f) end", "spawn(relay, task)"),
+        ("service S do\ncall Run(f) do |n| (n, f()) end\nend", "S.run(S.start(), task)"),
+        ("actor a() do spawn(strings, fn -> send(self(), 1) end) end", "task()"),
+        (
+            "service S do\ncall Get() do |n| (n, fn -> self() end) end\n"
+            "receive do |n| m -> n + m end\nend",
+            "task()",
+        ),
+        (
+            'actor a() do\nsend(self(), "text")\n'
+            "let job = Job.async(fn -> fn -> receive do n -> n + 1 end end end)\n"
+            "Job.await(job).unwrap()()\nend",
+            "task()",
+        ),
+    ],
+)
+def test_a_closure_cannot_use_a_mailbox_of_another_type(
+    check: Check, definitions: str, body: str
+) -> None:
+    assert errors(check, RUNNERS + definitions, f"{NEEDS_INT}\n{body}") == ["E0063"]
+
+
+def test_a_closure_can_move_to_a_mailbox_that_fits(check: Check) -> None:
+    definitions = """
+        type Number do
+          Number(Int)
+        end
+        actor starter(task) do
+          spawn(task)
+          receive do text -> println(text) end
+        end
+        actor printer() do
+          spawn(strings, fn -> println("${self()} ${Process.alive(self())}") end)
+          receive do 1 -> () end
+        end
+    """
+    body = """
+        let pid = spawn(any, task)
+        send(pid, 1)
+        spawn(starter, task)
+        spawn(strings, fn -> receive do Number(n) -> println("${n}") end end)
+        send(Job.async(fn -> receive do n -> n + 1 end end), 1)
+    """
+    assert errors(check, RUNNERS + definitions, f"{NEEDS_INT}\n{body}") == []
+
+
+def test_a_message_to_a_job_must_fit_its_receive(check: Check) -> None:
+    body = "let job = Job.async(fn -> receive do s -> String.length(s) end end)\nsend(job, 1)"
+    assert errors(check, "", body) == ["E0064"]
+
+
 def test_values_without_state_are_generalized(check: Check) -> None:
     body = f"""
         let p = spawn(show)

@@ -1,0 +1,381 @@
+"""Flow analysis of closures that use a mailbox (E0063), and of messages to jobs (E0064).
+
+A `receive` in a closure is checked against the mailbox of the enclosing process, but it reads the
+mailbox of whichever process calls the closure. Function types do not record this, so the analysis
+follows such closures after inference: through variables, data structures, and the functions and
+actors that take them as arguments. A closure may reach another typed process only if that process
+has the same message type. The receiver of a message is assumed to call the closures in it.
+
+The analysis runs only on definitions that have a mailbox use in a closure.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+from meshc.diagnostics.diagnostic import Label
+from meshc.syntax import tree
+from meshc.syntax.tail_calls import results_of
+from meshc.syntax.walk import children
+from meshc.types.constraints.solver import Context
+from meshc.types.declarations.declarations import pattern_names
+from meshc.types.declarations.local_bindings import Binding, local_bindings
+from meshc.types.declarations.mailbox_uses import MailboxUse, agree, mailbox_use, message_type
+from meshc.types.declarations.reachable_code import Modules, definitions_of
+from meshc.types.environment.refs import (
+    ActorRef,
+    ClientRef,
+    FunctionRef,
+    GlobalRef,
+    LibraryRef,
+    LocalRef,
+    Ref,
+)
+from meshc.types.resolution.process_callbacks import CALLBACK_MODULES
+from meshc.types.resolution.sendable import may_hold_function
+from meshc.types.terms.print import show
+from meshc.types.terms.term import ERROR, GENERIC, Scheme, TFun, TVar, Type
+from meshc.types.terms.term import children as subterms
+from meshc.types.typed import TypedModule
+
+_Uses = frozenset[MailboxUse]
+"""The uses that calling a value, or a function inside it, may run."""
+
+_Scope = Mapping[str, _Uses]
+_NONE: Final[_Uses] = frozenset()
+
+# The library functions that send their last argument to the address in their first.
+_SENDING: Final = ("Timer.send_after", "Timer.start", "Timer.send_every", "Group.publish")
+
+
+def check_mailbox_flow(cx: Context, others: Mapping[str, TypedModule]) -> None:
+    """Report the closures that may run with another mailbox. All types must be resolved."""
+    module = cx.typed
+    starts = [
+        node.span.start
+        for node in module.types
+        if isinstance(node, tree.Receive | tree.SelfPid)
+        or (isinstance(node, tree.Name | tree.Field) and node.name == "monitor")
+    ]
+    modules = Modules(module, others)
+    summaries: _Summaries = {}
+    for item in module.tree.items:
+        if any(item.span.start <= at < item.span.end for at in starts) and _has_closure(item):
+            flow = _Flow(cx, modules, summaries, module, item)
+            flow.check_definition(item)
+            for escape in flow.escapes:
+                _report(cx, escape)
+    module.inspected |= modules.inspected
+
+
+def _has_closure(item: tree.Node) -> bool:
+    below = children(item)
+    for node in below:
+        if isinstance(node, tree.Closure | tree.FunctionDef):
+            return True
+        below += children(node)
+    return False
+
+
+@dataclass(frozen=True, slots=True)
+class _Escape:
+    """A use that `node` passes to a process with the message type `message`, or an unknown one."""
+
+    use: MailboxUse
+    node: tree.Node
+    message: Type | None
+    is_job_message: bool = False
+
+
+@dataclass(slots=True)
+class _Summary:
+    """The effect of a function on some of its arguments: it may call them, or pass them on."""
+
+    calls: bool = False
+    passes_on: bool = False
+
+
+_Summaries = dict[tuple[tree.Node, frozenset[int]], _Summary]
+
+
+@dataclass(slots=True)
+class _Body:
+    """The uses that the function being visited runs, and those in the operands of `return`."""
+
+    runs: set[MailboxUse] = field(default_factory=set)
+    returns: set[MailboxUse] = field(default_factory=set)
+
+
+class _Flow:
+    """A forward analysis of the code under `root`, which is in `module`."""
+
+    def __init__(
+        self,
+        cx: Context,
+        modules: Modules,
+        summaries: _Summaries,
+        module: TypedModule,
+        root: tree.Node,
+    ) -> None:
+        self._cx = cx
+        self._modules = modules
+        self._summaries = summaries
+        self._module = module
+        self._root = root
+        self._bindings: dict[tree.Node, Binding] = local_bindings(root)
+        self._body = _Body()
+        self.escapes: list[_Escape] = []
+
+    def check_definition(self, item: tree.Node) -> None:
+        """Find the escapes in a top-level definition."""
+        self._value(item, item, {})
+        interface = self._module.interface
+        start: Scheme | Type | None = None
+        if isinstance(item, tree.ActorDef) and item.name in interface.actors:
+            start = interface.actors[item.name].type
+        elif isinstance(item, tree.ServiceDef) and not item.is_entity:
+            start = interface.services[item.name].clients["start"].type
+        if isinstance(start, Scheme) and isinstance(start.type, TFun):
+            # A job can return a closure that was checked against the job's mailbox.
+            for use in self._body.runs:
+                self._arrive([use], use.node, message_type(start.type.result))
+
+    def _value(self, node: tree.Node, parent: tree.Node, scope: _Scope) -> _Uses:
+        """Visit a node, and return the uses in its value."""
+        use = mailbox_use(self._module, node, parent) if self._module is self._cx.typed else None
+        if use is not None:
+            self._body.runs.add(use)
+        uses = self._visit(node, scope)
+        type_ = self._module.types.get(node)
+        if uses and type_ is not None and not may_hold_function(self._cx.world, type_):
+            return _NONE
+        return uses
+
+    def _values(self, nodes: Iterable[tree.Node], parent: tree.Node, scope: _Scope) -> _Uses:
+        return _NONE.union(*[self._value(node, parent, scope) for node in nodes])
+
+    def _visit(self, node: tree.Node, scope: _Scope) -> _Uses:
+        match node:
+            case tree.Name():
+                return scope.get(node.name, _NONE)
+            case tree.Block():
+                return self._block(node, scope)
+            case tree.Closure():
+                return self._function(node.clauses, scope)
+            case tree.Clause():
+                return self._clause(node, scope, {})
+            case tree.Case():
+                subject = self._value(node.subject, node, scope)
+                return _NONE.union(*[self._arm(arm, subject, scope) for arm in node.arms])
+            case tree.Arm():
+                return self._arm(node, _NONE, scope)
+            case tree.For():
+                items = self._value(node.iterable, node, scope)
+                inner = _bind({**scope, **dict.fromkeys(node.names, items)}, node.pattern, items)
+                return self._values(filter(None, (node.guard, node.body)), node, inner)
+            case tree.Return():
+                self._body.returns |= self._values(children(node), node, scope)
+                return _NONE
+            case tree.Call() | tree.Pipe():
+                spawn = self._module.linked_spawns.get(node)  # type: ignore[arg-type]
+                return self._spawn(spawn, node, scope) if spawn else self._call(node, scope)
+            case tree.Spawn():
+                return self._spawn(node, node, scope)
+            case tree.Send(args=(target, message)):
+                self._value(target, node, scope)
+                self._send(target, message, self._value(message, node, scope))
+                return _NONE
+            case tree.Handler(kind="call"):
+                uses = self._values(children(node), node, scope) | self._body.returns
+                results = (self._module.types.get(last, ERROR) for last in results_of(node.body))
+                replies = (reply for result in results for reply in subterms(result)[1:])
+                if any(may_hold_function(self._cx.world, reply) for reply in replies):
+                    self.escapes += [_Escape(use, use.node, None) for use in uses]
+                return _NONE
+        return self._values(children(node), node, scope)
+
+    def _block(self, block: tree.Block, scope: _Scope) -> _Uses:
+        uses = _NONE
+        for statement in block.statements:
+            if isinstance(statement, tree.FunctionDef):
+                uses = self._function([statement.clause], scope)
+                scope = {**scope, statement.name: uses | scope.get(statement.name, _NONE)}
+            elif isinstance(statement, tree.Let):
+                uses = self._value(statement.value, statement, scope)
+                scope = _bind(scope, statement.pattern, uses)
+            else:
+                uses = self._value(statement, block, scope)
+        return uses
+
+    def _arm(self, arm: tree.Arm, subject: _Uses, scope: _Scope) -> _Uses:
+        inner = _bind(scope, arm.pattern, subject)
+        return self._values(filter(None, (arm.guard, arm.body)), arm, inner)
+
+    def _function(self, clauses: Iterable[tree.Clause], scope: _Scope) -> _Uses:
+        outer, self._body = self._body, _Body()
+        uses = self._values(clauses, self._root, scope) | self._body.runs | self._body.returns
+        self._body = outer
+        return uses
+
+    def _clause(self, clause: tree.Clause, scope: _Scope, arguments: Mapping[int, _Uses]) -> _Uses:
+        for at, param in enumerate(clause.params):
+            scope = _bind(scope, param.pattern, arguments.get(at, _NONE))
+        return self._value(clause.body, clause, scope)
+
+    # ------------------------------------------------------------ calls
+
+    def _call(self, node: tree.Call | tree.Pipe, scope: _Scope) -> _Uses:
+        ref, arguments = self._module.application(node)
+        values = [self._value(argument, node, scope) for argument in arguments]
+        called = _NONE
+        if not isinstance(node.callee, tree.Field) or ref is None:
+            called = self._value(node.callee, node, scope)
+        self._body.runs |= called
+        passed = _NONE.union(*values)
+        library = ref.function.name if isinstance(ref, LibraryRef) else ""
+        if library in _SENDING:
+            self._send(arguments[0], arguments[-1], values[-1])
+        elif passed and isinstance(ref, ClientRef):
+            pid = node if ref.name == "start" else arguments[0]
+            self._arrive(passed, node, message_type(self._module.types.get(pid)))
+        elif passed and library.partition(".")[0] not in (*CALLBACK_MODULES, "Supervisor"):
+            summary = self._summary(node.callee, ref, values)
+            if library:
+                # A library function may pass one of its arguments to another.
+                for callback in arguments:
+                    function = self._module.target(callback)
+                    inner = self._summary(callback, function, [passed] * 2)
+                    summary.passes_on |= inner.passes_on or isinstance(function, ActorRef)
+            elif summary.calls and isinstance(ref, LocalRef | GlobalRef):
+                # A function value that returns a pid may be an actor.
+                self._arrive(passed, node, message_type(self._module.types.get(node)))
+            if summary.calls:
+                self._body.runs |= passed
+            if summary.passes_on:
+                self.escapes += [_Escape(use, node, None) for use in passed]
+        return called | passed
+
+    def _spawn(self, spawn: tree.Spawn, node: tree.Node, scope: _Scope) -> _Uses:
+        self._value(spawn.target, spawn, scope)
+        values = [self._value(argument, spawn, scope) for argument in spawn.args]
+        passed = _NONE.union(*values)
+        if passed:
+            summary = self._summary(spawn.target, self._module.target(spawn.target), values)
+            if summary.passes_on:
+                self.escapes += [_Escape(use, node, None) for use in passed]
+            elif summary.calls:
+                for message in self._message_types(node):
+                    self._arrive(passed, node, message)
+        return _NONE
+
+    def _message_types(self, spawn: tree.Node) -> list[Type | None]:
+        """Return the message type of a new process, at each use of its pid if that is generic."""
+        types = self._module.types
+        message = message_type(types.get(spawn))
+        pids = [name for name, value in self._bindings.items() if value is spawn]
+        if isinstance(message, TVar) and message.level == GENERIC and pids:
+            return [message_type(types.get(pid)) for pid in pids]
+        return [message]
+
+    def _send(self, address: tree.Expr, message: tree.Expr, uses: _Uses) -> None:
+        types = self._module.types
+        accepted = next(iter(subterms(types.get(address, ERROR))), None)
+        self._arrive(uses, message, accepted)
+        job = self._bindings.get(address, address)
+        if accepted is None or not isinstance(job, tree.Call | tree.Pipe):
+            return
+        ref, work = self._module.application(job)
+        if isinstance(ref, LibraryRef) and ref.function.name == "Job.async":
+            body = self._bindings.get(work[0], work[0])
+            if isinstance(body, tree.Closure):
+                flow = _Flow(self._cx, self._modules, self._summaries, self._module, body)
+                self.escapes += [
+                    _Escape(use, message, accepted, is_job_message=True)
+                    for use in flow._function(body.clauses, {})
+                    if isinstance(use.node, tree.Receive) and not agree(use.message, accepted)
+                ]
+
+    def _arrive(self, uses: Iterable[MailboxUse], node: tree.Node, message: Type | None) -> None:
+        """Check uses that reach a process with this message type. None is an untyped mailbox."""
+        if message is not None:
+            self.escapes += [
+                _Escape(use, node, message)
+                for use in uses
+                if use.message is ERROR or not agree(use.message, message)
+            ]
+
+    def _summary(self, callee: tree.Node, ref: Ref | None, values: Sequence[_Uses]) -> _Summary:
+        """Return what a function does with those of its arguments that contain uses."""
+        module, root, clauses = self._definition(callee, ref)
+        if not clauses:
+            return _Summary(calls=True)
+        key = clauses[0].body, frozenset(at for at, uses in enumerate(values) if uses)
+        if key not in self._summaries:
+            # A recursive call adds nothing to what the rest of the body does.
+            self._summaries[key] = _Summary()
+            argument = MailboxUse(clauses[0], ERROR)
+            summary = _Summary()
+            for clause in clauses:
+                flow = _Flow(self._cx, self._modules, self._summaries, module, root or clause)
+                flow._clause(clause, {}, dict.fromkeys(key[1], frozenset({argument})))
+                summary.calls |= argument in flow._body.runs
+                summary.passes_on |= any(escape.use == argument for escape in flow.escapes)
+            self._summaries[key] = summary
+        return _Summary(self._summaries[key].calls, self._summaries[key].passes_on)
+
+    def _definition(
+        self, callee: tree.Node, ref: Ref | None
+    ) -> tuple[TypedModule, tree.Node | None, Sequence[tree.Clause]]:
+        """Return the module, the enclosing definition if any, and the clauses of a function."""
+        if isinstance(ref, FunctionRef | ActorRef) and ref.module in self._modules:
+            owner = self._modules[ref.module]
+            if isinstance(ref, FunctionRef):
+                return owner, None, [clause.clause for clause in definitions_of(owner, ref)]
+            actor = owner.interface.actors[ref.name].definition
+            return owner, None, [tree.Clause(actor.span, actor.params, None, actor.body)]
+        value = self._bindings.get(callee, callee)
+        if isinstance(value, list):
+            return self._module, self._root, [definition.clause for definition in value]
+        return self._module, self._root, value.clauses if isinstance(value, tree.Closure) else ()
+
+
+def _bind(scope: _Scope, pattern: tree.Pattern | None, uses: _Uses) -> _Scope:
+    names = [] if pattern is None else pattern_names(pattern)
+    if not uses and not any(name in scope for name in names):
+        return scope
+    return {**scope, **dict.fromkeys(names, uses)}
+
+
+def _report(cx: Context, escape: _Escape) -> None:
+    use, assumed = escape.use.node, show(escape.use.message)
+    span = use.span
+    if isinstance(use, tree.Receive):
+        span = tree.Span(span.start, span.start + len("receive"))
+    text = f"this needs a mailbox of {assumed}"
+    labels = [] if use is escape.node else [Label(span, text)]
+    if escape.is_job_message and escape.message is not None:
+        cx.error(
+            "E0064",
+            f"the job receives {assumed}, but this message has type {show(escape.message)}",
+            escape.node.span,
+            label="the pid of a job has the type of its result, not of its messages",
+            labels=labels,
+            helps=["spawn an actor to receive messages, or pass the value when the job starts"],
+        )
+        return
+    other = "another process"
+    if escape.message is not None:
+        other = f"a process whose messages have type {show(escape.message)}"
+    cx.error(
+        "E0063",
+        f"a closure that needs a mailbox of {assumed} may run in {other}",
+        escape.node.span if labels else span,
+        label="the closure is passed on here" if labels else text,
+        labels=labels,
+        helps=[
+            "receive the message or call `self()` outside the closure, and capture the result; "
+            "or start the closure with `spawn`"
+        ],
+    )
