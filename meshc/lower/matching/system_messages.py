@@ -13,6 +13,7 @@ from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 
 from meshc.syntax import tree
+from meshc.syntax.tail_calls import tail_callees
 from meshc.syntax.walk import children
 from meshc.types.environment.refs import ActorRef
 from meshc.types.matching.system_messages import ALL_KINDS, alternatives, system_kinds, unnamed
@@ -120,13 +121,14 @@ class _Process:
     Attributes:
         matched: The kinds of system message that one of them can match.
         discarding: Those that may discard the other kinds.
-        switches: The actors that the code calls.
+        switches: The actors that the code calls in tail position.
     """
 
     def __init__(self, typed: TypedModule, root: tree.Node) -> None:
         self.matched: set[str] = set()
         self.discarding: list[tree.Receive] = []
-        self.switches: list[ActorRef] = []
+        callees = tail_callees(root.body) if isinstance(root, tree.ActorDef) else ()
+        self.switches = [ref for ref in map(typed.refs.get, callees) if isinstance(ref, ActorRef)]
         stack = [(root, isinstance(root, tree.ActorDef))]
         while stack:
             node, in_actor = stack.pop()
@@ -135,10 +137,8 @@ class _Process:
                 self._add(typed, node, in_actor)
             elif isinstance(node, tree.Closure | tree.FunctionDef):
                 in_actor = False
-            elif isinstance(node, tree.Spawn) and isinstance(node.target, tree.Closure | tree.Name):
+            elif isinstance(node, tree.Spawn) and isinstance(node.target, tree.Closure):
                 below = [*node.args]
-            elif isinstance(ref := typed.refs.get(node), ActorRef):
-                self.switches.append(ref)
             stack += [(child, in_actor) for child in below]
 
     def _add(self, typed: TypedModule, node: tree.Receive, in_actor: bool) -> None:
