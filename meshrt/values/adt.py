@@ -31,7 +31,14 @@ from _operator import attrgetter  # `operator` itself takes longer to load.
 
 from meshrt.values.native_structs import install_native_equality
 from meshrt.values.slots import add_aliases
-from meshrt.values.structural import LEAVES, OWN_EQUALITY, PLAIN, equal, structural_hash
+from meshrt.values.structural import (
+    CUSTOM_EQUALITY,
+    LEAVES,
+    OWN_EQUALITY,
+    PLAIN,
+    equal,
+    structural_hash,
+)
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -284,6 +291,10 @@ def implement(mesh_type: str, trait: str, methods: dict[str, Callable[..., Any]]
         elif trait == "Eq":
             target.mesh_pairs = _pairs_by(methods["eq"])
             target.__eq__ = equal
+            if cls.mesh_hash is None:
+                target.mesh_hash = staticmethod(_constant_hash)
+                target.__hash__ = structural_hash
+            CUSTOM_EQUALITY.add(cls)
             OWN_EQUALITY.add(cls)
         elif trait == "Ord":
             target.mesh_order = staticmethod(_order_by(methods))
@@ -306,6 +317,14 @@ _OPERATORS = {
     "Mod": "__mod__",
     "Neg": "__neg__",
 }
+
+
+def _constant_hash(_value: object) -> int:
+    """Hash a value whose type has an `impl` of Eq but not of Hash.
+
+    The impl may consider any two values equal, so no other hash is consistent with it.
+    """
+    return 0
 
 
 def _as_method(operation: Callable[..., Any]) -> Callable[..., Any]:

@@ -39,6 +39,10 @@ class Atom:
     def __delattr__(self, name: str) -> None:
         raise AttributeError("atoms are immutable")
 
+    def __lt__(self, other: Atom) -> bool:
+        """Order atoms by name, for the derived order of a type that has an atom as a field."""
+        return self.name < other.name
+
     def __repr__(self) -> str:
         return f":{self.name}"
 

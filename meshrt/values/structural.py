@@ -32,6 +32,9 @@ __mesh_preemptible__ = True
 # equality never call user code.
 OWN_EQUALITY: set[type] = set()
 
+# The user classes with an `impl` of Eq, which may equate different variants of a sum type.
+CUSTOM_EQUALITY: set[type] = set()
+
 # The classes whose hashing and equality never call user code: built-in classes, user classes marked
 # `mesh_plain`, and external classes that `is_computed` has seen. `float` is omitted because NaN
 # needs special handling.
@@ -78,7 +81,7 @@ def equal(a: Any, b: Any) -> bool:
     while stack:
         a, b = stack.pop()
         cls = a.__class__
-        if cls is not b.__class__:
+        if cls is not b.__class__ and not (cls in CUSTOM_EQUALITY and _are_variants(a, b)):
             return False
         pairs: Iterable[tuple[Any, Any]] | None
         if cls is tuple:
@@ -106,6 +109,11 @@ def equal(a: Any, b: Any) -> bool:
             else:
                 stack.append(pair)
     return True
+
+
+def _are_variants(a: Any, b: Any) -> bool:
+    """Return whether `b` is a variant of the sum type of `a`. Python can pass any object."""
+    return hasattr(b, "mesh_tag") and a.mesh_type == b.mesh_type
 
 
 def structural_hash(value: Any) -> int:
