@@ -6,7 +6,8 @@ unchanged. The environment consists of the declared types that the group uses, a
 impls, and the imported names.
 
 A group is always inferred again if it has diagnostics, if later uses determine its types, if its
-types have bounds, or if it contains an entity. The diagnostics are therefore identical to those of
+types have bounds other than weak ones, or if it contains an entity.
+The diagnostics are therefore identical to those of
 an uncached check.
 """
 
@@ -25,7 +26,7 @@ from meshc.types.environment.declarations import ActorInfo, ServiceInfo
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import Dictionary
 from meshc.types.invalidation import Declared, changed_names, declared_types, type_names, words
-from meshc.types.terms.print import show_result, show_scheme, show_signature
+from meshc.types.terms.print import bound_kinds, show_result, show_scheme, show_signature
 from meshc.types.terms.term import GENERIC, Scheme, TVar, Type, free_variables
 from meshc.types.terms.term import children as parts
 
@@ -271,8 +272,7 @@ def _shown(subject: Subject) -> object:
         free = free_variables([type_.type if isinstance(type_, Scheme) else type_])
         if any(variable not in known and variable.level != GENERIC for variable in free):
             return object()
-        bounds = type_.bounds if isinstance(type_, Scheme) else ()
-        kinds = [type(bound).__name__ for _, bound in bounds]
+        kinds = bound_kinds(type_)
         shown = show_signature(type_), show_result(type_), show_scheme(type_, qualified=True)
         texts.append(f"{shown}{kinds}")
     dictionaries = len(subject.dictionaries) if isinstance(subject, Overload) else 0
@@ -304,7 +304,8 @@ def _cache_entry(
     known = []
     for subject in subjects:
         types = _types(subject)
-        if any(isinstance(type_, Scheme) and type_.bounds for type_ in types):
+        schemes = [type_ for type_ in types if isinstance(type_, Scheme)]
+        if any(not bound.is_weak for scheme in schemes for _, bound in scheme.bounds):
             return None
         reasons = []
         for variable in _decided(types):

@@ -13,7 +13,7 @@ from meshc.syntax import tree
 from meshc.types.environment.declarations import Interface
 from meshc.types.environment.functions import Functions
 from meshc.types.invalidation import Declared, declared_types
-from meshc.types.terms.print import show_result, show_scheme, show_signature
+from meshc.types.terms.print import bound_kinds, show_result, show_scheme, show_signature
 from meshc.types.terms.term import Scheme, Type
 
 _DECLARATIONS = (tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef, tree.ImplDef)
@@ -68,7 +68,6 @@ def _functions(functions: Functions) -> str:
 
 
 def _type(type_: Scheme | Type) -> str:
-    bounds = type_.bounds if isinstance(type_, Scheme) else ()
-    kinds = [type(bound).__name__ for _, bound in bounds]
+    kinds = bound_kinds(type_)
     shown = show_signature(type_), show_result(type_), show_scheme(type_, qualified=True)
     return f"{shown}{kinds}"

@@ -1,12 +1,16 @@
 """Signatures of impl methods and interface default methods, prepared for checking their bodies.
 
-An impl method uses its own annotations, and falls back to the interface's types where it has none.
+An impl method uses its own annotations, and falls back to the interface's types where it has none
+(`meshc.types.bodies.impl_signatures`).
 A default method is generic over all types that implement the trait: `self` is a type variable with
 that trait bound, and calls to the trait's methods on it are dispatched at run time.
 """
 
 from __future__ import annotations
 
+from functools import partial
+
+from meshc.types.bodies.impl_signatures import ExpectedSignature
 from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound
@@ -36,7 +40,7 @@ class MethodChecking(FunctionState):
         name: str,
         impl: ImplInfo | None,
     ) -> None:
-        self.subject = overload
+        self.subject: Overload = overload
         self.frame = frame
         self.type = signature
         self.name = name
@@ -100,12 +104,17 @@ def _method(cx: Context, impl: ImplInfo, name: str, overload: Overload) -> Metho
     names = {**impl.names_in_scope, **{name: cx.fresh() for name in first.type_params}}
     frame = Frame("function", cx.fresh(), type_params=names, level=cx.level)
     frame.rigid = first.type_params
-    wanted = _wanted(impl, name)
+    method = None if impl.trait.undeclared else impl.trait.methods.get(name)
+    expected = ExpectedSignature(impl, method) if method is not None else None
+    if expected is not None and not expected.check_parameters(cx, overload):
+        expected = None
     if first.result is not None:
         frame.declared = first.result
         frame.result = written_type(cx, first.result, names)
-    elif wanted is not None:
-        frame.result = wanted.result
+        if expected is not None:
+            expected.check_annotation(cx, None, first.result, frame.result, names)
+    elif expected is not None:
+        frame.result = expected.type.result
         if impl.trait.source is cx.source and impl.trait.definition is not None:
             frame.declared = next(
                 (m.result for m in impl.trait.definition.methods if m.name == name), None
@@ -114,33 +123,20 @@ def _method(cx: Context, impl: ImplInfo, name: str, overload: Overload) -> Metho
     for at, param in enumerate(params):
         if at == 0 and name not in impl.statics:
             types.append(impl.target)
-        elif param.annotation is None and wanted and len(wanted.params) == len(params):
-            types.append(wanted.params[at])
+        elif param.annotation is None and expected is not None:
+            types.append(expected.type.params[at])
         else:
             types.append(cx.fresh())
     for definition in overload.clauses:
         parameter_types(cx, frame, definition.clause.params, types, params)
+    for at, param in enumerate(params):
+        is_receiver = at == 0 and name not in impl.statics
+        if expected is not None and param.annotation is not None and not is_receiver:
+            expected.check_annotation(cx, at, param.annotation, types[at], names)
+    if expected is not None and expected.variables:
+        declared = [names[parameter] for parameter in first.type_params]
+        cx.deferred.append(partial(expected.check_variables, cx, overload, declared))
     if impl.trait.key == "Iterable" and name == "iter" and "Item" in impl.associated:
         span = first.result.span if first.result is not None else first.name_span
         cx.bound(frame.result, ItemBound(impl.associated["Item"], span), span)
     return MethodChecking(overload, frame, TFun(tuple(types), frame.result), name, impl)
-
-
-def _wanted(impl: ImplInfo, name: str) -> TFun | None:
-    """Return the interface's type for a method, instantiated for `impl`, or None if undeclared."""
-    trait = impl.trait
-    method = trait.methods.get(name)
-    if method is None:
-        return None
-    mapping: dict[TVar, Type] = {trait.self_type: impl.target}
-    mapping.update(zip(trait.params, impl.args, strict=True))
-    for key, variable in trait.associated.items():
-        chosen = impl.associated.get(key)
-        if chosen is None:
-            chosen = impl.target if key in trait.optional else TVar(1)
-        mapping[variable] = chosen
-    for variable in (*trait.implied.values(), *method.variables):
-        mapping[variable] = TVar(1)
-    wanted = substitute(method.type, mapping)
-    assert isinstance(wanted, TFun)
-    return wanted

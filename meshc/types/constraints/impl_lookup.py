@@ -94,6 +94,19 @@ def fits(pattern: Type, type_: Type, *, converts: bool = False) -> bool:
     return True
 
 
+def match_arguments(pairs: Sequence[tuple[Type, Type]]) -> dict[TVar, Type]:
+    """Match (pattern, type) pairs, and return the types for the variables of the patterns."""
+    mapping: dict[TVar, Type] = {}
+    stack = list(pairs)
+    while stack:
+        general, specific = map(prune, stack.pop())
+        if isinstance(general, TVar):
+            mapping.setdefault(general, specific)
+        else:
+            stack.extend(zip(children(general), children(specific), strict=False))
+    return mapping
+
+
 def impls_for(cx: Context, key: str, type_: Type) -> list[ImplInfo]:
     """Return the impls of trait `key` that match `type_`, whose constructor must be known."""
     head = head_of(type_)

@@ -14,16 +14,17 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.impl_lookup import associated_type, impl_with, instance
 from meshc.types.constraints.solver import Context, Obligation
+from meshc.types.constraints.traits import require
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, INT, TCon, TTuple, TVar, Type, fits_anything
 
 _OF_ONE_TYPE = frozenset({"List", "Set", "Queue", "Iter"})
 
 
-def item_type(cx: Context, type_: Type) -> Type | None:
+def item_type(cx: Context, type_: Type, span: Span) -> Type | None:
     """Return the item type of a known, pruned type, or None if the type is not iterable.
 
-    The items of a map are key-value pairs.
+    The items of a map are key-value pairs. A type that cannot use its impl is reported at `span`.
     """
     if not isinstance(type_, TCon):
         return None
@@ -32,6 +33,7 @@ def item_type(cx: Context, type_: Type) -> Type | None:
     for trait in ("Iterable", "Iterator"):
         impl = impl_with(cx, trait, type_, ())
         if impl is not None:
+            require(cx, type_, trait, span, is_generic=True)
             mapping = instance(cx, impl, type_, impl.header)
             return associated_type(cx, impl, mapping, "Item")
     if type_.module is not None:
@@ -68,7 +70,7 @@ class ItemBound(Obligation):
 
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
         at = self.span or span or Span(0, 0)
-        item = item_type(cx, type_)
+        item = item_type(cx, type_, at)
         if item is None:
             cx.error(
                 "E0001",

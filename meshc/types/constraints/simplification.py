@@ -112,8 +112,8 @@ def _key(bound: Obligation, private: set[TVar]) -> Hashable:
     while stack:
         part = prune(stack.pop())
         if not isinstance(part, TVar):
-            head = (part.module, part.name, part.services) if isinstance(part, TCon) else type(part)
-            key.append((head, len(children(part))))
+            name = (part.module, part.name, part.services) if isinstance(part, TCon) else None
+            key.append((type(part).__name__, name, len(children(part))))
             stack += children(part)
         elif part not in private:
             key.append(part)

@@ -79,6 +79,11 @@ class Context:
         group: The binding group that is inferred together with `owner`.
         group_uses: Uses of group members within the group (`meshc.types.dictionaries.passing`).
         relating: The implied associated types whose lookup is in progress.
+        pending_methods: The methods whose types are not inferred yet.
+        checked_signatures: The methods and impls whose check against a type is in progress.
+        has_early_use: Whether generic code has used an impl before its bounds were inferred, and
+            lacks one of them.
+        met_goals: The trait requirements that types without arguments are known to meet.
         local_runs: Runs of adjacent functions in a block, each function as a tuple of clauses,
             keyed by the first clause of the run.
         defining: The names that the enclosing `let` statements will bind to closures.
@@ -125,6 +130,10 @@ class Context:
         self.group_uses: list[
             tuple[tree.Node, Overload | ActorInfo | GlobalInfo, Overload | None]
         ] = []
+        self.pending_methods: set[Overload] = set()
+        self.checked_signatures: set[Hashable] = set()
+        self.has_early_use = False
+        self.met_goals: set[Hashable] = set()
         self.local_runs: dict[tree.FunctionDef, list[tuple[tree.FunctionDef, ...]]] = {}
 
     # ------------------------------------------------------------ diagnostics
@@ -407,7 +416,7 @@ class Obligation(Constraint):
 
     def subject(self) -> Hashable:
         """Return a value that identifies the requirement, apart from its types."""
-        return type(self)
+        return type(self).__name__
 
     def inputs(self) -> tuple[Type, ...]:
         """Return those of `types()` that, with the constrained type, determine the others."""

@@ -15,7 +15,7 @@ import re
 from meshc.types.constraints.bytes_like import DataBound
 from meshc.types.constraints.callback_arity import CallbackBound
 from meshc.types.constraints.iteration import ItemBound
-from meshc.types.constraints.traits import TraitBound
+from meshc.types.constraints.traits import KEY, TraitBound
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.name_priority import is_low_priority
 from meshc.types.terms.term import (
@@ -27,6 +27,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    free_variables,
 )
 from meshrt.library import LIBRARY, LibraryFunction
 from meshrt.std import load
@@ -48,6 +49,9 @@ _WITHOUT_FLAT_NAMES = frozenset(
 
 # Standard library functions that can also be called without their module name.
 _BARE_NAMES = {"monitor": "Process.monitor"}
+
+# Functions that hash values of their last type variable, although they return no map or set.
+_USES_KEYS = frozenset({"List.uniq", "List.uniq_by"})
 
 _loaded = False
 _infos: dict[LibraryFunction, LibraryInfo] = {}
@@ -138,8 +142,24 @@ def trait_method(name: str) -> tuple[str, LibraryInfo] | None:
 def _info(function: LibraryFunction) -> LibraryInfo:
     info = _infos.get(function)
     if info is None:
-        info = _infos[function] = LibraryInfo(function, parse_signature(function.signature))
+        type_ = _with_key_bounds(function.name, parse_signature(function.signature))
+        info = _infos[function] = LibraryInfo(function, type_)
     return info
+
+
+def _with_key_bounds(name: str, scheme: Scheme | Type) -> Scheme | Type:
+    """Add the bound `KEY` to the type whose values a function uses as keys."""
+    if not isinstance(scheme, Scheme) or not isinstance(scheme.type, TFun):
+        return scheme
+    result = scheme.type.result
+    if name in _USES_KEYS:
+        key: Type = scheme.variables[-1]
+    elif isinstance(result, TCon) and result.built_in in ("Map", "Set"):
+        key = result.args[0]
+    else:
+        return scheme
+    bounds = [(variable, TraitBound(KEY, None)) for variable in free_variables([key])]
+    return Scheme(scheme.variables, scheme.type, (*scheme.bounds, *bounds))
 
 
 def parse_signature(text: str) -> Scheme | Type:

@@ -3,26 +3,33 @@
 `meshrt.library_types` lists the traits of the standard library types. Equality and hashing are
 structural and apply to all immutable data. Tuples, Options and Results are also ordered
 structurally. Every type except functions has a string representation. User-defined types implement
-the traits that they derive.
+the traits that they derive, if their fields do.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable
+from dataclasses import dataclass
 from functools import partial
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
+from meshc.source import Source
 from meshc.syntax.tree import Span
-from meshc.types.constraints.impl_lookup import fits, impls_for, relate, trait_name
+from meshc.types.constraints.impl_lookup import fits, impls_for, match_arguments, relate, trait_name
 from meshc.types.constraints.impl_selection import select_impl
 from meshc.types.constraints.json import JSON_TRAITS, json_help, json_parts
+from meshc.types.constraints.late_checks import check_later, is_pending
 from meshc.types.constraints.solver import Context, Obligation
-from meshc.types.environment.declarations import BUILT_IN_SUMS
+from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
+from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
+from meshc.types.terms.schemes import deeper
 from meshc.types.terms.term import (
     CONCRETE,
+    Bound,
+    Scheme,
     TCon,
     TFun,
     TTuple,
@@ -30,8 +37,10 @@ from meshc.types.terms.term import (
     Type,
     children,
     fits_anything,
+    free_variables,
     is_address,
     prune,
+    substitute,
 )
 from meshc.types.terms.unify import lower_level
 from meshrt.library_types import LIBRARY_TYPES
@@ -58,6 +67,22 @@ ZEROS: dict[str, int | float | bool] = {"Int": 0, "Float": 0.0, "Bool": False}
 SUMMED = frozenset({*ZEROS, "Decimal"})
 """The types that have a zero value. Decimal's is used only for sums, never for a missing key."""
 
+TEXT, KEY = "<text>", "<key>"
+"""Pseudo-traits of the types that the runtime formats, or uses as keys of maps and sets.
+
+The runtime can do both with any value. These bounds only check the requirements of the impls that
+it calls on the way.
+"""
+_WEAK = frozenset({ZERO, TEXT, KEY})
+_CALLED_FOR = {TEXT: ("Display", "Debug"), KEY: ("Eq", "Hash")}
+_OF_PARTS = {"Display": TEXT, "Debug": TEXT, **{name: name for name in (*_STRUCTURAL, TEXT, KEY)}}
+"""The trait that a built-in or derived implementation requires of the components."""
+
+_MAX_EXPANSIONS = 64
+"""The number of instances of one generic type whose fields one search examines. A type such as
+`Nest<T>` with a field of type `Nest<(T, T)>` has infinitely many.
+"""
+
 
 class TraitBound(Obligation):
     """Constraint that a type implements the trait with key `trait`.
@@ -78,6 +103,14 @@ class TraitBound(Obligation):
     def reason(self) -> str:
         return f"{trait_name(self.trait)} is needed here"
 
+    @property
+    def is_weak(self) -> bool:
+        return self.trait in _WEAK
+
+    def shown(self, source: Source | None) -> Label | None:
+        # Without a span, the schemes that have only weak bounds stay cacheable.
+        return None if self.is_weak else super().shown(source)
+
     def subject(self) -> Hashable:
         return self.trait, *self.associated
 
@@ -92,7 +125,7 @@ class TraitBound(Obligation):
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
         """Format the bound as in `A: Container<Item = B>`, omitting implied associated types."""
-        if self.trait == ZERO:
+        if self.is_weak:
             return ""
         given = [show(type_) for type_ in self.args]
         given += [
@@ -106,10 +139,8 @@ class TraitBound(Obligation):
 
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
         at = self.span or span or Span(0, 0)
-        if not require(cx, type_, self.trait, at, self.origin):
+        if not require(cx, type_, self.trait, at, self.origin, is_generic=self.is_generic):
             return
-        if self.is_generic and self.trait in _WITH_OUTPUT:
-            self._reject_static_impl(cx, prune(type_), at)
         if self.args and impls_for(cx, self.trait, type_):
             self._select(cx, type_, at)
         elif self.associated:
@@ -126,27 +157,10 @@ class TraitBound(Obligation):
         """Apply the impl of a generic trait that the trait's arguments select."""
 
         def apply(impl: ImplInfo) -> None:
-            _require_bounds(cx, type_, span, self.origin, impl)
+            require_bounds_of(cx, impl, type_, span, self.origin)
             relate(cx, type_, self.trait, self.args, self.associated, span)
 
         select_impl(cx, self.trait, type_, self.args, span, self.origin, apply)
-
-    def _reject_static_impl(self, cx: Context, type_: Type, span: Span) -> None:
-        """Report an operator impl for a library type, which generic code would ignore.
-
-        Generic code dispatches on the value's class, and a program cannot change library classes.
-        """
-        if not isinstance(type_, TCon) or type_.module is not None or type_.name in BUILT_IN_SUMS:
-            return
-        if impls_for(cx, self.trait, type_):
-            cx.error(
-                "E0006",
-                f"generic code cannot use `impl {self.trait} for {type_.name}`",
-                span,
-                label="an operator impl for a built-in type applies only where the type is known",
-                labels=self.labels(),
-                helps=[f"annotate the operands as `{show(type_)}`, or wrap the value in a struct"],
-            )
 
     def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
         for bound in variable.bounds or ():
@@ -196,20 +210,33 @@ def bound_names(variable: TVar) -> list[str]:
     names = [
         trait_name(bound.trait)
         for bound in variable.bounds or ()
-        if isinstance(bound, TraitBound) and bound.trait != ZERO
+        if isinstance(bound, TraitBound) and not bound.is_weak
     ]
     return list(dict.fromkeys(names))
 
 
-def require(cx: Context, type_: Type, trait: str, span: Span, origin: Label | None = None) -> bool:
+def require(
+    cx: Context,
+    type_: Type,
+    trait: str,
+    span: Span,
+    origin: Label | None = None,
+    *,
+    is_generic: bool = False,
+) -> bool:
     """Require `type_` to implement `trait`, or report E0006 at `span` and return False.
 
-    Type variables inside `type_` get the requirement as a bound.
+    Type variables inside `type_` get the requirement as a bound. `is_generic` means that generic
+    code uses the trait.
     """
-    found = find_missing_trait(cx, type_, trait, span, origin)
-    if found is None:
+    missing = _Search(cx, span, origin).run(_Goal(type_, trait, is_generic))
+    if missing is None:
         return True
-    lacking, key = found
+    lacking, key = prune(missing.type), missing.trait
+    labels = [label for label in (origin, missing.reason) if label is not None]
+    if missing.bypassed is not None:
+        report_bypassed(cx, missing.bypassed, span, labels)
+        return False
     if key == "Comparison":
         cx.error(
             "E0001",
@@ -222,6 +249,9 @@ def require(cx: Context, type_: Type, trait: str, span: Span, origin: Label | No
         )
         return False
     name = trait_name(key)
+    helps = json_help(cx, lacking) if key in JSON_TRAITS else _help_lines(cx, lacking, name)
+    if missing.holder is not None:
+        helps.append(f"write `impl {name} for {missing.holder}` instead of deriving it")
     cx.error(
         "E0006",
         f"{show(lacking)} does not implement {name}",
@@ -229,10 +259,22 @@ def require(cx: Context, type_: Type, trait: str, span: Span, origin: Label | No
         label=f"this expression requires {name}"
         if key != "Concat"
         else "only strings and lists can be concatenated",
-        labels=[origin] if origin is not None else [],
-        helps=json_help(cx, lacking) if key in JSON_TRAITS else _help_lines(cx, lacking, name),
+        labels=labels,
+        helps=helps,
     )
     return False
+
+
+def report_bypassed(cx: Context, impl: ImplInfo, span: Span, labels: list[Label]) -> None:
+    """Report a use in which the runtime would ignore an impl for a built-in or Python type."""
+    cx.error(
+        "E0006",
+        f"generic code cannot use `impl {impl.trait.name} for {impl.head[1]}`",
+        span,
+        label="an impl for a built-in or Python type applies only where it is called directly",
+        labels=labels,
+        helps=["call the method on a value whose type is known, or wrap the value in a struct"],
+    )
 
 
 def note_zero(cx: Context, name: str, function: Type, span: Span) -> None:
@@ -257,56 +299,231 @@ def declare_bound(cx: Context, type_: Type, trait: str, span: Span) -> None:
                 bound.span = span
 
 
-def find_missing_trait(
-    cx: Context, type_: Type, trait: str, span: Span | None, origin: Label | None = None
-) -> tuple[Type, str] | None:
-    """Return the component of `type_` that violates `trait` and the trait it lacks, or None.
+def find_missing_trait(cx: Context, type_: Type, trait: str) -> Type | None:
+    """Return a component of `type_` that keeps it from implementing `trait`, or None.
 
-    The returned trait differs from `trait` if an impl has bounds on its type arguments. If `span`
-    is set, type variables get the requirement as a bound. Otherwise they are assumed to satisfy it.
+    Type variables are assumed to satisfy every requirement.
     """
-    stack = [(type_, trait)]
-    seen: set[tuple[int, str]] = set()
-    while stack:
-        part, trait = stack.pop()
-        part = prune(part)
-        if (id(part), trait) in seen:
-            continue
-        seen.add((id(part), trait))
-        if part.__class__ is TVar:
-            if span is not None:
-                TraitBound(trait, span, origin).attach(cx, part, span)
+    missing = _Search(cx, None, None).run(_Goal(type_, trait))
+    return None if missing is None else prune(missing.type)
+
+
+@dataclass(slots=True)
+class _Goal:
+    """A requirement that `type` implements `trait`.
+
+    Attributes:
+        is_generic: Whether the implementation is selected by the class of a value.
+        holder: The name of the type whose derived implementation has this requirement.
+        reason: The field or the impl that has this requirement.
+        bypassed: An impl that satisfies the requirement, but that the runtime would not call.
+    """
+
+    type: Type
+    trait: str
+    is_generic: bool = False
+    holder: str | None = None
+    reason: Label | None = None
+    bypassed: ImplInfo | None = None
+
+
+class _Search:
+    """A search through a type, its fields and its impls for a requirement that is not met.
+
+    A goal that is already open counts as met, so recursive types implement what their other parts
+    do. If `span` is set, type variables get their requirements as bounds.
+    """
+
+    def __init__(self, cx: Context, span: Span | None, origin: Label | None) -> None:
+        self.cx = cx
+        self.span = span
+        self.origin = origin
+        self.stack: list[_Goal] = []
+        self.expansions: dict[StructInfo | SumInfo, int] = {}
+        self.is_final = span is not None
+
+    def run(self, root: _Goal) -> _Goal | None:
+        """Return the first goal that fails, or None."""
+        cx = self.cx
+        self.stack.append(root)
+        # The goals keep their types alive, so that no id is reused.
+        seen: dict[Hashable, _Goal] = {}
+        closed: list[Hashable] = []
+        while self.stack:
+            goal = self.stack.pop()
+            part = goal.type = prune(goal.type)
+            key = (*_identity(part), goal.trait, goal.is_generic, goal.holder is None)
+            if key in seen or key in cx.met_goals:
+                continue
+            seen[key] = goal
+            if isinstance(part, TCon) and not part.args:
+                closed.append(key)
+            if not self._reduce(goal, part):
+                return goal
+        if self.is_final:
+            cx.met_goals.update(closed)
+        return None
+
+    def _reduce(self, goal: _Goal, part: Type) -> bool:
+        """Replace a goal with the goals that it depends on, or return False if it fails."""
+        cx, trait = self.cx, goal.trait
+        if isinstance(part, TVar):
+            if self.span is not None:
+                bound = TraitBound(trait, self.span, self.origin)
+                bound.is_generic = goal.is_generic
+                bound.attach(cx, part, self.span)
         elif trait == CONCRETE:
-            stack.extend((child, trait) for child in children(part))
-        elif trait == ZERO:
-            continue
+            self.stack.extend(_Goal(child, trait) for child in children(part))
         elif trait in JSON_TRAITS:
-            lacking = _find_missing_json(cx, part, trait, span, origin)
+            lacking = _find_missing_json(cx, part, trait, self.span, self.origin)
             if lacking is not None:
-                return lacking
-        elif part.__class__ is TCon:
-            if fits_anything(part):
-                continue
-            impls = impls_for(cx, trait, part)
-            if impls:
-                if span is not None and impls[0].may_share_class and not impls[0].args:
-                    apply = partial(_require_bounds, cx, part, span, origin)
-                    select_impl(cx, trait, part, (), span, origin, apply)
-                elif len(impls) == 1:
-                    stack.extend(_required_bounds(impls[0], part))
-                continue
-            if not _has(cx, part, trait):
-                return part, trait
-            if trait in _STRUCTURAL and not is_address(part):
-                stack.extend((arg, trait) for arg in reversed(part.args))
-        elif part.__class__ is TTuple:
-            if trait not in _BASIC:
-                return part, trait
-            if trait in _STRUCTURAL:
-                stack.extend((item, trait) for item in reversed(part.items))
-        elif part.__class__ is TFun:
-            return part, trait
-    return None
+                goal.type = lacking[0]
+                return False
+        elif trait in _CALLED_FOR and not any(map(cx.world.traits.impls_of, _CALLED_FOR[trait])):
+            self.stack.extend(_Goal(variable, trait) for variable in free_variables([part]))
+        elif isinstance(part, TCon):
+            return trait == ZERO or fits_anything(part) or self._reduce_named(goal, part)
+        elif isinstance(part, TTuple) and trait in _OF_PARTS:
+            self._add_parts(goal, part.items)
+        else:
+            return trait in _WEAK
+        return True
+
+    def _reduce_named(self, goal: _Goal, con: TCon) -> bool:
+        cx, trait = self.cx, goal.trait
+        if trait == TEXT:
+            is_derived = con.module is None or _has(cx, con, "Display")
+            impls = impls_for(cx, "Display", con) or (
+                [] if is_derived else impls_for(cx, "Debug", con)
+            )
+        elif trait == KEY:
+            goal.is_generic = True
+            if not self._apply_impls(goal, con, impls_for(cx, "Hash", con)):
+                return False
+            impls = impls_for(cx, "Eq", con)
+        else:
+            impls = impls_for(cx, trait, con)
+        if impls:
+            return self._apply_impls(goal, con, impls)
+        if trait not in _WEAK and not _has(cx, con, trait) and not self._is_implied(goal, con):
+            return False
+        if trait == "Hash" and (equality := impls_for(cx, "Eq", con)):
+            # All values of such a type have the same hash.
+            goal.is_generic = True
+            return self._apply_impls(goal, con, equality)
+        if trait in _OF_PARTS and not is_address(con):
+            self._add_fields(goal, con)
+        return True
+
+    def _is_implied(self, goal: _Goal, con: TCon) -> bool:
+        """Return whether a derived implementation can handle a field that lacks the trait."""
+        if goal.holder is None:
+            return False
+        if goal.trait == "Hash":
+            # A sum type derives Hash only on request, but a struct does by default.
+            return _has(self.cx, con, "Eq") or bool(impls_for(self.cx, "Eq", con))
+        return goal.trait == "Ord" and con.built_in in ("Bool", "Atom")
+
+    def _add_parts(self, goal: _Goal, parts: tuple[Type, ...]) -> None:
+        trait = _OF_PARTS[goal.trait]
+        self.stack += (_Goal(part, trait, True, goal.holder, goal.reason) for part in parts[::-1])
+
+    def _add_fields(self, goal: _Goal, con: TCon) -> None:
+        """Add the goals for the fields of a project's type, or else for the type arguments."""
+        info = self.cx.world.type_of(con) if con.module is not None else None
+        if not isinstance(info, StructInfo | SumInfo) or (
+            isinstance(info, SumInfo) and info.python is not None
+        ):
+            self._add_parts(goal, con.args)
+            return
+        self.expansions[info] = self.expansions.get(info, 0) + 1
+        if self.expansions[info] > _MAX_EXPANSIONS:
+            self._add_parts(goal, con.args)
+            return
+        mapping = dict(zip(info.variables, con.args, strict=False))
+        for description, type_, span in reversed(info.components()):
+            reason = Label(span, f"`{info.name}` needs it for {description}", info.source)
+            part = substitute(type_, mapping) if mapping else type_
+            self.stack.append(_Goal(part, _OF_PARTS[goal.trait], True, info.name, reason))
+
+    def _apply_impls(self, goal: _Goal, con: TCon, impls: list[ImplInfo]) -> bool:
+        """Add the requirements of the impl for `con`. Return False if it would not be called."""
+        if not impls:
+            return True
+        impl = impls[0]
+        if goal.is_generic and impl.trait.key in RUNTIME_TRAITS and not impl.is_registered:
+            goal.bypassed = impl
+            return False
+        if impl.trait.key == "Ord" and impl.is_registered and impl.method("compare") is None:
+            # The runtime tells equal values from greater ones with `==`.
+            self.stack.append(_Goal(con, KEY))
+        if impl.may_share_class and not impl.is_registered and not impl.args:
+            if self.span is not None and goal.trait not in _WEAK:
+                apply = partial(
+                    require_bounds_of, self.cx, type_=con, span=self.span, origin=self.origin
+                )
+                select_impl(self.cx, impl.trait.key, con, (), self.span, self.origin, apply)
+            elif len(impls) == 1 and not free_variables([con]):
+                self.add_bounds(impl, con)
+        elif len(impls) == 1:
+            self.add_bounds(impl, con)
+        return True
+
+    def add_bounds(self, impl: ImplInfo, con: TCon) -> None:
+        """Add the bounds, declared or inferred, that `impl` puts on the arguments of `con`."""
+        cx, span = self.cx, self.span
+        if not impl.variables:
+            return
+        arguments = match_arguments([(impl.target, con)])
+        is_late = is_pending(cx, impl)
+        others: list[tuple[TVar, Bound]] = []
+        reason = Label(impl.header, "this impl needs it", impl.source)
+        for variable in deeper(impl.target, 0):
+            for bound in variable.bounds or ():
+                if variable in arguments and isinstance(bound, TraitBound):
+                    self.stack.append(_Goal(arguments[variable], bound.trait, True, None, reason))
+                    if not bound.types() and bound.trait not in _WITH_OUTPUT:
+                        continue
+                if (general := bound.general(impl.source)) is not None:
+                    others.append((variable, general))
+        if span is None:
+            return
+        if is_late:
+            self.is_final = False
+            for weak, traits in _CALLED_FOR.items():
+                if impl.trait.key in traits:
+                    self.stack += (_Goal(variable, weak) for variable in free_variables([con]))
+            check = partial(require_bounds_of, cx, impl, span=span, origin=self.origin)
+            check_later(cx, impl, con, span, check)
+            return
+        key = (impl, *_identity(con))
+        if (others or impl.is_partial) and key not in cx.checked_signatures:
+            scheme = Scheme(tuple(deeper(impl.target, 0)), impl.target, tuple(others))
+            target = cx.instance(scheme)
+            cx.checked_signatures.add(key)
+            failure = cx.unify(target, con, span)
+            cx.checked_signatures.remove(key)
+            if failure is not None:
+                cx.mismatch(failure, target, con, span, labels=[reason], helps=[])
+
+
+def _identity(type_: Type) -> tuple[Hashable, ...]:
+    """Return a key that is equal for applications of one constructor to the same objects."""
+    if isinstance(type_, TCon):
+        return (type_.module, type_.name, *(id(prune(arg)) for arg in type_.args))
+    return (id(type_),)
+
+
+def require_bounds_of(
+    cx: Context, impl: ImplInfo, type_: Type, span: Span, origin: Label | None
+) -> None:
+    """Require the arguments of `type_` to satisfy the bounds of its impl."""
+    con = prune(type_)
+    if isinstance(con, TCon):
+        search = _Search(cx, span, origin)
+        search.add_bounds(impl, con)
+        for goal in search.stack:
+            require(cx, goal.type, goal.trait, span, origin or goal.reason, is_generic=True)
 
 
 def _find_missing_json(
@@ -336,33 +553,18 @@ def _find_missing_json(
     return None
 
 
-def _require_bounds(
-    cx: Context, type_: Type, span: Span, origin: Label | None, impl: ImplInfo
-) -> None:
-    """Require the arguments of `type_` to satisfy the bounds of its impl."""
-    con = prune(type_)
-    for arg, trait in _required_bounds(impl, con) if isinstance(con, TCon) else ():
-        require(cx, arg, trait, span, origin)
-
-
-def _required_bounds(impl: ImplInfo, con: TCon) -> list[tuple[Type, str]]:
-    """Return the (type, trait) requirements that a generic impl puts on the arguments of `con`."""
-    target = prune(impl.target)
-    required: list[tuple[Type, str]] = []
-    if isinstance(target, TCon) and len(target.args) == len(con.args):
-        for parameter, arg in zip(target.args, con.args, strict=True):
-            variable = prune(parameter)
-            if isinstance(variable, TVar):
-                for bound in variable.bounds or ():
-                    if isinstance(bound, TraitBound):
-                        required.append((arg, bound.trait))
-    return required
-
-
 def _has(cx: Context, con: TCon, trait: str) -> bool:
     """Return whether the type constructor implements `trait`, ignoring its arguments."""
     derives = cx.world.derives(con)
     return trait in (LIBRARY_TYPES[con.name].traits if derives is None else derives)
+
+
+def has_implementation(cx: Context, type_: Type, trait: str) -> bool:
+    """Return whether a type has a built-in, derived or written impl, whatever that requires."""
+    con = prune(type_)
+    if not isinstance(con, TCon):
+        return isinstance(con, TVar) or (isinstance(con, TTuple) and trait in _BASIC)
+    return fits_anything(con) or _has(cx, con, trait) or bool(impls_for(cx, trait, con))
 
 
 def has_builtin_impl(con: TCon, trait: str) -> bool:

@@ -144,10 +144,13 @@ class Definitions:
         return found
 
 
-def strongly_connected_components(graph: Sequence[Sequence[int]]) -> list[list[int]]:
+def strongly_connected_components(
+    graph: Sequence[Sequence[int]], first: Iterable[int] = ()
+) -> list[list[int]]:
     """Return the strongly connected components of a graph, dependencies first.
 
     `graph` lists the successors of each node. The members of a component are in ascending order.
+    The nodes in `first` come as early as their dependencies allow.
     """
     order = [0] * len(graph)
     lowest = [0] * len(graph)
@@ -155,7 +158,7 @@ def strongly_connected_components(graph: Sequence[Sequence[int]]) -> list[list[i
     stack: list[int] = []
     found: list[list[int]] = []
     time = 0
-    for root in range(len(graph)):
+    for root in (*first, *range(len(graph))):
         if order[root]:
             continue
         time += 1

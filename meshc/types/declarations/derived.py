@@ -16,35 +16,17 @@ _COLUMNS = frozenset({"Int", "Float", "Decimal", "Bool", "String", "Bytes", "Dat
 def check_conversions(cx: Context, info: StructInfo | SumInfo) -> None:
     """Check the fields of a type in this module if it derives Json or Row."""
     if "Json" in info.derives:
-        for what, type_, span in _parts(info):
+        for what, type_, span in info.components():
             _check_json(cx, info.name, what, type_, span)
     if "Row" in info.derives and isinstance(info, StructInfo):
-        for what, type_, span in _parts(info):
+        for what, type_, span in info.components():
             _check_column(cx, info.name, what, type_, span)
 
 
-def _parts(info: StructInfo | SumInfo) -> list[tuple[str, Type, Span]]:
-    """Return a (description, type, span) triple for each field or variant payload of a type."""
-    if isinstance(info, StructInfo):
-        return [
-            (f"field `{field.name}`", info.fields[field.name], (field.annotation or field).span)
-            for field in info.definition.fields
-        ]
-    assert info.definition is not None
-    found = []
-    for variant in info.definition.variants:
-        payload = info.variants[variant.name].payload
-        for at, (name, annotation) in enumerate(variant.fields):
-            what = f"field `{name}`" if name is not None else f"payload {at + 1}"
-            found.append((f"{what} of variant `{variant.name}`", payload[at], annotation.span))
-    return found
-
-
 def _check_json(cx: Context, owner: str, what: str, type_: Type, span: Span) -> None:
-    found = find_missing_trait(cx, type_, "FromJson", None)
-    if found is None:
+    lacking = find_missing_trait(cx, type_, "FromJson")
+    if lacking is None:
         return
-    lacking = found[0]
     cx.error(
         "E0038",
         f"{what} of type {show(type_)} is not JSON-serializable",

@@ -1,6 +1,6 @@
 """Declaration of impls, and validation against their traits.
 
-This pass reports E0007, E0008, E0026, E0040 and E0041 before any body is checked.
+This pass reports E0007, E0026, E0040 and E0041 before any body is checked.
 """
 
 from __future__ import annotations
@@ -30,7 +30,6 @@ from meshc.types.environment.declarations import (
 from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import ImplInfo, TraitInfo, TraitMethod
-from meshc.types.terms.print import show
 from meshc.types.terms.term import GENERIC, TCon, TFun, TVar, Type, substitute, tuple_of
 from meshrt.library_types import LIBRARY_TYPES
 
@@ -46,7 +45,6 @@ def declare_impls(cx: Context) -> None:
     for impl in made:
         _check_methods(cx, impl)
         _check_associated(cx, impl)
-        _check_results(cx, impl)
 
 
 def _declare(cx: Context, item: tree.ImplDef) -> ImplInfo | None:
@@ -398,42 +396,3 @@ def _associated_span(cx: Context, impl: ImplInfo, name: str) -> Span:
     start, end = impl.definition.span
     found = re.compile(rf"\btype\s+({re.escape(name)})\b").search(cx.source.text, start, end)
     return Span(*found.span(1)) if found is not None else impl.header
-
-
-def _check_results(cx: Context, impl: ImplInfo) -> None:
-    """Report return type annotations that differ between the interface and the impl (E0008)."""
-    trait = impl.trait
-    mapping: dict[TVar, Type] = {trait.self_type: impl.target}
-    mapping.update(zip(trait.params, impl.args, strict=True))
-    for name, variable in trait.associated.items():
-        mapping[variable] = impl.associated.get(name, TVar(1))
-        if name in trait.optional and name not in impl.associated:
-            mapping[variable] = impl.target
-    for functions in impl.methods.values():
-        method = trait.methods.get(functions.name)
-        if method is None or not method.written:
-            continue
-        for variable in method.variables:
-            mapping[variable] = TVar(1)
-        expected = substitute(method.type.result, mapping)
-        for overload in functions.overloads.values():
-            first = overload.clauses[0]
-            if first.result is None:
-                continue
-            names = {**impl.names_in_scope, **{name: TVar(1) for name in first.type_params}}
-            found = written_type(cx, first.result, names)
-            if fits(expected, found):
-                continue
-            labels = []
-            if method.span is not None and trait.source is not None:
-                text = f"the interface declares {show(expected)}"
-                labels = [Label(method.span, text, trait.source)]
-            cx.error(
-                "E0008",
-                f"method `{functions.name}` has wrong signature in impl {described(impl)} for "
-                f"{impl.target_name}: expected {show(expected)}, found {show(found)}",
-                first.result.span,
-                label=f"expected {show(expected)}, found {show(found)}",
-                labels=labels,
-                helps=[f"change the return type to {show(expected)}"],
-            )

@@ -22,7 +22,7 @@ from functools import partial
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.bytes_like import default_to_string
-from meshc.types.constraints.impl_lookup import trait_name
+from meshc.types.constraints.impl_lookup import match_arguments, trait_name
 from meshc.types.constraints.impl_selection import matching_impls, when_decided
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.traits import has_bound, note_zero
@@ -48,7 +48,6 @@ from meshc.types.terms.term import (
     TFun,
     TVar,
     Type,
-    children,
     free_variables,
     prune,
     resolve,
@@ -418,16 +417,8 @@ def receiver_mapping(
 
     `args` are the arguments of the method's trait, if they are known.
     """
-    found: dict[TVar, Type] = {}
-    stack = list(zip(overload.trait_args, args, strict=False))
-    stack += [(overload.of, type_)] if overload.of is not None else []
-    while stack:
-        general, known = map(prune, stack.pop())
-        if isinstance(general, TVar):
-            found.setdefault(general, known)
-        else:
-            stack.extend(zip(children(general), children(known), strict=False))
-    return found
+    pairs = list(zip(overload.trait_args, args, strict=False))
+    return match_arguments(pairs if overload.of is None else [*pairs, (overload.of, type_)])
 
 
 def _complete(

@@ -70,6 +70,13 @@ class StructInfo:
         fields = self.definition.fields
         return {each.name: each.default for each in fields if each.default is not None}
 
+    def components(self) -> list[tuple[str, Type, Span]]:
+        """Return the description, the type and the span of each field."""
+        return [
+            (f"field `{field.name}`", self.fields[field.name], (field.annotation or field).span)
+            for field in self.definition.fields
+        ]
+
     def default_suffix(self, name: str) -> str:
         """Return ` = value` as written in the declaration of a field, or "" without a default."""
         default = self.defaults.get(name)
@@ -129,6 +136,16 @@ class SumInfo:
     def python(self) -> tree.PythonCode | None:
         """The `@python` declaration if the type wraps a Python class, or else None."""
         return self.definition.python if self.definition is not None else None
+
+    def components(self) -> list[tuple[str, Type, Span]]:
+        """Return the description, the type and the span of each part of a variant's payload."""
+        components = []
+        for variant in self.definition.variants if self.definition is not None else ():
+            parts = zip(variant.fields, self.variants[variant.name].payload, strict=False)
+            for at, ((name, annotation), type_) in enumerate(parts):
+                part = f"field `{name}`" if name is not None else f"payload {at + 1}"
+                components.append((f"{part} of variant `{variant.name}`", type_, annotation.span))
+        return components
 
     def add(self, name: str, payload: tuple[Type, ...]) -> None:
         """Declare the next variant."""

@@ -169,9 +169,15 @@ class ImplInfo:
         if functions is None:
             return self.trait.defaults.get(name)
         overloads = functions.overloads
+        if arity not in overloads and name in self.trait.methods:
+            arity = len(self.trait.methods[name].type.params)
         if arity is not None and arity in overloads:
             return overloads[arity]
         return next(iter(overloads.values()))
+
+    def overloads(self) -> list[Overload]:
+        """Return the impl's own methods, with each of their arities."""
+        return [one for methods in self.methods.values() for one in methods.overloads.values()]
 
     def has_self(self, name: str) -> bool:
         """Return whether an existing method takes `self`."""

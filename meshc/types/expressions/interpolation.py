@@ -1,8 +1,8 @@
 """Typing rule for string interpolation.
 
 A value is formatted with Display, or with Debug as a fallback. Only functions, and types that opt
-out of both traits, cannot be interpolated. A type parameter gets no bound, because its values are
-formatted according to their run-time class.
+out of both traits, cannot be interpolated. A type parameter gets only the weak bound `TEXT`,
+because its values are formatted according to their run-time class.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import impl_with
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Constraint, Context
-from meshc.types.constraints.traits import find_missing_trait
+from meshc.types.constraints.traits import TEXT, has_implementation, require
 from meshc.types.dictionaries.passing import receiver_evidence
 from meshc.types.environment.refs import PartialRef
 from meshc.types.environment.scopes import Env
@@ -28,7 +28,9 @@ def _interpolation(cx: Context, env: Env, node: tree.Interpolation, hint: Type |
     implemented = bool(traits.impls_of("Display") or traits.impls_of("Debug"))
     for part in node.parts:
         if not isinstance(part, str):
-            cx.bound(infer(cx, env, part), TextBound(part.span), part.span)
+            type_ = infer(cx, env, part)
+            cx.bound(type_, TextBound(part.span), part.span)
+            require(cx, type_, TEXT, part.span)
             if implemented:
                 cx.deferred.append(partial(_resolve, cx, part))
     return STRING
@@ -46,9 +48,7 @@ class TextBound(Constraint):
         known = prune(type_)
         if isinstance(known, TFun):
             helps = ["functions cannot be printed; did you mean to call it?"]
-        elif find_missing_trait(cx, known, "Display", None) and find_missing_trait(
-            cx, known, "Debug", None
-        ):
+        elif not any(has_implementation(cx, known, trait) for trait in ("Display", "Debug")):
             helps = ["add `Display` or `Debug` to the `deriving(…)` clause"]
         else:
             return

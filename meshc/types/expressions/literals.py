@@ -8,7 +8,7 @@ from meshc.types.constraints.errors import labelled
 from meshc.types.constraints.preload_columns import column_type
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context, Deferred
-from meshc.types.constraints.traits import ZERO, require
+from meshc.types.constraints.traits import KEY, ZERO, require
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.reserved_names import is_bound_constant
 from meshc.types.resolution.duplicate_keys import check_keys
@@ -142,7 +142,9 @@ def _map(cx: Context, env: Env, node: tree.Map, hint: Type | None) -> Type:
     constant = (tree.Int, tree.Float, tree.String, tree.Bool)
     check_keys(cx, ((key.value, key.span) for key, _ in keys if isinstance(key, constant)))
     check_keys(cx, ((key.name, key.span) for key, _ in keys if isinstance(key, tree.Atom)))
-    return map_of(_unify_items(cx, keys, "key"), _unify_items(cx, values, "value"))
+    key_type = _unify_items(cx, keys, "key")
+    require(cx, key_type, KEY, node.span)
+    return map_of(key_type, _unify_items(cx, values, "value"))
 
 
 def _argument_hint(hint: Type | None, name: str, at: int) -> Type | None:

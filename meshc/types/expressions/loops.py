@@ -102,7 +102,7 @@ def _iterate(cx: Context, node: tree.For, known: Type, items: Sequence[Type]) ->
     if isinstance(known, TCon) and known.built_in == "Map" and known.args and node.pattern is None:
         element = known.args[0]
     else:
-        element = item_type(cx, known)
+        element = item_type(cx, known, span)
     pair = TTuple(tuple(items))
     if len(items) > 1 and element is not None and element is not ERROR:
         if fits(pair, element, converts=True) and coerce(cx, pair, element, span) is None:

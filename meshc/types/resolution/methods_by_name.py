@@ -14,7 +14,7 @@ from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.solver import Context, Deferred, Pin
 from meshc.types.constraints.stdlib_signatures import trait_method
-from meshc.types.constraints.traits import TraitBound, find_missing_trait, has_bound, trait_bound
+from meshc.types.constraints.traits import TraitBound, has_bound, has_implementation, trait_bound
 from meshc.types.dictionaries.passing import (
     accepts_dictionaries,
     dictionary_parameter,
@@ -179,10 +179,7 @@ class _Use:
             overload = found[0][1]
             cx.refs[node] = overload.ref
             self._fit(use_generic(cx, node, overload, known))
-        elif (
-            self.library is not None
-            and find_missing_trait(cx, known, self.library[0], None) is None
-        ):
+        elif self.library is not None and has_implementation(cx, known, self.library[0]):
             self._of_library()
         else:
             self._report_no_impl(known)

@@ -33,7 +33,7 @@ def stream_bytes(cx: Context, node: tree.Field) -> Type:
         # A callback that only interpolates its argument, or calls its methods, expects text.
         variable = prune(piece)
         bounds = variable.bounds if isinstance(variable, TVar) else None
-        uses = [bound for bound in bounds or () if bound is not waiting]
+        uses = [bound for bound in bounds or () if bound is not waiting and not bound.is_weak]
         takes_bytes = not uses or any(isinstance(use, DataBound) for use in uses)
         resume(_BYTES if takes_bytes else STRING)
 

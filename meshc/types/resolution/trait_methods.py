@@ -15,12 +15,13 @@ from meshc.types.constraints.coercions import coerce, coerce_operands
 from meshc.types.constraints.dynamic_dispatch import has_rivals, open_method
 from meshc.types.constraints.impl_lookup import fits, trait_name
 from meshc.types.constraints.impl_selection import when_decided
+from meshc.types.constraints.signatures import SignatureBound
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.stdlib_signatures import trait_method
 from meshc.types.constraints.traits import (
     TraitBound,
-    find_missing_trait,
     has_builtin_impl,
+    has_implementation,
     trait_bound,
 )
 from meshc.types.constraints.value_restriction import mark_stateful
@@ -67,7 +68,7 @@ def library_trait(cx: Context, type_: Type, name: str) -> tuple[str, LibraryInfo
     Use this if no impl provides the method.
     """
     trait = trait_method(name)
-    if trait is None or find_missing_trait(cx, type_, trait[0], None) is not None:
+    if trait is None or not has_implementation(cx, type_, trait[0]):
         return None
     return trait
 
@@ -165,6 +166,9 @@ def dispatched(
         mark_stateful(cx, mapping[own])
     type_ = substitute(method.type, mapping)
     assert isinstance(type_, TFun)
+    is_implied = any(part in used for part in trait.implied.values())
+    if is_implied or method.variables or method.name in trait.defaults:
+        SignatureBound(trait.key, bound.args, method.name, type_, span).attach(cx, variable, span)
     return TraitRef(trait.key, method.name, len(type_.params)), type_
 
 

@@ -78,6 +78,16 @@ def show_scheme(scheme: Scheme | Type, *, qualified: bool = False) -> str:
     return f"{text} where {shown}" if shown else text
 
 
+def bound_kinds(scheme: Scheme | Type) -> list[str]:
+    """Describe the bounds of a scheme for a fingerprint, including those that are not printed."""
+    if not isinstance(scheme, Scheme):
+        return []
+    return [
+        f"{scheme.variables.index(variable)} {getattr(bound, 'trait', type(bound).__name__)}"
+        for variable, bound in scheme.bounds
+    ]
+
+
 def show_header(names: Sequence[str], scheme: Scheme | Type) -> str:
     """Format a function type with parameter names: `(a :: A, n :: Int) -> Bool where A: Eq`."""
     type_ = prune(scheme.type if isinstance(scheme, Scheme) else scheme)

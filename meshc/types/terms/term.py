@@ -107,6 +107,11 @@ class Bound:
         """Whether the bound prevents generalization, because a pending decision depends on it."""
         return False
 
+    @property
+    def is_weak(self) -> bool:
+        """Whether the bound only passes information to callers, and is not shown in types."""
+        return False
+
     def types(self) -> tuple[Type, ...]:
         """Return the types in the bound. They must not be more general than its variable."""
         return ()

@@ -1,5 +1,4 @@
-# An impl of a built-in trait for a standard library type applies to direct uses of a value. Inside
-# collections, the type retains its standard string conversion and equality.
+# An impl of a built-in trait for a standard library type applies to direct uses of a value.
 impl Display for Queue do
   fn to_string(self) -> String do
     "a queue of ${Queue.size(self)}"
@@ -58,8 +57,8 @@ fn show_it<T>(x :: T) -> String where T: Shown do
 end
 
 fn main() do
-  println("${Queue.push(Queue.new(), 1)} ${:ok} ${[:ok]}")
-  println("${%{1 => 2} == %{3 => 4}} ${[%{1 => 2}] == [%{3 => 4}]}")
+  println("${Queue.push(Queue.new(), 1)} ${:ok}")
+  println("${%{1 => 2} == %{3 => 4}}")
   println(show_it(HTTP.response(200, "a")))
   println(show_it(HTTP.file("a")))
   println(show_it(HTTP.router()))

@@ -1,0 +1,96 @@
+"""Constraint that a call of a trait method on a type parameter fits the method that will run.
+
+The interface's signature does not say everything about some methods. The body of a default method
+can require more of `Self`, an impl can add weak bounds to a method's own type variables, and it
+chooses the error type of `try_from` and the types that the interface omits.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable
+from functools import partial
+
+from meshc.diagnostics.diagnostic import Label
+from meshc.syntax.tree import Span
+from meshc.types.constraints.impl_selection import matching_impls, when_decided
+from meshc.types.constraints.late_checks import check_later
+from meshc.types.constraints.solver import Context, Obligation
+from meshc.types.environment.functions import Overload
+from meshc.types.environment.traits import ImplInfo
+from meshc.types.terms.print import show
+from meshc.types.terms.schemes import instantiate_mapped
+from meshc.types.terms.term import TTuple, Type, children, prune, substitute
+
+
+class SignatureBound(Obligation):
+    """Constraint that the method `name` of a type's impl of `trait<args>` has the type `use`."""
+
+    __slots__ = ("args", "name", "trait_key", "use")
+
+    def __init__(
+        self,
+        trait_key: str,
+        args: tuple[Type, ...],
+        name: str,
+        use: Type,
+        span: Span | None,
+        origin: Label | None = None,
+    ) -> None:
+        super().__init__(span, origin)
+        self.trait_key = trait_key
+        self.args = args
+        self.name = name
+        self.use = use
+
+    def reason(self) -> str:
+        return f"method `{self.name}` is called here"
+
+    def subject(self) -> Hashable:
+        return SignatureBound, self.trait_key, self.name
+
+    def replaced(self, change: Callable[[Type], Type]) -> SignatureBound:
+        args = tuple(map(change, self.args))
+        return SignatureBound(self.trait_key, args, self.name, change(self.use), None, self.origin)
+
+    def types(self) -> tuple[Type, ...]:
+        return (*self.args, self.use)
+
+    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
+        at = self.span or span or Span(0, 0)
+        candidates = partial(matching_impls, cx, self.trait_key, type_, self.args)
+        when_decided(cx, (type_, *self.args), candidates, partial(self._apply, cx, type_, at), at)
+
+    def _apply(self, cx: Context, type_: Type, at: Span, impls: list[ImplInfo]) -> None:
+        # The type's `TraitBound` reports a missing or ambiguous impl.
+        if len(impls) != 1:
+            return
+        impl = impls[0]
+        overload = impl.method(self.name)
+        if overload is None:
+            if impl.trait.undeclared:
+                message = f"no method `{self.name}` on type {show(type_)}"
+                advice = f"add `{self.name}` to `impl {impl.trait.name} for {impl.target_name}`"
+                label = "no such method"
+                cx.error("E0030", message, at, label=label, labels=self.labels(), helps=[advice])
+            return
+        use = TTuple((type_, self.use))
+        if overload in cx.pending_methods:
+            check_later(cx, impl, use, at, lambda copy: self._check(cx, overload, copy, at))
+        else:
+            self._check(cx, overload, use, at)
+
+    def _check(self, cx: Context, overload: Overload, use: Type, span: Span) -> None:
+        """Unify the implementing type and the signature of `overload` with the pair `use`."""
+        # Default methods can call each other in a cycle.
+        key = overload, id(prune(children(use)[0]))
+        if key in cx.checked_signatures or overload.of is None:
+            return
+        signature, mapping = instantiate_mapped(overload.type, cx.level)
+        method = TTuple((substitute(overload.of, mapping or {}), signature))
+        cx.checked_signatures.add(key)
+        failure = cx.unify(method, use, span)
+        cx.checked_signatures.remove(key)
+        # The `TraitBound` has already reported a conflict in a single implied type.
+        if failure is not None and all(error.span != span for error in cx.diagnostics[-1:]):
+            label = f"method `{self.name}` has type {{expected}}, but is used as {{found}}"
+            cx.mismatch(failure, signature, children(use)[1], span, label, self.labels(), [])
