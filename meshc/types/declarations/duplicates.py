@@ -1,4 +1,4 @@
-"""Detection of duplicate definitions in a module (E0023) and across modules (E0068).
+"""Detection of duplicate definitions in a module (E0023).
 
 Functions can be overloaded by arity, and are checked when their clauses are grouped
 (`declarations`). All other names must be unique within their namespace. Types and services each
@@ -14,7 +14,6 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.declarations import AliasInfo
 
 _Named = tuple[str, Span]
 
@@ -50,34 +49,6 @@ def check_duplicates(cx: Context) -> None:
     _check(cx, types, "type `{}`")
     _check(cx, services, "service `{}`")
     _check_imports(cx, values)
-    _check_full_names(cx)
-
-
-def _check_full_names(cx: Context) -> None:
-    """Report a type that has the full name of a type in another module (E0068).
-
-    The runtime, other nodes and entity stores identify a type by that name.
-    """
-    name = cx.scope.name
-    related = [m for m in cx.world.others if m.startswith(f"{name}.") or name.startswith(f"{m}.")]
-    earlier = {
-        f"{module}.{info.name}": info
-        for module in related
-        for info in cx.world.others[module].types.values()
-        if not isinstance(info, AliasInfo)
-    }
-    for item in cx.scope.tree.items if earlier else ():
-        if isinstance(item, tree.StructDef | tree.SumDef):
-            other = earlier.get(f"{name}.{item.name}")
-            if other is not None and other.definition is not None:
-                cx.error(
-                    "E0068",
-                    f"two types have the full name `{name}.{item.name}`",
-                    item.name_span,
-                    label="defined again here",
-                    labels=[Label(other.definition.name_span, "first definition", other.source)],
-                    helps=["rename the inline module or one of the types"],
-                )
 
 
 def _check_python_functions(cx: Context) -> None:
