@@ -22,13 +22,13 @@ from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import ActorRef
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.unused_values import UNUSED
-from meshc.types.matching.system_messages import ALL_KINDS, is_only_printed, kinds_of_type
+from meshc.types.matching.system_messages import ALL_KINDS, kinds_of_type
 from meshc.types.resolution.arguments import Argument, check_arguments, infer_all, note_arguments
 from meshc.types.resolution.names import definition_named, use
 from meshc.types.resolution.process_callbacks import report_outside_actor
 from meshc.types.resolution.sendable import note_captured, note_sent
 from meshc.types.terms.print import show
-from meshc.types.terms.schemes import deeper
+from meshc.types.terms.schemes import deeper, is_only_printed
 from meshc.types.terms.term import (
     ANYTHING,
     ERROR,

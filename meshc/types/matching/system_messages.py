@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping
 from typing import Final
 
 from meshc.syntax import tree
+from meshc.types.terms.schemes import requires_only
 from meshc.types.terms.term import (
     ATOM,
     INT,
@@ -36,9 +37,8 @@ SYSTEM_TYPES: Final = {kind: TTuple((ATOM, *parts.values())) for kind, parts in 
 
 ALL_KINDS: Final = frozenset(SYSTEM_TYPES)
 
-_PRINTING: Final = ("Display", "Debug")
 # The traits that every system message and each of its parts implement.
-_UNIVERSAL_TRAITS: Final = (*_PRINTING, "Eq", "Hash")
+_UNIVERSAL_TRAITS: Final = ("Display", "Debug", "Eq", "Hash")
 
 
 def alternatives(pattern: tree.Pattern) -> list[tree.Pattern]:
@@ -89,19 +89,6 @@ def system_pattern_help(pattern: tree.Pattern) -> list[str]:
     return []
 
 
-def is_only_printed(type_: Type) -> bool:
-    """Return whether a type is a variable whose values are at most printed."""
-    return _requires_only(type_, _PRINTING)
-
-
-def _requires_only(type_: Type, traits: tuple[str, ...]) -> bool:
-    variable = prune(type_)
-    return isinstance(variable, TVar) and all(
-        getattr(bound, "trait", None) in traits or bound.general(None) is None
-        for bound in variable.bounds or ()
-    )
-
-
 def kinds_of_type(type_: Type, instances: Iterable[Mapping[TVar, Type]]) -> frozenset[str]:
     """Return the kinds of system message that are valid values of a type.
 
@@ -116,7 +103,7 @@ def kinds_of_type(type_: Type, instances: Iterable[Mapping[TVar, Type]]) -> froz
                 return chosen[expected] == actual
             chosen[expected] = actual
             arguments = (mapping[expected] for mapping in instances if expected in mapping)
-            return _requires_only(expected, _UNIVERSAL_TRAITS) and all(
+            return requires_only(expected, _UNIVERSAL_TRAITS) and all(
                 is_valid(argument, actual, chosen) for argument in arguments
             )
         if isinstance(expected, TTuple) and isinstance(actual, TTuple):

@@ -62,6 +62,20 @@ def deeper(type_: Type, level: int) -> list[TVar]:
     return list(found)
 
 
+def requires_only(type_: Type, traits: tuple[str, ...]) -> bool:
+    """Return whether a type is a variable on which a scheme would have no bounds but `traits`."""
+    variable = prune(type_)
+    return isinstance(variable, TVar) and all(
+        getattr(bound, "trait", None) in traits or bound.general(None) is None
+        for bound in variable.bounds or ()
+    )
+
+
+def is_only_printed(type_: Type) -> bool:
+    """Return whether a type is a variable whose values are at most printed."""
+    return requires_only(type_, ("Display", "Debug"))
+
+
 def instantiate(scheme: Scheme | Type, level: int) -> Type:
     """Replace the quantified variables of a scheme with fresh ones, and copy their bounds.
 

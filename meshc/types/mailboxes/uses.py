@@ -9,10 +9,10 @@ from meshc.syntax.walk import children
 from meshc.types.matching.system_messages import (
     ALL_KINDS,
     alternatives,
-    is_only_printed,
     system_kinds,
 )
 from meshc.types.resolution.typed_monitors import typed_monitor
+from meshc.types.terms.schemes import is_only_printed
 from meshc.types.terms.service_pids import same_shape
 from meshc.types.terms.term import GENERIC, TCon, TFun, TVar, Type, expand_pid, prune
 from meshc.types.terms.term import children as subterms

@@ -22,7 +22,6 @@ from meshc.syntax.walk import children
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.declarations import pattern_names
 from meshc.types.declarations.local_bindings import Binding, local_bindings
-from meshc.types.declarations.mailbox_uses import MailboxUse, agree, mailbox_use, message_type
 from meshc.types.declarations.reachable_code import Modules, definitions_of
 from meshc.types.environment.refs import (
     ActorRef,
@@ -33,6 +32,7 @@ from meshc.types.environment.refs import (
     LocalRef,
     Ref,
 )
+from meshc.types.mailboxes.uses import MailboxUse, agree, mailbox_use, message_type
 from meshc.types.resolution.process_callbacks import CALLBACK_MODULES
 from meshc.types.resolution.sendable import may_hold_function
 from meshc.types.terms.print import show

@@ -1,0 +1,1 @@
+"""Checks of the mailboxes that closures use, which run after inference."""
