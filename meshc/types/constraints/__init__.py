@@ -9,6 +9,7 @@ traits, json                the types that have each built-in trait
 impl_lookup                 finds traits by name and impls by type
 fields, iteration, tuples   the types of fields, items and tuple components
 type_arguments              widens type arguments that receive the pids of different services
+value_restriction           the type variables that a `let` of a computed value cannot generalize
 preload_columns             the column types of `Repo.preload` rows
 callback_arity              callbacks of variable arity
 dynamic_dispatch            methods that are dispatched on the run-time class

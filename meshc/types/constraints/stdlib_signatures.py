@@ -15,11 +15,12 @@ import re
 from meshc.types.constraints.bytes_like import DataBound
 from meshc.types.constraints.callback_arity import CallbackBound
 from meshc.types.constraints.iteration import ItemBound
-from meshc.types.constraints.traits import KEY, TraitBound
+from meshc.types.constraints.traits import TraitBound
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.name_priority import is_low_priority
 from meshc.types.terms.term import (
     GENERIC,
+    KEY,
     Bound,
     Scheme,
     TCon,

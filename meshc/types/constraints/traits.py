@@ -28,6 +28,8 @@ from meshc.types.terms.print import show
 from meshc.types.terms.schemes import deeper
 from meshc.types.terms.term import (
     CONCRETE,
+    KEY,
+    TEXT,
     Bound,
     Scheme,
     TCon,
@@ -67,12 +69,6 @@ ZEROS: dict[str, int | float | bool] = {"Int": 0, "Float": 0.0, "Bool": False}
 SUMMED = frozenset({*ZEROS, "Decimal"})
 """The types that have a zero value. Decimal's is used only for sums, never for a missing key."""
 
-TEXT, KEY = "<text>", "<key>"
-"""Pseudo-traits of the types that the runtime formats, or uses as keys of maps and sets.
-
-The runtime can do both with any value. These bounds only check the requirements of the impls that
-it calls on the way.
-"""
 _WEAK = frozenset({ZERO, TEXT, KEY})
 _CALLED_FOR = {TEXT: ("Display", "Debug"), KEY: ("Eq", "Hash")}
 _OF_PARTS = {"Display": TEXT, "Debug": TEXT, **{name: name for name in (*_STRUCTURAL, TEXT, KEY)}}

@@ -14,12 +14,12 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import impl_with
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Constraint, Context
-from meshc.types.constraints.traits import TEXT, has_implementation, require
+from meshc.types.constraints.traits import has_implementation, require
 from meshc.types.dictionaries.passing import receiver_evidence
 from meshc.types.environment.refs import PartialRef
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.print import show
-from meshc.types.terms.term import STRING, TCon, TFun, Type, free_variables, prune
+from meshc.types.terms.term import STRING, TEXT, TCon, TFun, Type, free_variables, prune
 
 
 @rule(tree.Interpolation)

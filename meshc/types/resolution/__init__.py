@@ -12,6 +12,7 @@ derived_functions             `Type.from_json(text)`
 stream_bytes                  `Http.stream_bytes` with a callback that takes text
 arguments                     checks of arguments against parameters
 process_callbacks             callbacks that run in another process and may receive messages
+typed_monitors                monitors that deliver a message of the caller's message type
 duplicate_keys                warnings about duplicate keys in literals and keyword arguments
 sendable                      the types that can be sent to other processes and nodes
 """

@@ -5,6 +5,7 @@ from __future__ import annotations
 from meshc.source import Source
 from meshc.types.terms.term import (
     GENERIC,
+    TEXT,
     Bound,
     Scheme,
     TVar,
@@ -73,7 +74,7 @@ def requires_only(type_: Type, traits: tuple[str, ...]) -> bool:
 
 def is_only_printed(type_: Type) -> bool:
     """Return whether a type is a variable whose values are at most printed."""
-    return requires_only(type_, ("Display", "Debug"))
+    return requires_only(type_, (TEXT, "Display", "Debug"))
 
 
 def instantiate(scheme: Scheme | Type, level: int) -> Type:

@@ -162,6 +162,13 @@ ERROR = TCon("<error>")
 ANYTHING = frozenset({ERROR.name, NEVER.name})
 """The `built_in` names of the types that have no values."""
 
+TEXT, KEY = "<text>", "<key>"
+"""Pseudo-traits of the types that the runtime formats, or uses as keys of maps and sets.
+
+The runtime can do both with any value. These bounds only check the requirements of the impls that
+it calls on the way.
+"""
+
 CONCRETE = "Concrete"
 """The pseudo-trait of a type whose printed form is needed at run time. Every type satisfies it."""
 

@@ -3,6 +3,7 @@
 pid             the interface of local and remote processes
 process         local processes
 mailbox         empty and closed mailboxes
+system_messages the notifications that the runtime sends to a process
 reason          exit reasons and `ExitSignal`
 links           the effect of an exit signal on its receiver
 monitors        the monitors of a process

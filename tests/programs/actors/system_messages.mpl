@@ -150,6 +150,10 @@ fn main() do
   receive do
     (_, _, _, reason) -> println("untyped: ${reason}")
   end
+  notify()
+  receive do
+    message -> println("printed: ${String.contains("${message}", "noproc")}")
+  end
   let next = fn do
     receive do
       message -> message
