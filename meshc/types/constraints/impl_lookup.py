@@ -8,7 +8,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.builtin_traits import KNOWN, RESERVED_KEYS
-from meshc.types.environment.traits import ImplInfo, TraitInfo, head_of
+from meshc.types.environment.traits import OMITTED_ARGUMENT, ImplInfo, TraitInfo, head_of
 from meshc.types.terms.subtypes import are_related
 from meshc.types.terms.term import (
     INT,
@@ -172,6 +172,9 @@ def associated_type(
         cx.relating.add((impl, name))
         cx.unify(type_.params[0], substitute(impl.target, mapping), impl.header)
         cx.relating.discard((impl, name))
+    if place.startswith(OMITTED_ARGUMENT):
+        declared = impl.trait.methods[method].type
+        return match_arguments([(declared, type_)]).get(impl.trait.implied[name])
     if place == "result":
         return type_.result
     at = int(place)
@@ -208,7 +211,7 @@ def relate(
 
 def _expect_type(cx: Context, key: str, name: str, wanted: Type, found: Type, span: Span) -> None:
     method, colon, place = name.partition(":")
-    if not colon:
+    if not colon or place.startswith(OMITTED_ARGUMENT):
         failure = cx.unify(wanted, found, span)
     elif place == "result":
         failure = coerce(cx, wanted, found, span)
@@ -218,6 +221,8 @@ def _expect_type(cx: Context, key: str, name: str, wanted: Type, found: Type, sp
         return
     if not colon:
         what = f"`{name}` of {trait_name(key)} is {{found}} here, but {{expected}} is needed"
+    elif place.startswith(OMITTED_ARGUMENT):
+        what = f"the type of `{method}` contains {{found}} here, but {{expected}} is needed"
     elif place == "result":
         what = f"`{method}` returns {{found}} here, but {{expected}} is needed"
     else:

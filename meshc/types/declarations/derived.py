@@ -8,7 +8,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import find_missing_trait
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ERROR, TCon, Type, prune
+from meshc.types.terms.term import ERROR, TCon, Type, free_variables, prune
 
 _COLUMNS = frozenset({"Int", "Float", "Decimal", "Bool", "String", "Bytes", "DateTime"})
 
@@ -17,7 +17,16 @@ def check_conversions(cx: Context, info: StructInfo | SumInfo) -> None:
     """Check the fields of a type in this module if it derives Json or Row."""
     if "Json" in info.derives:
         for what, type_, span in info.components():
-            _check_json(cx, info.name, what, type_, span)
+            if set(free_variables([type_])) <= set(info.variables):
+                _check_json(cx, info.name, what, type_, span)
+            else:
+                cx.error(
+                    "E0038",
+                    f"{what} of type {show(type_)} is not JSON-serializable",
+                    span,
+                    label=f"this type is incomplete, so `{info.name}` cannot derive `Json`",
+                    helps=["write the type with all its arguments, as in `List<Int>`"],
+                )
     if "Row" in info.derives and isinstance(info, StructInfo):
         for what, type_, span in info.components():
             _check_column(cx, info.name, what, type_, span)

@@ -17,7 +17,7 @@ from meshc.types.declarations.annotations import (
 from meshc.types.environment.builtin_traits import KNOWN, RESERVED_KEYS
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import FunctionRef
-from meshc.types.environment.traits import TraitInfo, TraitMethod
+from meshc.types.environment.traits import OMITTED_ARGUMENT, TraitInfo, TraitMethod
 from meshc.types.terms.term import (
     GENERIC,
     TCon,
@@ -176,9 +176,15 @@ def _method(
         result = written_type(cx, signature.result, params)
     else:
         result = trait.implied.setdefault(f"{signature.name}:result", TVar(GENERIC))
+    type_ = TFun(tuple(types), result)
+    # Each impl chooses the arguments that an annotation such as `List` omits.
+    omitted = [variable for variable in free_variables([type_]) if variable.level != GENERIC]
+    for at, variable in enumerate(omitted):
+        variable.level, variable.bounds = GENERIC, None
+        trait.implied[f"{signature.name}:{OMITTED_ARGUMENT}{at}"] = variable
     return TraitMethod(
         signature.name,
-        TFun(tuple(types), result),
+        type_,
         has_self,
         signature.body is None,
         tuple(own.values()),

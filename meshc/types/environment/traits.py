@@ -22,6 +22,9 @@ from meshrt.library_types import LIBRARY_TYPES
 Head = tuple[str | None, str]
 """A type constructor, as (Mesh module name, type name). The module is None for built-in types."""
 
+OMITTED_ARGUMENT = "argument "
+"""The start of the position of an implied type that is a part of an annotation, as in `List`."""
+
 _OWNERS: dict[str, str] = {}
 SHARED_CLASSES = {
     name: owner
