@@ -16,7 +16,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.fields import field_type, function_fields, is_field
 from meshc.types.constraints.impl_lookup import has_other_output, impls_for, trait_name
-from meshc.types.constraints.impl_selection import note_selection
+from meshc.types.constraints.impl_selection import note_no_impl, note_selection
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.constraints.stdlib_signatures import library_function, trait_method
 from meshc.types.constraints.traits import TraitBound
@@ -259,6 +259,9 @@ class MethodBound(Obligation):
                 ],
             )
             return ERROR
+        for candidate in self.ref.traits:
+            if all(impl.trait.key != candidate.trait for impl in impls):
+                note_no_impl(cx, candidate.trait, type_, at)
         if impls:
             note_selection(cx, impls[0], at)
             overload = impls[0].method(name, self.ref.arity)

@@ -13,8 +13,8 @@ from typing import TypeVar
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import fits, impls_for, instance, trait_name
-from meshc.types.constraints.solver import Context, Deferred
-from meshc.types.environment.traits import ImplInfo
+from meshc.types.constraints.solver import Context, Deferred, Pin
+from meshc.types.environment.traits import ImplInfo, head_of
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, GENERIC, TCon, TVar, Type, free_variables, substitute
 
@@ -27,11 +27,13 @@ def when_decided(
     candidates: Callable[[], list[T]],
     resume: Callable[[list[T]], None],
     span: Span,
+    results: Sequence[Type] = (),
 ) -> None:
     """Call `resume` with the `candidates` as soon as at most one is left.
 
     `candidates` is evaluated again whenever more of `types` is known. If inference can learn no
-    more, `resume` gets all that are left.
+    more, `resume` gets all that are left. `results` are further types that `resume` constrains.
+    They are not generalized before it has run.
     """
     remaining = candidates()
     variables = _unknown(types) if len(remaining) > 1 else []
@@ -46,18 +48,20 @@ def when_decided(
 
     def retry(_: Type) -> None:
         cancel()
-        when_decided(cx, types, candidates, resume, span)
+        when_decided(cx, types, candidates, resume, span, results)
 
     def give_up() -> None:
         cancel()
         resume(candidates())
 
     for variable in variables:
-        deferred = Deferred(variable, tuple(types), retry, give_up)
+        deferred = Deferred(variable, (*types, *results), retry, give_up)
         deferred.late = True
         waiting.append(deferred)
         cx.open.append(deferred)
         cx.bound(variable, deferred, span)
+    for variable in _unknown(results):
+        cx.bound(variable, Pin(waiting[0]), span)
 
 
 def _unknown(types: Sequence[Type]) -> list[TVar]:
@@ -77,10 +81,12 @@ def select_impl(
     span: Span,
     origin: Label | None,
     resume: Callable[[ImplInfo], None],
+    results: Sequence[Type] = (),
 ) -> None:
     """Select the impl that satisfies a bound, unify the types with it, and call `resume`.
 
     Report E0006 if no impl matches, and E0027 if several do. `origin` labels the bound.
+    `results` are as for `when_decided`.
     """
     types = (type_, *args)
 
@@ -111,7 +117,7 @@ def select_impl(
         for variable in _unknown(types):
             cx.unify(variable, ERROR, span)
 
-    when_decided(cx, types, lambda: matching_impls(cx, key, type_, args), decided, span)
+    when_decided(cx, types, lambda: matching_impls(cx, key, type_, args), decided, span, results)
 
 
 def _unify_with(cx: Context, impl: ImplInfo, type_: Type, args: Sequence[Type], span: Span) -> bool:
@@ -124,4 +130,11 @@ def _unify_with(cx: Context, impl: ImplInfo, type_: Type, args: Sequence[Type], 
 def note_selection(cx: Context, impl: ImplInfo, span: Span) -> None:
     """Record that generic code may call `impl`, if another impl can have the same class."""
     if impl.may_share_class:
-        cx.selections.append((impl, span))
+        cx.selections.append(((impl.trait.key, impl.class_name), impl, span))
+
+
+def note_no_impl(cx: Context, key: str, type_: Type, span: Span) -> None:
+    """Record that generic code must find no impl of the trait `key` for the class of `type_`."""
+    head = head_of(type_)
+    if head is not None:
+        cx.selections.append(((key, cx.world.class_name(head)), None, span))

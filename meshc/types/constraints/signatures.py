@@ -58,7 +58,8 @@ class SignatureBound(Obligation):
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
         at = self.span or span or Span(0, 0)
         candidates = partial(matching_impls, cx, self.trait_key, type_, self.args)
-        when_decided(cx, (type_, *self.args), candidates, partial(self._apply, cx, type_, at), at)
+        apply = partial(self._apply, cx, type_, at)
+        when_decided(cx, (type_, *self.args), candidates, apply, at, (self.use,))
 
     def _apply(self, cx: Context, type_: Type, at: Span, impls: list[ImplInfo]) -> None:
         # The type's `TraitBound` reports a missing or ambiguous impl.

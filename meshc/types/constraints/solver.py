@@ -73,7 +73,8 @@ class Context:
         operands: The argument expressions of each call, keyed by its callee.
         open: Constraints that are waiting for a type to become known.
         deferred: Checks to run after all types in the module are known.
-        selections: The impls that satisfy a bound and may share their class with another impl.
+        selections: The impl, or None, that generic code needs for a (trait key, class name) for
+            which other code may need a different one.
         owner: The function being checked: a top-level function, a method or a local function.
         local_functions: Functions defined in a block or `let`, keyed by the `id` of their type.
         group: The binding group that is inferred together with `owner`.
@@ -123,7 +124,7 @@ class Context:
         # Blocks and statements with an unused value, which are checked once their types are known.
         self.discarded: list[tree.Node] = []
         self.relating: set[tuple[ImplInfo, str]] = set()
-        self.selections: list[tuple[ImplInfo, Span]] = []
+        self.selections: list[tuple[tuple[str, str], ImplInfo | None, Span]] = []
         self.owner: Overload | None = None
         self.local_functions: dict[int, tuple[Scheme | Type, Overload]] = {}
         self.group: frozenset[Overload | ActorInfo | GlobalInfo] = frozenset()

@@ -137,7 +137,8 @@ class TraitBound(Obligation):
         at = self.span or span or Span(0, 0)
         if not require(cx, type_, self.trait, at, self.origin, is_generic=self.is_generic):
             return
-        if self.args and impls_for(cx, self.trait, type_):
+        impls = impls_for(cx, self.trait, type_) if self.args or self.associated else []
+        if impls and (self.args or len(impls) > 1):
             self._select(cx, type_, at)
         elif self.associated:
             relate(cx, type_, self.trait, self.args, self.associated, at)
@@ -150,13 +151,13 @@ class TraitBound(Obligation):
             relate(cx, type_, self.trait, (), {"Output": type_}, at)
 
     def _select(self, cx: Context, type_: Type, span: Span) -> None:
-        """Apply the impl of a generic trait that the trait's arguments select."""
+        """Apply the impl that the type arguments and trait arguments select."""
 
         def apply(impl: ImplInfo) -> None:
             require_bounds_of(cx, impl, type_, span, self.origin)
             relate(cx, type_, self.trait, self.args, self.associated, span)
 
-        select_impl(cx, self.trait, type_, self.args, span, self.origin, apply)
+        select_impl(cx, self.trait, type_, self.args, span, self.origin, apply, self.types())
 
     def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
         for bound in variable.bounds or ():
@@ -232,6 +233,18 @@ def require(
     labels = [label for label in (origin, missing.reason) if label is not None]
     if missing.bypassed is not None:
         report_bypassed(cx, missing.bypassed, span, labels)
+        return False
+    if (impl := missing.misapplied) is not None:
+        cx.error(
+            "E0067",
+            f"`impl {impl.title}` would also apply to {show(lacking)}",
+            span,
+            label="the standard library selects this impl by the class of a value",
+            labels=[*labels, Label(impl.header, "the impl is defined here", impl.source)],
+            helps=[
+                f"implement {impl.trait.name} for `{impl.head[1]}`, or for a struct that wraps it"
+            ],
+        )
         return False
     if key == "Comparison":
         cx.error(
@@ -313,6 +326,7 @@ class _Goal:
         holder: The name of the type whose derived implementation has this requirement.
         reason: The field or the impl that has this requirement.
         bypassed: An impl that satisfies the requirement, but that the runtime would not call.
+        misapplied: An impl for other type arguments, which the runtime would call.
     """
 
     type: Type
@@ -321,6 +335,7 @@ class _Goal:
     holder: str | None = None
     reason: Label | None = None
     bypassed: ImplInfo | None = None
+    misapplied: ImplInfo | None = None
 
 
 class _Search:
@@ -387,6 +402,11 @@ class _Search:
 
     def _reduce_named(self, goal: _Goal, con: TCon) -> bool:
         cx, trait = self.cx, goal.trait
+        for key in _CALLED_FOR.get(trait, (trait,)) if con.args else ():
+            for impl in cx.world.traits.impls(key, (con.module, con.name)):
+                if impl.is_registered and not fits(impl.target, con):
+                    goal.misapplied = impl
+                    return False
         if trait == TEXT:
             is_derived = con.module is None or _has(cx, con, "Display")
             impls = impls_for(cx, "Display", con) or (
@@ -468,7 +488,7 @@ class _Search:
     def add_bounds(self, impl: ImplInfo, con: TCon) -> None:
         """Add the bounds, declared or inferred, that `impl` puts on the arguments of `con`."""
         cx, span = self.cx, self.span
-        if not impl.variables:
+        if not impl.variables and not impl.is_partial:
             return
         arguments = match_arguments([(impl.target, con)])
         is_late = is_pending(cx, impl)

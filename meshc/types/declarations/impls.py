@@ -97,6 +97,9 @@ def _identify(cx: Context, impl: ImplInfo, target: TCon) -> None:
     info = cx.world.type_of(target)
     if isinstance(info, SumInfo) and info.python is not None:
         impl.python_class = info.python.text.strip()
+    impl.class_name = cx.world.class_name(impl.head)
+    slot = impl.trait.key, impl.class_name
+    impl.is_contested = any(slot in other.selected for other in cx.world.others.values())
     # The runtime uses the other library classes too, and Python classes keep their own behaviour.
     is_program_class = target.module is not None or target.built_in in BUILT_IN_SUMS
     impl.is_registered = (

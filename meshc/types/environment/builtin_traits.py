@@ -94,10 +94,11 @@ _TRAITS = (
 )
 KNOWN: dict[str, TraitInfo] = {trait.name: trait for trait in _TRAITS}
 
-IMPLICIT_TRAITS = ("Display", "Debug", "Eq", "Ord", "Hash")
-"""The traits whose methods the runtime calls on the components of a value."""
 RUNTIME_TRAITS = frozenset(
-    {*IMPLICIT_TRAITS, "Iterable", "Iterator", "Add", "Sub", "Mul", "Div", "Mod", "Neg"}
+    {
+        *("Display", "Debug", "Eq", "Ord", "Hash", "Iterable", "Iterator"),
+        *("Add", "Sub", "Mul", "Div", "Mod", "Neg"),
+    }
 )
 """The traits whose impls are registered with the runtime (`meshrt.values.implement`)."""
 

@@ -15,8 +15,9 @@ from meshc.types.environment.declarations import (
     TypeInfo,
 )
 from meshc.types.environment.refs import ClientRef
-from meshc.types.environment.traits import Traits
+from meshc.types.environment.traits import SHARED_CLASSES, Head, Traits
 from meshc.types.terms.term import TCon
+from meshrt.library_types import LIBRARY_TYPES
 
 
 class GlobalEnv:
@@ -48,6 +49,18 @@ class GlobalEnv:
             return BUILT_IN_SUMS.get(con.name) or BUILT_IN_STRUCTS.get(con.name)
         module = self.modules.get(con.module)
         return module.types.get(con.name) if module is not None else None
+
+    def class_name(self, head: Head) -> str:
+        """Return a name for the run-time classes of a type. Types that share a class share it."""
+        module, name = head
+        if module is None:
+            library = LIBRARY_TYPES.get(SHARED_CLASSES.get(name, name))
+            return library.classes[0] if library is not None and library.classes else name
+        info = self.type_of(TCon(name, (), module))
+        if not isinstance(info, SumInfo) or info.python is None:
+            return f"{module}:{name}"
+        python = info.python.text.strip()
+        return python if "." in python else f"builtins.{python}"
 
     def struct(self, con: TCon) -> StructInfo | None:
         info = self.type_of(con)

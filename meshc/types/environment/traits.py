@@ -22,6 +22,9 @@ from meshrt.library_types import LIBRARY_TYPES
 Head = tuple[str | None, str]
 """A type constructor, as (Mesh module name, type name). The module is None for built-in types."""
 
+NO_IMPL = ("", "")
+"""The entry of `Interface.selected` for a class that must be missing from the dispatch tables."""
+
 OMITTED_ARGUMENT = "argument "
 """The start of the position of an implied type that is a part of an annotation, as in `List`."""
 
@@ -103,6 +106,8 @@ class ImplInfo:
         module: The module that contains the impl.
         title: `Trait<Args> for Type`, which is unique among the impls of the module.
         python_class: The Python class that the target represents, if it is a foreign type.
+        class_name: The run-time class of the target (`GlobalEnv.class_name`).
+        is_contested: Whether an earlier module calls another method of the same name on that class.
         is_registered: Whether the runtime calls the impl for every value of the target's classes.
         methods: The impl's own methods, excluding the trait's defaults.
         undecided: The methods that cannot be dispatched dynamically
@@ -120,6 +125,8 @@ class ImplInfo:
     module: str
     title: str = ""
     python_class: str | None = None
+    class_name: str = ""
+    is_contested: bool = False
     is_registered: bool = False
     associated: dict[str, Type] = field(default_factory=dict)
     methods: dict[str, Functions] = field(default_factory=dict)
@@ -140,23 +147,13 @@ class ImplInfo:
         return len({arg for arg in map(prune, args) if isinstance(arg, TVar)}) < len(args)
 
     @property
-    def class_name(self) -> str:
-        """A name for the run-time classes of the target. Types that share a class have the same."""
-        module, name = self.head
-        if module is None:
-            name = SHARED_CLASSES.get(name, name)
-            return next(iter(LIBRARY_TYPES[name].classes), name)
-        if self.python_class is None:
-            return f"{module}:{name}"
-        return self.python_class if "." in self.python_class else f"builtins.{self.python_class}"
-
-    @property
     def may_share_class(self) -> bool:
         """Whether the trait can have another impl for the same run-time class."""
         module, name = self.head
         return (
             bool(self.args)
             or self.is_partial
+            or self.is_contested
             or self.python_class is not None
             or (module is None and (name in SHARED_CLASSES or name in SHARED_CLASSES.values()))
         )

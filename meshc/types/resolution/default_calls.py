@@ -7,12 +7,16 @@ silent zero.
 
 from __future__ import annotations
 
+from functools import partial
+
 from meshc.syntax import tree
-from meshc.types.constraints.impl_lookup import impl_with
+from meshc.types.constraints.impl_lookup import impls_for
+from meshc.types.constraints.impl_selection import when_decided
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import require
 from meshc.types.dictionaries.built_in_defaults import built_in_default
 from meshc.types.dictionaries.passing import dictionary_parameter, use_generic, when_type_known
+from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.term import ERROR, TCon, TFun, Type
 
 NAME = "default"
@@ -30,8 +34,11 @@ def use_default(cx: Context, node: tree.Name | tree.Field, arity: int | None) ->
     def resume(known: Type) -> None:
         if not require(cx, known, "Default", node.span) or not isinstance(known, TCon):
             return
-        impl = impl_with(cx, "Default", known, ())
-        overload = impl.method(NAME, 0) if impl is not None else None
+        impls = partial(impls_for, cx, "Default", known)
+        when_decided(cx, (known,), impls, partial(call, known), node.span)
+
+    def call(known: TCon, impls: list[ImplInfo]) -> None:
+        overload = impls[0].method(NAME, 0) if len(impls) == 1 else None
         if overload is not None:
             cx.refs[node] = overload.ref
             cx.unify(use_generic(cx, node, overload), TFun((), known), node.span)

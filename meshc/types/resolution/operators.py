@@ -13,6 +13,7 @@ from meshc.types.constraints.impl_lookup import (
     associated_type,
     has_other_output,
     impl_with,
+    impls_for,
     instance,
 )
 from meshc.types.constraints.solver import Context
@@ -40,12 +41,13 @@ def outcome(cx: Context, trait: str, operand: Type, span: tree.Span) -> Type:
     `trait`.
     """
     variable = prune(operand)
-    if not isinstance(variable, TVar) or not has_other_output(cx, trait):
+    is_open = isinstance(variable, TVar) or len(impls_for(cx, trait, variable)) > 1
+    if not is_open or not has_other_output(cx, trait):
         return _known(cx, trait, operand, span)
     result = cx.fresh()
     bound = TraitBound(trait, span)
     bound.associated["Output"] = result
-    bound.attach(cx, variable, span)
+    cx.bound(variable, bound, span)
     return result
 
 

@@ -51,6 +51,29 @@ impl From<String> for Audit do
   fn from(text) = Audit { n: String.length(text) }
 end
 
+impl Default for Numbers do
+  fn default() = [7]
+end
+
+impl Default for Words do
+  fn default() = ["seven"]
+end
+
+# Each impl chooses the argument that `List` omits.
+interface Items do
+  fn items(self) -> List
+end
+
+impl Items for Int do
+  fn items(self) -> List<Int> = [self]
+end
+
+impl Items for String do
+  fn items(self) -> List<String> = [self]
+end
+
+fn first_item(x) = List.head(x.items())
+
 fn description(x) = x.describe()
 
 fn notify(handler, event) = handler.handle(event)
@@ -75,4 +98,6 @@ fn main() do
   let other :: Audit = convert("abc")
   println("${audit.n} ${other.n} ${both(audit)} ${audit.twice("x")}")
   println("${repeat(audit, 1)} ${repeat(audit, "y")}")
+  let words :: List = default()
+  println("${String.join(words, "")} ${first_item(1) + 1} ${first_item("a") <> "b"}")
 end

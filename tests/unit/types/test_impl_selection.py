@@ -55,6 +55,22 @@ DISPLAY = 'impl Display for Numbers do fn to_string(self) = "numbers" end\n'
         ),
         (DISPLAY + DISPLAY.replace("Numbers", "Words"), "E0067"),
         (DISPLAY + 'fn f() = "${[Box { item: true }]}"', "E0067"),
+        (DISPLAY + 'fn f(x) = "${[Box { item: x }]}"\nfn g() = f(true)', "E0001"),
+        (
+            "interface Reverse do fn reverse(self) -> Int end\ntype Ints = List<Int>\n"
+            "impl Reverse for Ints do fn reverse(self) = 1 end\n"
+            'fn f(x) = x.reverse()\nfn g() = (f([1]), f(["a"]))',
+            "E0067",
+        ),
+        (
+            "interface First do\n  type Item\n  fn first(self) -> Self.Item\nend\n"
+            "impl First for Numbers do\n  type Item = Int\n  fn first(self) = 1\nend\n"
+            'impl First for Words do\n  type Item = String\n  fn first(self) = "a"\nend\n'
+            "fn head<T>(x :: T) where T: First = x.first()\n"
+            "fn g() -> String do\n  let f = fn y -> head(Box { item: y }) end\n  f(1)\nend",
+            "E0001",
+        ),
+        ("struct Bag do\n  items :: List\nend deriving(Json)", "E0038"),
         ("interface Number do fn n(self) -> Int end\nfn f(x) = x.n()\nfn g() = f(1)", "E0006"),
         (
             "interface Display do\n  fn to_string(self) -> String\n  fn n(self) -> Int\nend\n"
