@@ -19,9 +19,10 @@ offload portable units to another OS process (`meshrt.multicore`).
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 
-from meshc.effects.facts import Collector, ProgramFacts, Unit
+from meshc.effects.facts import ProgramFacts, Unit, facts_of
 from meshc.syntax import tree
 from meshc.types.constraints.traits import BUILT_IN
 from meshc.types.environment.refs import (
@@ -29,7 +30,7 @@ from meshc.types.environment.refs import (
     ClientRef,
     FunctionRef,
     LibraryRef,
-    MethodRef,
+    SupervisorRef,
     TraitRef,
 )
 from meshc.types.resolution.typed_monitors import TYPED_MONITORS
@@ -54,6 +55,8 @@ class Effects:
         selected: The impls that dispatch tables hold where several share a class
             (`Interface.selected`).
         traits: The module that declares each trait.
+        remote_targets: The functions, actors and supervisors that are started on other nodes.
+        after_terminate: The actors that an actor with a `terminate` clause tail-calls.
     """
 
     suspending: set[Unit] = field(default_factory=set)
@@ -67,6 +70,8 @@ class Effects:
     dispatched: set[tuple[str, str]] = field(default_factory=set)
     selected: dict[tuple[str, str], tuple[str, str]] = field(default_factory=dict)
     traits: dict[str, str] = field(default_factory=dict)
+    remote_targets: set[ActorRef | SupervisorRef | FunctionRef] = field(default_factory=set)
+    after_terminate: set[ActorRef] = field(default_factory=set)
 
     def trait_suspends(self, ref: TraitRef) -> bool:
         return ("trait", ref.trait, ref.method) in self.suspending
@@ -85,19 +90,23 @@ class Effects:
         return ref.unit in self.suspending
 
 
-def analyse(modules: list[TypedModule]) -> Effects:
+def analyse(modules: list[TypedModule], facts: Iterable[ProgramFacts] | None = None) -> Effects:
     """Colour every function, actor and closure of a program.
 
-    `modules` must contain all typed modules of the program, in any order.
+    Args:
+        modules: All typed modules of the program, in any order.
+        facts: The result of `facts_of` for each module, which the analysis modifies. If it is
+            given, the analysis reads no function body, and any hashable value can replace a unit.
     """
-    program = _collect(modules)
-    library = _library_names(modules)
+    program = _collect(modules, facts)
     effects = Effects(
         uses_processes=program.uses_processes,
-        uses_system_messages=not library.isdisjoint(_SUBSCRIBING),
-        uses_typed_monitors=not library.isdisjoint(TYPED_MONITORS),
+        uses_system_messages=not program.library_names.isdisjoint(_SUBSCRIBING),
+        uses_typed_monitors=not program.library_names.isdisjoint(TYPED_MONITORS),
         modules={module.name: module for module in modules},
         dispatched=program.dispatched,
+        remote_targets=program.remote_targets,
+        after_terminate=program.after_terminate,
         selected={
             slot: impl for module in modules for slot, impl in module.interface.selected.items()
         },
@@ -152,17 +161,12 @@ def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit
 _SUBSCRIBING = ("Process.monitor", "Process.trap_exit", "Node.monitor", *TYPED_MONITORS)
 
 
-def _library_names(modules: list[TypedModule]) -> set[str]:
-    """Return the names of the library functions that a program mentions."""
-    refs = (ref for module in modules for ref in module.refs.values())
-    targets = (ref.target if isinstance(ref, MethodRef) else ref for ref in refs)
-    return {ref.function.name for ref in targets if isinstance(ref, LibraryRef)}
-
-
-def _collect(modules: list[TypedModule]) -> ProgramFacts:
+def _collect(
+    modules: list[TypedModule], facts: Iterable[ProgramFacts] | None = None
+) -> ProgramFacts:
     program = ProgramFacts()
-    for module in modules:
-        Collector(module, program).collect()
+    for module_facts in map(facts_of, modules) if facts is None else facts:
+        program.merge(module_facts)
     program.join_impls(modules)
     return program
 

@@ -7,10 +7,11 @@ as values.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, fields
 from typing import Literal
 
 from meshc.syntax import tree
+from meshc.syntax.tail_calls import tail_callees
 from meshc.syntax.walk import children
 from meshc.types.environment.refs import (
     ActorRef,
@@ -26,6 +27,7 @@ from meshc.types.environment.refs import (
     TraitRef,
     VariantRef,
     local_keys,
+    target_of,
 )
 from meshc.types.terms.term import TCon, prune
 from meshc.types.typed import Service, TypedModule
@@ -81,13 +83,16 @@ class Facts:
 
 @dataclass(slots=True)
 class ProgramFacts:
-    """The facts of all units in a program.
+    """The facts of all units in a program, or in one module.
 
     Attributes:
         values: The arity of each unit that is used as a value.
         library_values: The suspending standard library functions that are used as values.
         uses_jobs: Whether the program uses `Job`.
+        library_names: The names of the library functions that the program mentions.
         dispatched: The (trait, method) pairs that are dispatched dynamically by class.
+        remote_targets: The functions, actors and supervisors that are started on other nodes.
+        after_terminate: The actors that an actor with a `terminate` clause tail-calls.
     """
 
     facts: dict[Unit, Facts] = field(default_factory=dict)
@@ -96,7 +101,20 @@ class ProgramFacts:
     handlers: list[tree.Handler] = field(default_factory=list)
     uses_processes: bool = False
     uses_jobs: bool = False
+    library_names: set[str] = field(default_factory=set)
     dispatched: set[tuple[str, str]] = field(default_factory=set)
+    remote_targets: set[ActorRef | SupervisorRef | FunctionRef] = field(default_factory=set)
+    after_terminate: set[ActorRef] = field(default_factory=set)
+
+    def merge(self, other: ProgramFacts) -> None:
+        """Add the facts of another module."""
+        for spec in fields(self):
+            value = getattr(self, spec.name)
+            if isinstance(value, list):
+                value += getattr(other, spec.name)
+            else:
+                value |= getattr(other, spec.name)
+            setattr(self, spec.name, value)
 
     def dispatch(self, ref: TraitRef) -> Unit:
         """Record that a method is dispatched dynamically, and return its unit."""
@@ -122,6 +140,13 @@ _PROCESS_NODES = frozenset({tree.Send, tree.SelfPid, tree.Link})
 # These functions need the runtime, but no process of their own.
 _TURN_OPERATIONS = frozenset({"Entity.key", "Entity.delete", "Entity.cancel"})
 _LOOPS = frozenset({tree.While, tree.For})
+
+
+def facts_of(module: TypedModule) -> ProgramFacts:
+    """Return the facts of one module, which depend on no other module's code."""
+    program = ProgramFacts()
+    Collector(module, program).collect()
+    return program
 
 
 class Collector:
@@ -151,6 +176,8 @@ class Collector:
             self.visit(actor.definition.body, facts, {})
             if actor.definition.terminate is not None:
                 self.visit(actor.definition.terminate, Facts(), {})
+                callees = map(module.refs.get, tail_callees(actor.definition.body))
+                self.program.after_terminate.update(c for c in callees if isinstance(c, ActorRef))
             self.needs_processes(facts)
         for service in module.services:
             self.service(service)
@@ -163,6 +190,12 @@ class Collector:
             self.needs_processes(facts)
         for let in module.globals:
             self.visit(let.value, Facts(), {})
+        self.program.remote_targets.update(start.target for start in module.remote_starts.values())
+        self.program.library_names.update(
+            ref.function.name
+            for ref in map(target_of, module.refs.values())
+            if isinstance(ref, LibraryRef)
+        )
 
     def service(self, service: Service) -> None:
         # The `init` and `upgrade` functions of an entity are never generators.

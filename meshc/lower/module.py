@@ -335,7 +335,7 @@ def _registration(module: ModuleContext) -> list[ast.stmt]:
     """Return code that registers the actors and functions that other nodes may start."""
     typed, py = module.typed, module.python
     f = Lowerer(module, Locals(module.names, None), None, False)
-    wanted = entry_points(typed, module.effects.modules.values())
+    wanted = entry_points(typed, module.effects.remote_targets)
     if not wanted:
         return []
     keys: list[ast.expr] = []

@@ -137,7 +137,8 @@ def actor(module: ModuleContext, definition: Actor) -> ast.stmt:
     clause = tree.Clause(node.body.span, node.params, None, node.body)
     taken = declare_dictionaries(f, definition.dictionaries)
     result = _define(f, name, [clause], ref, node.name, node.terminate)
-    if node.terminate is None and _follows_terminating(f, ref):
+    if node.terminate is None and ref in module.effects.after_terminate:
+        # The `terminate` clause of the calling actor applies only to that actor.
         forget = f.py.assign_attribute(f.py.name("me"), "on_terminate", f.py.constant(None))
         result.body.insert(0, forget)
     parameters = tuple(
@@ -148,20 +149,6 @@ def actor(module: ModuleContext, definition: Actor) -> ast.stmt:
     add_dictionaries(f, result.args, taken)
     f.py.back(before)
     return result
-
-
-def _follows_terminating(f: Lowerer, ref: ActorRef) -> bool:
-    """Return whether an actor with a `terminate` clause tail-calls `ref`.
-
-    In that case `ref` must clear the clause, which applies only to the calling actor.
-    """
-    return any(
-        module.refs.get(callee) == ref
-        for module in f.module.effects.modules.values()
-        for other in module.actors
-        if other.definition.terminate is not None
-        for callee in tail_callees(other.definition.body)
-    )
 
 
 # ---------------------------------------------------------------- nested

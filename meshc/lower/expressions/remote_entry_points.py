@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterable
+from collections.abc import Container
 
 from meshc.lower.core import Lowerer
 from meshc.lower.dictionaries.references import suspends, target
@@ -14,11 +14,11 @@ from meshc.types.typed import TypedModule
 
 
 def entry_points(
-    typed: TypedModule, program: Iterable[TypedModule]
+    typed: TypedModule, started: Container[ActorRef | SupervisorRef | FunctionRef]
 ) -> dict[ActorRef | SupervisorRef | FunctionRef, Scheme | Type]:
     """Return the definitions in `typed` that other nodes may start, with their types.
 
-    A private function is included if a module of `program` starts it on another node.
+    A private function is included if it is among the `started` targets of remote spawns and calls.
     """
     found: dict[ActorRef | SupervisorRef | FunctionRef, Scheme | Type] = {}
     for actor in typed.actors:
@@ -26,7 +26,6 @@ def entry_points(
         found[ActorRef(typed.name, node.name, len(node.params))] = actor.scheme
     for info in typed.interface.supervisors.values():
         found[info.ref] = info.type
-    started = {remote.target for other in program for remote in other.remote_starts.values()}
     for function in typed.functions:
         ref = FunctionRef(typed.name, function.name, function.arity)
         needs_dictionaries = any(each.method for each in function.dictionaries)

@@ -142,11 +142,11 @@ def _add_server(contract: Contract, module: TypedModule, service: Service) -> No
 
 def _add_functions(contract: Contract, modules: Sequence[TypedModule]) -> None:
     started = {remote.target for module in modules for remote in module.remote_starts.values()}
-    started |= {route.handler for module in modules for route in module.clustered_routes.values()}
+    routed = {route.handler for module in modules for route in module.clustered_routes.values()}
     for module in modules:
         declared = module.interface
-        for ref, scheme in entry_points(module, modules).items():
-            used = ref in started
+        for ref, scheme in entry_points(module, started).items():
+            used = ref in started or ref in routed
             if isinstance(ref, ActorRef):
                 span = declared.actors[ref.name].definition.name_span
             elif isinstance(ref, SupervisorRef):
