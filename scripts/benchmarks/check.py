@@ -1,8 +1,9 @@
-"""Benchmark of `meshc check` and `meshc fmt`, with a cold and a warm cache.
+"""Benchmark of `meshc check`, `meshc fmt` and `meshc build`, with a cold and a warm cache.
 
     ./scripts/bench check [--rounds N]
 
-It also shows how checking time scales with program length. The generated programs consist of
+It also shows how checking time scales with program length, and what a build of a large project
+costs after a one-line edit. The generated programs consist of
 functions, clauses, sum types, closures, pipes and `case` expressions of realistic size. Each
 command runs in its own OS process. The results are median CPU times.
 """
@@ -10,7 +11,9 @@ command runs in its own OS process. The results are median CPU times.
 from __future__ import annotations
 
 import argparse
+import os
 import platform
+import shutil
 import statistics
 import sys
 import tempfile
@@ -22,7 +25,9 @@ from scripts.benchmarks.command import seconds
 GOAL_SECONDS, GOAL_UNCHANGED = 0.45, 0.06
 GOAL_GROWTH = 5.5
 GOAL_FORMATTED, GOAL_KNOWN = 0.6, 0.1
+GOAL_EDITED = 1 / 3
 LINES = (1_000, 5_000)
+PROJECT_LINES, MODULE_LINES = 10_000, 200
 
 _PART = """\
 struct Item{n} do
@@ -96,10 +101,25 @@ def program(lines: int) -> str:
     return "\n".join(parts) + "\nfn main() do\n" + "\n".join(calls) + "\nend\n"
 
 
+def write_project(root: Path) -> dict[str, Path]:
+    """Write a project whose modules all import `Base`. Return the files to edit, by their role."""
+    root.mkdir()
+    count = PROJECT_LINES // MODULE_LINES
+    (root / "base.mpl").write_text("pub fn offset() -> Int = 0\n")
+    for n in range(count):
+        body = program(MODULE_LINES).replace("fn main()", "pub fn run()")
+        text = f"import Base\n\n{body}\npub fn offset() -> Int = Base.offset() + 0\n"
+        (root / f"part{n}.mpl").write_text(text)
+    imports = "".join(f"import Part{n}\n" for n in range(count))
+    calls = "".join(f"  Part{n}.run()\n" for n in range(count))
+    (root / "main.mpl").write_text(f"{imports}\nfn main() do\n{calls}end\n")
+    return {"leaf": root / f"part{count - 1}.mpl", "base": root / "base.mpl"}
+
+
 def main(arguments: list[str]) -> int:
     """Run the benchmark and print the results."""
     parser = argparse.ArgumentParser(
-        prog="bench check", description="Time `meshc check` and `meshc fmt` on generated programs."
+        prog="bench check", description="Time `meshc check`, `fmt` and `build` on generated code."
     )
     parser.add_argument("--rounds", type=int, default=9, metavar="N")
     options = parser.parse_args(arguments)
@@ -112,6 +132,7 @@ def main(arguments: list[str]) -> int:
         file = Path(folder) / "program.mpl"
         times = {lines: _twice("check", file, lines, options.rounds) for lines in LINES}
         formatted, known = map(statistics.median, _twice("fmt", file, LINES[0], options.rounds))
+        builds = _builds(Path(folder), max(options.rounds // 3, 1))
     short, unchanged = map(statistics.median, times[LINES[0]])
     long = statistics.median(times[LINES[1]][0])
     growth = long / short
@@ -120,7 +141,27 @@ def main(arguments: list[str]) -> int:
     print(f"{LINES[1]:,} lines: {long:.3f} s, {growth:.2f} times as long (goal <= {GOAL_GROWTH})")
     print(f"formatting {LINES[0]:,} lines: {formatted:.3f} s (goal <= {GOAL_FORMATTED})")
     print(f"format, cached: {known:.3f} s (goal <= {GOAL_KNOWN})")
+    cold = builds.pop("cold")
+    print(f"building {PROJECT_LINES:,} lines: {cold:.3f} s")
+    for role, edited in builds.items():
+        share = f"{edited / cold:.0%} of that (goal <= {GOAL_EDITED:.0%})"
+        print(f"after editing the {role} module: {edited:.3f} s, {share}")
     return 0
+
+
+def _builds(folder: Path, rounds: int) -> dict[str, float]:
+    """Return the median CPU seconds of a cold build, and of a build after each kind of edit."""
+    files = write_project(folder / "project")
+    command = [sys.executable, "-m", "meshc", "build", str(folder / "project")]
+    os.environ["XDG_CACHE_HOME"] = str(folder / "cache")
+    times: dict[str, list[float]] = {role: [] for role in ("cold", *files)}
+    for _ in range(rounds):
+        shutil.rmtree(folder / "cache", ignore_errors=True)
+        times["cold"].append(seconds(command))
+        for role, file in files.items():
+            file.write_text(file.read_text().rstrip() + " + 1\n")
+            times[role].append(seconds(command))
+    return {role: statistics.median(samples) for role, samples in times.items()}
 
 
 def _twice(command: str, file: Path, lines: int, rounds: int) -> tuple[list[float], list[float]]:
