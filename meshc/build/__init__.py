@@ -3,7 +3,12 @@
 pipeline       runs all compiler stages
 program        the compiled program
 cache          caches programs between runs
-module_cache   reuses modules between the test programs of one project
+incremental    compiles only the modules that an edit affects
+dependencies   records the facts that a pass reads about the rest of the program
+fingerprints   hashes the compiler's data by its structure
+summaries      serializes modules without their function bodies
+module_store   caches modules between runs
+module_cache   keeps the modules of a REPL session
 artifact       writes a program to files
 
 Importing this package loads none of these modules. A warm start needs only `program` and `cache`.

@@ -8,7 +8,7 @@ passes, and the Python version.
 An entry lists the compiler and runtime files that were loaded when it was written, with their sizes
 and modification times. It is valid only while these are unchanged. Checking all of the compiler's
 files instead would take a third of the start-up time. Entries are written atomically, and the
-oldest ones are evicted when there are too many.
+oldest ones are evicted when there are too many or they are too large.
 
 An entry consists of a checksum and marshalled data. The checksum protects `marshal` from corrupt
 files. If the cache cannot be read or written, the compiler works without it.
@@ -25,14 +25,20 @@ from meshc.build.program import Program
 from meshc.discovery import Inputs
 from meshrt.system.ownership import is_own
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
 try:  # `_blake2` imports ten times faster than `hashlib`.
     from _blake2 import blake2b
 except ImportError:
     from hashlib import blake2b
 
-MAGIC = b"mesh-py 2\n"
+MAGIC = b"mesh-py 3\n"
 DIGEST_BYTES = 20
 MAX_ENTRIES = 256
+MAX_BYTES = 256 << 20
+"""The limit on the total size of the programs, and on that of the modules."""
 NO_CODE = "__pycache__", "templates"
 COMPILER = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 """The directory of the `meshc` package."""
@@ -73,7 +79,7 @@ def key_of(inputs: Inputs, package: str = "", disabled: frozenset[str] = frozens
     return digest.hexdigest()
 
 
-def _loaded_files() -> list[str]:
+def loaded_files() -> list[str]:
     """Return the paths of the compiler and runtime files that this process has loaded."""
     modules = [
         m for name, m in list(sys.modules.items()) if name.partition(".")[0] in ("meshc", "meshrt")
@@ -89,7 +95,13 @@ def _stamps(paths: list[str]) -> list[tuple[int, int]]:
 
 def sources_fingerprint(*folders: str) -> bytes:
     """Return a fingerprint that changes whenever a source file below `folders` changes."""
-    found: list[str] = []
+    lines = (f"{path}:{size}:{changed}" for path, size, changed in source_files(*folders))
+    return "\n".join(lines).encode("utf-8", "surrogateescape")
+
+
+def source_files(*folders: str) -> list[tuple[str, int, int]]:
+    """Return the path, size and modification time of each source file below `folders`, sorted."""
+    files: list[tuple[str, int, int]] = []
     pending = [*folders]
     while pending:
         with os.scandir(pending.pop()) as entries:
@@ -97,11 +109,10 @@ def sources_fingerprint(*folders: str) -> bytes:
                 name = entry.name
                 if name.endswith((".py", ".peg", ".pickle")):
                     status = entry.stat()
-                    found.append(f"{entry.path}:{status.st_size}:{status.st_mtime_ns}")
+                    files.append((entry.path, status.st_size, status.st_mtime_ns))
                 elif "." not in name and name not in NO_CODE and entry.is_dir():
                     pending.append(entry.path)
-    found.sort()
-    return "\n".join(found).encode("utf-8", "surrogateescape")
+    return sorted(files)
 
 
 def directory() -> str | None:
@@ -128,20 +139,10 @@ def directory() -> str | None:
 def fetch(key: str) -> Program | None:
     """Return the program cached under `key`, or None if the entry is missing or invalid."""
     folder = directory()
-    if folder is None:
+    entry = None if folder is None else read_entry(folder, key)
+    if entry is None:
         return None
-    try:
-        with open(os.path.join(folder, key), "rb") as file:
-            if not is_own(os.fstat(file.fileno())):
-                return None
-            data = file.read()
-    except OSError:
-        return None
-    start = len(MAGIC) + DIGEST_BYTES
-    content = data[start:]
-    if data[:start] != MAGIC + blake2b(content, digest_size=DIGEST_BYTES).digest():
-        return None
-    paths, stamps, *parts = marshal.loads(content)
+    paths, stamps, *parts = entry
     try:
         return Program(*parts) if _stamps(paths) == stamps else None
     except OSError:
@@ -151,35 +152,78 @@ def fetch(key: str) -> Program | None:
 def store(key: str, program: Program) -> None:
     """Cache `program` under `key`. I/O errors are ignored."""
     folder = directory()
-    if folder is None:
-        return
-    temporary = os.path.join(folder, f".{key}.{os.getpid()}")
+    paths = sorted({*loaded_files(), *program.compiler_files})
+    stamps = None if folder is None else stable_stamps(paths)
+    if folder is not None and stamps is not None:
+        entry = paths, stamps, program.codes, program.uses_processes, program.warnings
+        write_entry(folder, key, entry)
+        evict(folder, MAX_ENTRIES)
+
+
+def stable_stamps(paths: list[str]) -> list[tuple[int, int]] | None:
+    """Return the size and modification time of some of the compiler's files.
+
+    Returns None if one has changed during this run, because the loaded code may then be outdated.
+    """
     try:
-        paths = _loaded_files()
         stamps = _stamps(paths)
-        now = time.time_ns()
-        if any(_STARTED < changed <= now for _, changed in stamps):
-            # A compiler file changed during this run, so the loaded code may be outdated.
-            return
-        content = marshal.dumps(
-            (paths, stamps, program.codes, program.uses_processes, program.warnings)
-        )
+    except OSError:
+        return None
+    now = time.time_ns()
+    return None if any(_STARTED < changed <= now for _, changed in stamps) else stamps
+
+
+def read_entry(folder: str, key: str) -> tuple[Any, ...] | None:
+    """Return the values in an entry, or None if it is missing, corrupt or another user's."""
+    try:
+        with open(os.path.join(folder, key), "rb") as file:
+            if not is_own(os.fstat(file.fileno())):
+                return None
+            data = file.read()
+    except OSError:
+        return None
+    start = len(MAGIC) + DIGEST_BYTES
+    content = data[start:]
+    if data[:start] != _header(key, content):
+        return None
+    entry: tuple[Any, ...] = marshal.loads(content)
+    return entry
+
+
+def write_entry(folder: str, key: str, entry: tuple[Any, ...]) -> None:
+    """Write an entry atomically. I/O errors are ignored."""
+    temporary = os.path.join(folder, f".{key}.{os.getpid()}")
+    content = marshal.dumps(entry)
+    try:
         with open(temporary, "wb") as file:
-            file.write(MAGIC + blake2b(content, digest_size=DIGEST_BYTES).digest() + content)
+            file.write(_header(key, content) + content)
         os.replace(temporary, os.path.join(folder, key))
-        _drop_oldest(folder)
     except OSError:
         _remove(temporary)
 
 
-def _drop_oldest(folder: str) -> None:
-    """Evict the oldest entries, down to half the limit, if the cache exceeds its limit."""
-    with os.scandir(folder) as entries:
-        files = [(entry.stat().st_mtime_ns, entry.path) for entry in entries]
-    if len(files) > MAX_ENTRIES:
-        files.sort()
-        for _, path in files[: len(files) - MAX_ENTRIES // 2]:
-            _remove(path)
+def _header(key: str, content: bytes) -> bytes:
+    digest = blake2b(key.encode(), digest_size=DIGEST_BYTES)
+    digest.update(content)
+    return MAGIC + digest.digest()
+
+
+def evict(folder: str, max_entries: int) -> None:
+    """Evict the oldest files, down to half of each limit, if a directory exceeds a limit."""
+    try:
+        with os.scandir(folder) as entries:
+            statuses = [(entry.stat(), entry.path) for entry in entries if entry.is_file()]
+    except OSError:
+        # Another process may be evicting files too.
+        return
+    count, size = len(statuses), sum(status.st_size for status, _ in statuses)
+    if count <= max_entries and size <= MAX_BYTES:
+        return
+    for status, path in sorted(statuses, key=lambda file: (file[0].st_mtime_ns, file[1])):
+        if count <= max_entries // 2 and size <= MAX_BYTES // 2:
+            return
+        _remove(path)
+        count, size = count - 1, size - status.st_size
 
 
 def _remove(path: str) -> None:

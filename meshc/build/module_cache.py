@@ -1,4 +1,8 @@
-"""In-memory cache of the modules that several programs share, such as a project's test files."""
+"""In-memory cache of the modules of a REPL session, which compiles one program for each input.
+
+The sources never change, so nothing is checked twice. Programs whose files can change use
+`meshc.build.incremental`.
+"""
 
 from __future__ import annotations
 

@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import ast
 import gc
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from types import CodeType
@@ -26,6 +26,7 @@ from meshc.diagnostics import render
 from meshc.diagnostics.diagnostic import Diagnostic, too_deep
 from meshc.discovery import Inputs, ProjectError
 from meshc.effects import Effects, analyse
+from meshc.lower.pyast.global_names import Exports
 from meshc.lower.pyast.qualnames import with_qualnames
 from meshc.modules import Project, load, resolve
 from meshc.modules.naming import python_name
@@ -64,24 +65,24 @@ class Analysis:
 def compile_program(
     inputs: Inputs,
     disabled: frozenset[str] = frozenset(),
-    shared: ModuleCache | None = None,
     *,
+    entry_last: bool = False,
     measured: bool = False,
 ) -> tuple[Program, list[Diagnostic]]:
-    """Compile a whole program, and return it together with its warnings.
+    """Compile a whole program without a cache, and return it together with its warnings.
 
     Args:
         inputs: The files of the program.
         disabled: The optimizer passes to skip.
-        shared: A cache of modules from other programs of the same project.
+        entry_last: Whether to check the entry module last, so that no module sees its impls.
         measured: Whether to instrument the code for coverage (see `program_of`).
 
     Raises:
         CompilationFailed: The source has errors.
         ProjectError: There is an error that has no source location.
     """
-    analysis = analyse_program(inputs, shared=shared)
-    return program_of(analysis, disabled, shared, measured=measured), analysis.warnings
+    analysis = analyse_program(inputs, entry_last=entry_last)
+    return program_of(analysis, disabled, measured=measured), analysis.warnings
 
 
 def program_of(
@@ -96,10 +97,26 @@ def program_of(
     If `measured` is true, all modules except the entry module get a line table entry for each
     branch, for coverage.
     """
-    with _compiling():
+    with compiling():
         codes = _compile_all(analysis, disabled, shared, measured)
-    warnings = rendered(analysis.warnings, color=False), rendered(analysis.warnings, color=True)
-    return Program(codes, analysis.effects.uses_processes, warnings)
+    return link(codes, analysis.effects, analysis.warnings, analysis.package_name)
+
+
+def link(
+    codes: dict[str, CodeType], effects: Effects, warnings: list[Diagnostic], package: str
+) -> Program:
+    """Return the program of `codes`, which are keyed by Mesh name and in dependency order.
+
+    `package` is the name in the program's manifest, or "".
+    """
+    linked: dict[str, CodeType] = {}
+    if package:
+        # Python runs the code of `mesh` before any of its modules, however they are imported.
+        text = f"{NAME_ATTRIBUTE} = {package!r}"
+        linked[PACKAGE] = compile(text, "<package>", "exec", dont_inherit=True)
+    linked.update((python_name(name), code) for name, code in codes.items())
+    texts = rendered(warnings, color=False), rendered(warnings, color=True)
+    return Program(linked, effects.uses_processes, texts)
 
 
 def rendered(warnings: Iterable[Diagnostic], *, color: bool) -> str:
@@ -110,7 +127,7 @@ def rendered(warnings: Iterable[Diagnostic], *, color: bool) -> str:
 def _compile_all(
     analysis: Analysis, disabled: frozenset[str], shared: ModuleCache | None, measured: bool
 ) -> dict[str, CodeType]:
-    """Return the code of every module, keyed by its Python name.
+    """Return the code of every module, keyed by its Mesh name.
 
     If `shared` is given, the entry module must be last in `analysis.modules`.
     """
@@ -118,37 +135,51 @@ def _compile_all(
     entry = analysis.modules[-1]
     needed = whole_program_key(analysis.effects, entry) if shared is not None else None
     codes: dict[str, CodeType] = {}
-    if analysis.package_name:
-        # Python runs the code of `mesh` before any of its modules, however they are imported.
-        text = f"{NAME_ATTRIBUTE} = {analysis.package_name!r}"
-        codes[PACKAGE] = compile(text, "<package>", "exec", dont_inherit=True)
     for module in analysis.modules:
         code = compiled.get((module, needed, disabled))
         if code is None:
-            tree = lower_module(
-                analysis, module, disabled, measured=measured and module is not entry
+            code = compile_module(
+                module, analysis.effects, disabled, measured=measured and module is not entry
             )
-            with _optimizer_hint(disabled):
-                code = _code(tree, module)
             if module is not entry:
                 compiled[module, needed, disabled] = code
-        codes[python_name(module.name)] = code
+        codes[module.name] = code
     return codes
 
 
+def compile_module(
+    module: TypedModule,
+    effects: Effects,
+    disabled: frozenset[str],
+    *,
+    measured: bool = False,
+    exports: Mapping[str, Exports] | None = None,
+) -> CodeType:
+    """Return the code of one module. The arguments are those of `generate`."""
+    with _optimizer_hint(disabled):
+        with depth_of(module):
+            tree = generate(module, effects, disabled, measured=measured, exports=exports)
+        return _code(tree, module)
+
+
 def analyse_program(
-    inputs: Inputs, *, needs_main: bool = True, shared: ModuleCache | None = None
+    inputs: Inputs,
+    *,
+    needs_main: bool = True,
+    entry_last: bool = False,
+    shared: ModuleCache | None = None,
 ) -> Analysis:
     """Parse, resolve and type-check a program, or a module and its imports.
 
-    Raises the same errors as `compile_program`.
+    `shared` implies `entry_last`, so that its modules cannot depend on the entry module. The other
+    arguments and the errors are those of `compile_program`.
     """
-    with _compiling():
+    with compiling():
         project = load(inputs, shared.parsed if shared is not None else None)
-        modules, diagnostics = _infer_all(project, shared)
-        _stop_on_errors(diagnostics)
+        modules, diagnostics = _infer_all(project, shared, entry_last or shared is not None)
+        stop_on_errors(diagnostics)
         if needs_main:
-            _require_main(project, modules)
+            require_main(project, modules)
         return Analysis(modules, analyse(modules), diagnostics, package_name(inputs))
 
 
@@ -157,35 +188,23 @@ def lower_program(
 ) -> Iterator[tuple[TypedModule, ast.Module]]:
     """Yield each module with its Python AST, in dependency order."""
     for module in analysis.modules:
-        yield module, lower_module(analysis, module, disabled)
-
-
-def lower_module(
-    analysis: Analysis, module: TypedModule, disabled: frozenset[str], *, measured: bool = False
-) -> ast.Module:
-    """Return the Python AST of one module. `measured` enables coverage instrumentation."""
-    with _optimizer_hint(disabled), _compiling(), _depth_of(module):
-        return generate(module, analysis.effects, disabled, measured=measured)
+        with _optimizer_hint(disabled), compiling(), depth_of(module):
+            tree = generate(module, analysis.effects, disabled)
+        yield module, tree
 
 
 def _infer_all(
-    project: Project, shared: ModuleCache | None
+    project: Project, shared: ModuleCache | None, entry_last: bool
 ) -> tuple[list[TypedModule], list[Diagnostic]]:
-    """Type-check all modules in dependency order, and return them with all diagnostics.
-
-    Within a module, errors precede warnings, and each group is sorted by position. A syntax error
-    suppresses only the errors that it may have caused.
-    """
+    """Type-check all modules in dependency order, and return them with all diagnostics."""
     scopes, diagnostics = resolve(project)
     checked = shared.checked if shared is not None else {}
-    if shared is not None:
-        # Check the entry module last, so that the cached modules cannot depend on it.
+    if entry_last:
         scopes.sort(key=lambda scope: scope.entry)
-    by_module: dict[str, list[Diagnostic]] = {scope.source.path: [] for scope in scopes}
     typed: dict[str, TypedModule] = {}
     for scope in scopes:
         if scope.tree not in checked:
-            with _depth_of(scope):
+            with depth_of(scope):
                 checked[scope.tree] = infer(scope, typed)
         typed[scope.name], found = checked[scope.tree]
         diagnostics += found
@@ -193,6 +212,18 @@ def _infer_all(
     if not all(module.interface.is_closed for module in typed.values() if module.interface):
         # Some exported types are still open, and the next program may infer them differently.
         checked.clear()
+    return list(typed.values()), in_display_order(project, scopes, diagnostics)
+
+
+def in_display_order(
+    project: Project, scopes: list[ModuleScope], diagnostics: list[Diagnostic]
+) -> list[Diagnostic]:
+    """Return `diagnostics` and the project's syntax errors, grouped by module.
+
+    Within a module, errors precede warnings, and each group is sorted by position. A syntax error
+    suppresses only the errors that it may have caused.
+    """
+    by_module: dict[str, list[Diagnostic]] = {scope.source.path: [] for scope in scopes}
     for diagnostic in diagnostics:
         by_module[diagnostic.source.path].append(diagnostic)
     if project.diagnostics:
@@ -201,7 +232,7 @@ def _infer_all(
     for found in by_module.values():
         found.sort(key=lambda d: (d.severity == "warning", d.span))
         ordered += found
-    return list(typed.values()), ordered
+    return ordered
 
 
 def _add_syntax_errors(project: Project, by_module: dict[str, list[Diagnostic]]) -> None:
@@ -216,12 +247,14 @@ def _add_syntax_errors(project: Project, by_module: dict[str, list[Diagnostic]])
         )
 
 
-def _stop_on_errors(diagnostics: list[Diagnostic]) -> None:
+def stop_on_errors(diagnostics: list[Diagnostic]) -> None:
+    """Raise CompilationFailed if one of the diagnostics is an error."""
     if any(diagnostic.severity == "error" for diagnostic in diagnostics):
         raise CompilationFailed(diagnostics)
 
 
-def _require_main(project: Project, modules: list[TypedModule]) -> None:
+def require_main(project: Project, modules: list[TypedModule]) -> None:
+    """Raise ProjectError if the entry module has no valid `main`."""
     missing = missing_main(next(module for module in modules if module.name == project.entry.name))
     if missing is not None:
         raise ProjectError(missing)
@@ -230,7 +263,7 @@ def _require_main(project: Project, modules: list[TypedModule]) -> None:
 def _code(tree: ast.Module, module: TypedModule) -> CodeType:
     path = module.source.path
     try:
-        with _depth_of(module), recursion_limit(ORIGINAL_LIMIT):
+        with depth_of(module), recursion_limit(ORIGINAL_LIMIT):
             code = compile(tree, path, "exec", dont_inherit=True)
     except SyntaxError as error:
         # A valid tree can only exceed the limit on nested blocks. Anything else is our bug.
@@ -263,7 +296,7 @@ def _optimizer_hint(disabled: frozenset[str]) -> Iterator[None]:
 
 
 @contextmanager
-def _compiling() -> Iterator[None]:
+def compiling() -> Iterator[None]:
     """Temporarily disable garbage collection and raise the recursion limit."""
     collecting = gc.isenabled()
     gc.disable()
@@ -276,7 +309,7 @@ def _compiling() -> Iterator[None]:
 
 
 @contextmanager
-def _depth_of(module: ModuleScope | TypedModule) -> Iterator[None]:
+def depth_of(module: ModuleScope | TypedModule) -> Iterator[None]:
     """Convert a RecursionError to a diagnostic at the module's most deeply nested node."""
     try:
         yield

@@ -18,9 +18,11 @@ class Program:
         uses_processes: Whether the program needs the scheduler, and therefore Trio.
         warnings: The compiler's warnings, rendered without and with colour. Each string is empty or
             ends in a newline.
+        compiler_files: The files of the compiler that earlier processes loaded to compile the
+            program's cached modules.
     """
 
-    __slots__ = ("codes", "uses_processes", "warnings")
+    __slots__ = ("codes", "compiler_files", "uses_processes", "warnings")
 
     def __init__(
         self, codes: dict[str, CodeType], uses_processes: bool, warnings: tuple[str, str]
@@ -28,3 +30,4 @@ class Program:
         self.codes = codes
         self.uses_processes = uses_processes
         self.warnings = warnings
+        self.compiler_files: list[str] = []

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from meshc.build.pipeline import CompilationFailed, compile_program, rendered
+from meshc.build.incremental import compile_program
+from meshc.build.pipeline import CompilationFailed, rendered
 from meshc.build.program import Program
 from meshc.cli.dependency_check import manifest_warnings, missing_packages
 from meshc.cli.report import Reporter

@@ -16,7 +16,7 @@ module, and never each other's private names.
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple
 
@@ -114,6 +114,8 @@ class ModuleContext:
     ranges: Ranges
     cycles: list[Cycle]
     enabled: Collection[Optimization] = ()
+    planned: Mapping[str, Exports] = field(default_factory=dict)
+    """The Python names of the modules for which the caller has allocated them."""
     library_calls: dict[ast.expr, tuple[LibraryFunction, list[ast.expr]]] = field(
         default_factory=dict
     )
@@ -161,10 +163,9 @@ class ModuleContext:
         """Return the Python names of the definitions in a project module."""
         if module == self.typed.name:
             return self.own
-        found = self.others.get(module)
-        if found is None:
-            found = self.others[module] = plan(self.effects.modules[module])
-        return found
+        if module not in self.others:
+            self.others[module] = self.planned.get(module) or plan(self.effects.modules[module])
+        return self.others[module]
 
     def definition(self, module: str, key: Key) -> str:
         """Return the global name of a definition, importing it if it belongs to another module."""

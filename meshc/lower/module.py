@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
 from meshc.effects import Effects
 from meshc.lower.core import (
@@ -34,7 +34,7 @@ from meshc.lower.expressions.remote_entry_points import entry_of, entry_points, 
 from meshc.lower.json.decoders import derived_functions
 from meshc.lower.loops.mutual_recursion import cycle_name, cycles, merge_cycle
 from meshc.lower.pyast.builder import AstBuilder
-from meshc.lower.pyast.global_names import bound_names, plan
+from meshc.lower.pyast.global_names import Exports, bound_names, plan
 from meshc.lower.pyast.names import Locals
 from meshc.lower.pyast.queries import loaded_names
 from meshc.lower.pyast.walking import parts_of, walk
@@ -70,6 +70,7 @@ def lower(
     passes: Sequence[ModulePass] = (),
     *,
     measured: bool = False,
+    exports: Mapping[str, Exports] | None = None,
 ) -> ast.Module:
     """Lower a typed module to a Python AST that is ready for `compile()`.
 
@@ -79,6 +80,7 @@ def lower(
         enabled: The optimizations to apply during lowering.
         passes: The passes to run on the result, before its imports are added.
         measured: Whether the line table marks each branch (`meshc.syntax.coverage_branches`).
+        exports: The Python names of the other modules' definitions, if they are already allocated.
 
     Raises:
         RecursionError: The code is nested beyond the interpreter's limit.
@@ -89,6 +91,7 @@ def lower(
     own = plan(typed)
     python = AstBuilder(typed.source)
     module = ModuleContext(typed, effects, own.globals, python, own, {}, {}, bounds, [], enabled)
+    module.planned = exports or {}
     if measured:
         module.entries = entries(typed.source, typed.tree)
     module.cycles += _cycles(module)

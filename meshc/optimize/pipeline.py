@@ -9,12 +9,13 @@ stack use.
 from __future__ import annotations
 
 import ast
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from typing import NamedTuple
 
 from meshc.effects import Effects
 from meshc.lower import lower
 from meshc.lower.core import ModulePass, Optimization
+from meshc.lower.pyast.global_names import Exports
 from meshc.optimize.inline_comprehensions import inline_comprehensions
 from meshc.optimize.inline_send import inline_sends
 from meshc.optimize.lazy_split import make_splits_lazy
@@ -63,7 +64,12 @@ def passes_after(name: str) -> frozenset[str]:
 
 
 def generate(
-    typed: TypedModule, effects: Effects, disabled: Collection[str] = (), *, measured: bool = False
+    typed: TypedModule,
+    effects: Effects,
+    disabled: Collection[str] = (),
+    *,
+    measured: bool = False,
+    exports: Mapping[str, Exports] | None = None,
 ) -> ast.Module:
     """Lower and optimize a module, and return a Python AST that is ready for `compile()`.
 
@@ -72,6 +78,7 @@ def generate(
         effects: The effects of the whole program.
         disabled: The names of the passes to skip. `ALL_PASSES` turns the optimizer off.
         measured: Whether the line table marks each branch, for coverage.
+        exports: The Python names of the other modules' definitions, if they are already allocated.
 
     Raises:
         RecursionError: The code is nested beyond the interpreter's limit.
@@ -79,9 +86,10 @@ def generate(
     passes = [each for each in PASSES if each.name not in disabled]
     enabled = frozenset(each.name for each in passes)
     runs = [each.run for each in passes if each.run is not None]
-    module = lower(typed, effects, enabled, runs, measured=measured)
+    module = lower(typed, effects, enabled, runs, measured=measured, exports=exports)
     if enabled & _NESTING_PASSES and _nesting(module) > _MAX_BLOCKS:
-        return generate(typed, effects, _NESTING_PASSES.union(disabled), measured=measured)
+        disabled = _NESTING_PASSES.union(disabled)
+        return generate(typed, effects, disabled, measured=measured, exports=exports)
     store_through_aliases(module.body)
     return module
 

@@ -115,9 +115,12 @@ def _findings(
 
     # The garbage collector would repeatedly traverse the ASTs, which all stay alive.
     gc.disable()
+    found = [*manifest_warnings(inputs)]
+    cached = None if hints or python else _with_cached_modules(inputs, needs_main)
+    if cached is not None:
+        return found + cached, None
     from meshc.tools.ide.workspace import Workspace
 
-    found = [*manifest_warnings(inputs)]
     workspace = Workspace(inputs, incremental=False)
     analyses = workspace.analyses()
     if workspace.problem is not None:
@@ -144,6 +147,26 @@ def _findings(
         except InspectionFailed as failure:
             raise ProjectError(str(failure)) from None
     return found, workspace.missing_main() if needs_main else None
+
+
+def _with_cached_modules(inputs: Inputs, needs_main: bool) -> list[Diagnostic] | None:
+    """Return the diagnostics of a program of several modules, and check only the changed ones.
+
+    Returns None for other inputs, and for a project with an error that has no source location.
+    """
+    from meshc.syntax.soft_keywords import is_test_file
+
+    if len(inputs.files) < 2 or any(is_test_file(file.relative) for file in inputs.files):
+        return None
+    from meshc.build.incremental import check_program
+    from meshc.build.pipeline import CompilationFailed
+
+    try:
+        return check_program(inputs, needs_main=needs_main)
+    except CompilationFailed as failed:
+        return failed.diagnostics
+    except ProjectError:
+        return None
 
 
 TYPE_CHECKING = False

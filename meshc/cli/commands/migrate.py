@@ -221,7 +221,8 @@ class _Run:
     def compiled(self, inputs: Inputs, entry: InputFile) -> Program:
         """Compile a migration. Errors refer to the original file, without the added entry point."""
         # Import lazily: in most runs, all migrations are cached or none is pending.
-        from meshc.build.pipeline import CompilationFailed, compile_program
+        from meshc.build.incremental import compile_program
+        from meshc.build.pipeline import CompilationFailed
         from meshc.cli.commands.check import check
 
         try:

@@ -133,9 +133,7 @@ def _run_files(run: Runner, files: list[str], started: float) -> int:
     if run.coverage_directory:
         from meshc.cli.testing.coverage_run import covered_files, report
 
-        covered = covered_files(
-            run.coverage_directory, run.project, files, run.shared, options.disabled_passes
-        )
+        covered = covered_files(run.coverage_directory, run.project, files, run.program)
         try:
             table = report(covered, options.html, options.lcov)
         except OSError as error:

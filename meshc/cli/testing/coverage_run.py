@@ -8,19 +8,20 @@ from __future__ import annotations
 
 import os
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from io import StringIO
 
 from coverage import Coverage, CoverageData
 from coverage.exceptions import CoverageException
 
-from meshc.build.module_cache import ModuleCache
-from meshc.build.pipeline import CompilationFailed, analyse_program, program_of
+from meshc.build.pipeline import CompilationFailed
+from meshc.build.program import Program
 from meshc.cli.testing.coverage_plugin import CoveredFile, MeshFiles, covered_file
-from meshc.cli.testing.targets import program_of as inputs_of
+from meshc.cli.testing.targets import program_of
 from meshc.confinement import writable
 from meshc.discovery import Inputs, ProjectError
+from meshc.modules import load
 from meshc.modules.naming import python_name
 from meshrt.system.terminal import escape_controls
 
@@ -64,14 +65,13 @@ def covered_files(
     directory: str,
     project: Inputs,
     tests: Sequence[str],
-    shared: ModuleCache,
-    disabled: frozenset[str],
+    compile_test: Callable[[str], tuple[Program, object]],
 ) -> dict[str, CoveredFile]:
     """Return the coverage that `directory` records for each module of a project.
 
     The keys are paths without symbolic links, as in coverage.py. The result is empty if no file of
-    `tests` can be compiled. `disabled` must name the optimizer passes that the tests ran without,
-    so that the line tables match.
+    `tests` can be compiled. `compile_test` must compile a test file with the options that the
+    tests ran with, so that the line tables match.
     """
     hits: defaultdict[str, set[int]] = defaultdict(set)
     for name in os.listdir(directory):
@@ -81,12 +81,12 @@ def covered_files(
             hits[path].update(data.lines(path) or ())
     for test in tests:
         try:
-            analysis = analyse_program(inputs_of(project, test), shared=shared)
-            codes = program_of(analysis, disabled, shared, measured=True).codes
+            codes = compile_test(test)[0].codes
+            modules = load(program_of(project, test)).modules
         except (CompilationFailed, ProjectError):
             continue
         found = {}
-        for module in analysis.modules[:-1]:
+        for module in (module for module in modules if not module.entry):
             path = os.path.realpath(module.source.path)
             code = codes[python_name(module.name)]
             found[path] = covered_file(module.source, module.tree, code, hits[path])

@@ -18,8 +18,9 @@ from signal import SIGKILL
 from time import monotonic, sleep
 from typing import Any
 
-from meshc.build.module_cache import ModuleCache
-from meshc.build.pipeline import CompilationFailed, analyse_program, compile_program
+from meshc.build.incremental import compile_program
+from meshc.build.module_store import ModuleStore
+from meshc.build.pipeline import CompilationFailed
 from meshc.build.program import ENTRY_MODULE, Program
 from meshc.cli.report import Reporter, wants_colour
 from meshc.cli.testing.console import say
@@ -93,7 +94,7 @@ class Runner:
         self.options = options
         self.reporter = reporter
         self.project = project
-        self.shared = ModuleCache()
+        self.modules = ModuleStore()
         self.failed: Failed = {}  # Previous failures, which run first or exclusively.
         self.coverage_directory = ""  # The directory for coverage data, if coverage is on.
         self.parallel_files = 1  # The number of files that share the cores.
@@ -107,9 +108,19 @@ class Runner:
         return self.failed.get(os.path.abspath(file), [])
 
     def prepare(self, file: str) -> None:
-        """Type-check the modules that `file` shares with other tests once, before forking."""
+        """Compile the modules that `file` shares with other tests once, before forking."""
         with suppress(CompilationFailed, ProjectError):
-            analyse_program(program_of(self.project, file), shared=self.shared)
+            self.program(file)
+
+    def program(self, file: str) -> tuple[Program, list[Diagnostic]]:
+        """Compile a test file. The results and errors are those of `compile_program`."""
+        return compile_program(
+            program_of(self.project, file),
+            self.options.disabled_passes,
+            self.modules,
+            entry_last=True,
+            measured=bool(self.coverage_directory),
+        )
 
     def captured(self, file: str) -> FileResult:
         """Compile and run a file whose output is captured, not written to a terminal."""
@@ -144,12 +155,7 @@ class Runner:
         try:
             # Reject a link here, where the error is reported for the file.
             snapshots_of(result.file)
-            program, found = compile_program(
-                program_of(self.project, result.file),
-                self.options.disabled_passes,
-                self.shared,
-                measured=bool(self.coverage_directory),
-            )
+            program, found = self.program(result.file)
         except CompilationFailed as failed:
             found = failed.diagnostics
             result.details = "\n".join(dict.fromkeys(map(render, found)))

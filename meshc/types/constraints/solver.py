@@ -488,6 +488,10 @@ class Deferred(Constraint):
     def blocks(self) -> bool:
         return not self.done
 
+    @property
+    def is_solved(self) -> bool:
+        return self.done
+
     def types(self) -> tuple[Type, ...]:
         return self._involved
 
@@ -529,6 +533,10 @@ class Pin(Constraint):
     @property
     def blocks(self) -> bool:
         return not self._waiting.done
+
+    @property
+    def is_solved(self) -> bool:
+        return self._waiting.done
 
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
         pass

@@ -112,6 +112,11 @@ class Bound:
         """Whether the bound only passes information to callers, and is not shown in types."""
         return False
 
+    @property
+    def is_solved(self) -> bool:
+        """Whether the bound stands for a decision that has been made, and so has no effect."""
+        return False
+
     def types(self) -> tuple[Type, ...]:
         """Return the types in the bound. They must not be more general than its variable."""
         return ()

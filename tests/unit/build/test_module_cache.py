@@ -1,13 +1,14 @@
-"""The module cache: test files share a compiled module only if its code would be identical."""
+"""Test files share a compiled module only if its code would be identical."""
 
 from __future__ import annotations
 
 import sys
 from pathlib import Path
-from types import CodeType
 
-from meshc.build.module_cache import ModuleCache
-from meshc.build.pipeline import compile_program
+import pytest
+
+from meshc.build.incremental import Build
+from meshc.build.module_store import ModuleStore
 from meshc.cli.testing.targets import program_of, project_modules
 from tests.support import forking
 
@@ -85,18 +86,21 @@ def test_cache_does_not_affect_test_results(tmp_path: Path) -> None:
         assert "6 passed in" in done.stdout, done.stdout + done.stderr
 
 
-def test_module_is_reused_only_if_its_code_would_be_identical(tmp_path: Path) -> None:
+def test_module_is_reused_only_if_its_code_would_be_identical(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / ".cache"))
     closed = SHOP.replace("let seen = %{}\n\npub fn remembered() = seen\n", "")
-    inputs, shared = project_modules(str(project(tmp_path, closed))), ModuleCache()
+    inputs, store = project_modules(str(project(tmp_path, closed))), ModuleStore()
 
-    def shop(name: str) -> CodeType:
-        program, _ = compile_program(
-            program_of(inputs, str(tmp_path / f"{name}.test.mpl")), shared=shared
-        )
-        return program.codes["mesh.shop"]
+    def lowers_shop(name: str) -> bool:
+        test = program_of(inputs, str(tmp_path / f"{name}.test.mpl"))
+        build = Build(test, store, entry_last=True)
+        build.compile()
+        return "Shop" in build.lowered
 
-    plain = shop("plain")
-    assert shop("again") is plain
-    assert shop("waits") is not plain
-    assert shop("shows") is not plain
-    assert shop("plain") is plain
+    assert lowers_shop("plain")
+    assert not lowers_shop("again")
+    assert lowers_shop("waits")
+    assert lowers_shop("shows")
+    assert not lowers_shop("plain")

@@ -14,9 +14,6 @@ from pathlib import Path
 
 import pytest
 
-from meshc.build.module_cache import ModuleCache
-from meshc.build.pipeline import compile_program
-from meshc.discovery import discover
 from meshc.optimize.pipeline import ALL_PASSES, PASSES
 from tests.support import forking
 from tests.support.planted_pass import PLANTED, meshc_with_pass, run_with_pass
@@ -69,17 +66,6 @@ def test_instrumented_run_honours_no_optimize(project: Path, options: list[str])
     assert (
         run_with_pass(REWRITE, project, "run", *options, "--no-optimize", ".").stdout == "plain\n"
     )
-
-
-def test_module_cache_separates_sets_of_disabled_passes(project: Path) -> None:
-    inputs, shared = discover(str(project)), ModuleCache()
-
-    def library(disabled: frozenset[str], cache: ModuleCache | None) -> object:
-        return compile_program(inputs, disabled, cache)[0].codes["mesh.library"]
-
-    optimized = library(frozenset(), shared)
-    assert library(ALL_PASSES, shared) == library(ALL_PASSES, None) != optimized
-    assert library(frozenset(), shared) is optimized
 
 
 @pytest.mark.parametrize(

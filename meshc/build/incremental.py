@@ -1,0 +1,369 @@
+"""Incremental compilation: checks and lowers only the modules that an edit affects.
+
+The results equal those of `meshc.build.pipeline`. A module is checked again if its source, or a
+fact that its last check has read, has changed. The same rule applies to its code. The passes see
+the rest of the program only through the views of `meshc.build.dependencies`, with these roots:
+
+    ("context", name)   the module's resolved imports, and the names of the modules before it
+    ("scope", name)     the modules and names that the module could import
+    ("summary", name)   the module without function bodies (`meshc.build.summaries`)
+    ("version", name)   all inputs of the module's check, for passes that read its function bodies
+    ("names", name)     the Python names of the module's definitions
+    "effects"           the result of effect analysis, which is repeated in every build
+"""
+
+from __future__ import annotations
+
+import marshal
+from collections.abc import Hashable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from itertools import takewhile
+from types import CodeType
+from typing import Any
+
+from meshc.build import pipeline
+from meshc.build.dependencies import Facts, LazyMapping, Recorder, Trace, is_comparable
+from meshc.build.fingerprints import Uncacheable, fingerprint
+from meshc.build.module_store import MAX_VARIANTS, Entry, ModuleStore
+from meshc.build.pipeline import CompilationFailed
+from meshc.build.program import Program
+from meshc.build.summaries import Links, Reader, Writer, without_tables
+from meshc.diagnostics.diagnostic import Diagnostic
+from meshc.discovery import InputFile, Inputs, ProjectError
+from meshc.effects import Effects, analyse
+from meshc.effects.facts import ProgramFacts, facts_of
+from meshc.lower.pyast.global_names import Exports, plan
+from meshc.modules import Project, ProjectModule, load, resolve
+from meshc.modules.project import Parsed, entry_path, package_name, parse_module
+from meshc.modules.scope import ModuleScope
+from meshc.source import decode_source
+from meshc.syntax import tree
+from meshc.types import infer
+from meshc.types.terms.term import TVar
+from meshc.types.typed import TypedModule
+
+
+def compile_program(
+    inputs: Inputs,
+    disabled: frozenset[str] = frozenset(),
+    store: ModuleStore | None = None,
+    *,
+    entry_last: bool = False,
+    measured: bool = False,
+) -> tuple[Program, list[Diagnostic]]:
+    """Compile a program with the help of cached modules, and return it with its warnings.
+
+    Args:
+        inputs: The files of the program.
+        disabled: The optimizer passes to skip.
+        store: The cached modules. The default is a new store on the user's cache directory.
+        entry_last: Whether to check the entry module last, so that programs with different entry
+            files can share all other modules.
+        measured: Whether to instrument all modules except the entry module for coverage.
+
+    Raises:
+        CompilationFailed: The source has errors.
+        ProjectError: There is an error that has no source location.
+    """
+    if len(inputs.files) > 1:
+        with _or_without_cache():
+            build = Build(inputs, store or ModuleStore(), entry_last=entry_last)
+            return build.compile(disabled, measured=measured)
+    return pipeline.compile_program(inputs, disabled, entry_last=entry_last, measured=measured)
+
+
+def check_program(inputs: Inputs, *, needs_main: bool = True) -> list[Diagnostic]:
+    """Type-check a program with the help of cached modules, and return its warnings.
+
+    Raises the same errors as `compile_program`.
+    """
+    with _or_without_cache():
+        return Build(inputs, ModuleStore()).check(needs_main=needs_main)
+    return pipeline.analyse_program(inputs, needs_main=needs_main).warnings
+
+
+@contextmanager
+def _or_without_cache() -> Iterator[None]:
+    """Suppress a failure that the cache may have caused, so that the caller can compile without it.
+
+    A summary lacks data on purpose, and a pass that needs this data can fail in any way. A failure
+    that has another cause occurs again without the cache.
+    """
+    try:
+        yield
+    except (CompilationFailed, ProjectError):
+        raise
+    except Exception:
+        return
+
+
+@dataclass(slots=True, eq=False)
+class _Module:
+    """The state of one module during a build.
+
+    Attributes:
+        key: The name of the module's entry in the store.
+        parsed: The parsed module. It has no function bodies while `reader` is set.
+        entry: The cached results. They are valid once the module has been checked.
+        reader: The deserializer of `entry.module`, after the parsed module.
+        trace: The facts that the check has read.
+        typed: The complete typed module, if this build has needed it.
+        unit_keys: The keys of the AST nodes of `typed` in the result of effect analysis.
+        is_open: Whether the module has or uses types that later modules determine.
+        is_modified: Whether the store must be updated.
+    """
+
+    file: InputFile
+    key: str
+    parsed: ProjectModule
+    entry: Entry | None = None
+    reader: Reader | None = None
+    scope: ModuleScope = field(init=False)
+    summary: TypedModule = field(init=False)
+    trace: Trace = field(default_factory=dict)
+    typed: TypedModule | None = None
+    unit_keys: dict[tree.Node, Hashable] | None = None
+    is_open: bool = False
+    is_modified: bool = False
+
+
+class Build:
+    """One incremental build. Call either `check` or `compile`, once.
+
+    Both raise Uncacheable if the cache cannot represent the program. The arguments and the other
+    errors are those of `compile_program`.
+
+    Attributes:
+        checked: The names of the modules that the build has type-checked.
+        lowered: The names of the modules for which it has generated code.
+    """
+
+    def __init__(self, inputs: Inputs, store: ModuleStore, *, entry_last: bool = False) -> None:
+        self.checked: list[str] = []
+        self.lowered: list[str] = []
+        self._inputs = inputs
+        self._store = store
+        self._entry_last = entry_last
+        self._facts = Facts()
+        self._links = Links(self._facts)
+        self._modules: dict[str, _Module] = {}
+
+    def check(self, *, needs_main: bool = True) -> list[Diagnostic]:
+        """Type-check the program, and return its warnings."""
+        with self._building():
+            return self._check_all(needs_main)
+
+    def compile(
+        self, disabled: frozenset[str] = frozenset(), *, measured: bool = False
+    ) -> tuple[Program, list[Diagnostic]]:
+        """Compile the program, and return it with its warnings."""
+        with self._building():
+            warnings = self._check_all(True)
+            effects = self._analyse()
+            codes = {
+                name: self._code(module, disabled, measured and not module.scope.entry)
+                for name, module in self._modules.items()
+            }
+        program = pipeline.link(codes, effects, warnings, package_name(self._inputs))
+        program.compiler_files = self._store.compiler_files()
+        return program, warnings
+
+    @contextmanager
+    def _building(self) -> Iterator[None]:
+        """Run a build, and then store its results, even if a later module has errors."""
+        with pipeline.compiling():
+            try:
+                yield
+            except (CompilationFailed, ProjectError):
+                self._save()
+                raise
+            self._save()
+
+    def _save(self) -> None:
+        modified = [module for module in self._modules.values() if module.is_modified]
+        self._store.store({m.key: m.entry for m in modified if m.entry and not m.is_open})
+
+    # ------------------------------------------------------------ type checking
+
+    def _check_all(self, needs_main: bool) -> list[Diagnostic]:
+        project, modules = self._load()
+        scopes, diagnostics = resolve(project)
+        if self._entry_last:
+            scopes.sort(key=lambda scope: scope.entry)
+        errors = (d for d in (*project.diagnostics, *diagnostics) if d.severity == "error")
+        invalid = {error.source.path for error in errors}
+        is_valid = True
+        # The facts that a check of this build may have modified.
+        exposed: Trace = {}
+        storable: list[_Module] = []
+        for scope in scopes:
+            module = modules[scope.source.path]
+            module.scope = scope
+            diagnostics += self._check(module)
+            # After an error, a module can lack types without having an error of its own.
+            is_valid = is_valid and not module.summary.errors and scope.source.path not in invalid
+            if module.typed is not None:
+                exposed |= module.trace
+            if is_valid and module.entry and not module.entry.facts:
+                storable.append(module)
+        self._facts.require_unchanged(exposed)
+        for module in storable:
+            self._add_effect_facts(module)
+        diagnostics = pipeline.in_display_order(project, scopes, diagnostics)
+        pipeline.stop_on_errors(diagnostics)
+        if needs_main:
+            pipeline.require_main(project, [module.summary for module in self._modules.values()])
+        return diagnostics
+
+    def _load(self) -> tuple[Project, dict[str, _Module]]:
+        """Parse the files that are not cached. Return the project, and its modules by path."""
+        inputs = self._inputs
+        entry_file = entry_path(inputs)
+        modules: dict[str, _Module] = {}
+        parsed: Parsed = {}
+        for file in inputs.files:
+            is_entry = file.relative == entry_file
+            key = self._store.key(file, is_entry, inputs.single)
+            entry = self._store.fetch(key)
+            if entry is None:
+                parsed[file] = parse_module(file, is_entry, inputs.single)
+                module = _Module(file, key, parsed[file][0])
+                self._links.sources[file.shown] = module.parsed.source
+            else:
+                self._links.sources[file.shown] = decode_source(file.data, file.shown)
+                reader = Reader(entry.module, self._links)
+                skeleton = replace(reader.load(), package=file.package)
+                module = _Module(file, key, skeleton, entry, reader)
+                parsed[file] = module.parsed, []
+            modules[file.shown] = module
+        if len(modules) < len(inputs.files):
+            raise Uncacheable("two modules have the same path")
+        return load(inputs, parsed), modules
+
+    def _check(self, module: _Module) -> list[Diagnostic]:
+        """Set the summary of a module, from the cache if possible, and return its diagnostics."""
+        scope, roots = module.scope, self._facts.roots
+        imports = replace(scope, tree=None, offers={}, paths={})  # type: ignore[arg-type]
+        roots["context", scope.name] = fingerprint((imports, list(self._modules))).digest
+        roots["scope", scope.name] = scope
+        self._modules[scope.name] = module
+        reader = module.reader
+        if module.entry is not None:
+            module.trace = self._loaded(module.entry.trace)
+        if reader is None or not self._facts.holds(module.trace):
+            reader = self._summarize(module)
+        module.summary, diagnostics = reader.load()
+        roots["summary", scope.name] = module.summary
+        # An unbound variable makes the version incomparable, like the types of an open module.
+        version = TVar(0) if module.is_open else (module.key, frozenset(module.trace.items()))
+        roots["version", scope.name] = version
+        return list(diagnostics)
+
+    def _summarize(self, module: _Module) -> Reader:
+        """Check a module and replace its entry. Return a reader of its summary and diagnostics."""
+        recorder = Recorder(self._facts)
+        recorder.record((("context", module.scope.name),))
+        typed, diagnostics = self._infer(module, recorder)
+        writer = Writer(self._links, recorder)
+        parsed = replace(module.parsed, written=None, package=None)
+        data = writer.write(parsed, (without_tables(typed), diagnostics))
+        module.trace = recorder.trace
+        module.is_open = writer.is_open or not is_comparable(recorder.trace)
+        module.entry = Entry(data, self._serialized(recorder.trace), b"")
+        reader = Reader(data, self._links)
+        reader.load()
+        return reader
+
+    def _infer(self, module: _Module, recorder: Recorder) -> tuple[TypedModule, list[Diagnostic]]:
+        """Type-check a module against the summaries of the modules before it."""
+        name = module.scope.name
+        if module.reader is not None:
+            parsed, _ = parse_module(module.file, module.parsed.entry, self._inputs.single)
+            module.parsed, module.reader = replace(module.parsed, tree=parsed.tree), None
+        earlier = list(takewhile(name.__ne__, self._modules))
+
+        def with_bodies(other: str) -> TypedModule:
+            recorder.record((("version", other),))
+            return self._typed(self._modules[other])
+
+        view = recorder.view(("scope", name), ModuleScope)
+        scope = replace(module.scope, tree=module.parsed.tree, offers=view.offers, paths=view.paths)
+        interfaces = {
+            other: recorder.view(("summary", other), TypedModule).interface for other in earlier
+        }
+        with pipeline.depth_of(scope):
+            module.typed, diagnostics = infer(
+                scope, LazyMapping(earlier, with_bodies), interfaces=interfaces
+            )
+        self.checked.append(name)
+        return module.typed, diagnostics
+
+    def _typed(self, module: _Module) -> TypedModule:
+        """Return the complete typed module. A cached module is parsed and checked again."""
+        return module.typed or self._infer(module, Recorder(self._facts))[0]
+
+    # ------------------------------------------------------------ code generation
+
+    def _add_effect_facts(self, module: _Module) -> None:
+        """Complete the entry of a module that has been checked without errors."""
+        assert module.entry is not None
+        facts = facts_of(self._typed(module))
+        module.unit_keys = _unit_keys(module.scope.name, facts)
+        writer = Writer(self._links, keys=module.unit_keys)
+        module.entry = module.entry._replace(facts=writer.write(facts))
+        module.is_modified = True
+
+    def _analyse(self) -> Effects:
+        """Run effect analysis on the summaries, and add the roots that code generation reads."""
+        modules = self._modules.values()
+        facts = [self._loaded(module.entry.facts) for module in modules if module.entry]
+        effects = analyse([module.summary for module in modules], facts)
+        self._facts.roots["effects"] = effects
+        for name, module in self._modules.items():
+            self._facts.roots["names", name] = plan(module.summary)
+        return effects
+
+    def _code(self, module: _Module, disabled: frozenset[str], measured: bool) -> CodeType:
+        """Return the code of a module, from the cache if possible."""
+        assert module.entry is not None
+        options = ascii((sorted(disabled), measured, list(self._modules))).encode()
+        for variant_options, trace, data in module.entry.variants:
+            if variant_options == options and self._facts.holds(self._loaded(trace)):
+                code: CodeType = marshal.loads(data)
+                return code
+        typed = self._typed(module)
+        if module.unit_keys is None:
+            module.unit_keys = _unit_keys(typed.name, facts_of(typed))
+        recorder = Recorder(self._facts, module.unit_keys)
+        modules = LazyMapping(
+            self._modules,
+            lambda name: (
+                typed if name == typed.name else recorder.view(("summary", name), TypedModule)
+            ),
+        )
+        code = pipeline.compile_module(
+            typed,
+            recorder.view("effects", Effects, modules=modules),
+            disabled,
+            measured=measured,
+            exports=LazyMapping(modules, lambda name: recorder.view(("names", name), Exports)),
+        )
+        self.lowered.append(typed.name)
+        if is_comparable(recorder.trace):
+            variant = options, self._serialized(recorder.trace), marshal.dumps(code)
+            variants = (variant, *module.entry.variants)[:MAX_VARIANTS]
+            module.entry, module.is_modified = module.entry._replace(variants=variants), True
+        return code
+
+    def _serialized(self, trace: Trace) -> bytes:
+        return Writer(self._links).write(trace)
+
+    def _loaded(self, data: bytes) -> Any:
+        return Reader(data, self._links).load()
+
+
+def _unit_keys(module: str, facts: ProgramFacts) -> dict[tree.Node, Hashable]:
+    """Number the units of a module that are AST nodes, which a cached module does not have."""
+    nodes = (unit for unit in facts.facts if isinstance(unit, tree.Node))
+    return {node: (module, number) for number, node in enumerate(nodes)}

@@ -1,0 +1,232 @@
+"""After random edits, an incremental build has the same code and diagnostics as a cold build."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from pathlib import Path
+from random import Random
+
+import pytest
+
+from meshc.build.incremental import Build
+from meshc.build.module_store import ModuleStore
+from meshc.build.pipeline import CompilationFailed, analyse_program
+from meshc.discovery import discover
+from meshc.optimize.pipeline import ALL_PASSES
+from tests.support import tiers
+from tests.support.builds import inputs_of, verified_build
+
+ROOT = Path(__file__).parents[2]
+
+# `«a¦b»` is a choice between texts. The first ones form a valid program. An option that starts with
+# `!` can break it, so the next edit reverts that option.
+TEMPLATES = {
+    "base": """\
+«¦service Log do
+  fn init() = []
+  call Add(n) do |numbers|
+    (numbers.append(n + n), 0)
+  end
+end¦let limit = 3\npub fn limited() = limit»
+pub struct Point do
+  x :: Int
+  y :: «Int = 0¦Int = 7¦Int = 2 + 3¦Float = 0.5¦!Int»
+  «¦tags :: List<String> = []»
+end«¦ deriving(Eq, Debug)¦ deriving(Eq, Debug, Json)»
+
+pub type Shape do
+  «Dot\n  Line(Int)¦Line(Int)\n  Dot¦!Dot\n  Line(Int)\n  Arc¦!Dot\n  Line(String)»
+end
+
+interface Sized do
+  fn size(self) -> Int
+  fn double(self) -> Int do
+    «self.size() * 2¦2¦Timer.sleep(1)\n    2»
+  end
+end
+
+«pub¦!» fn scale(n :: Int«¦!, m :: Int») -> Int do
+  «n * 2¦n * 2000 + 1¦Timer.sleep(1)\n  n¦println("scale")\n  n¦!"text"¦!n +¦!missing»
+end
+
+pub fn unit() = «1¦2.5¦"one"¦[1]¦(1, true)»
+pub fn sum(a, b) = «a + b¦a¦if a > b do a else b end¦!a.x¦!a <> b»
+pub fn apply(action) = action(«1¦2»)
+«¦pub fn scale(a, b, c) = a¦fn helper() = 1¦pub fn class() = 1»
+pub fn next(n :: Int) -> Int = «n + 1¦n¦!Entity.key()»
+pub fn stamp() -> Int = «1¦DateTime.to_unix_ms(DateTime.utc_now())»
+fn remote() -> Int = 1
+
+actor resting(n :: Int) do
+  receive do
+    (:add, m) -> resting(n + m«¦ + 1»)
+  end
+end
+""",
+    "geometry": """\
+import Base
+«¦from Base import scale¦!import Missing¦!import Main»
+
+pub struct Box do
+  corner :: Point
+end
+
+impl Sized for Box do
+  fn size(self) -> Int do
+    «self.corner.x¦Base.scale(1)¦Timer.sleep(1)\n    1»
+  end
+end
+
+«¦impl Sized for Point do\n  fn size(self) -> Int = self.x\nend»
+
+pub fn origin() = Point { x: «0¦1» }
+pub fn same(a :: Point, b :: Point) = a.x == b.x«¦ and a == b»
+pub fn measure<T>(value :: T) -> Int where T: Sized = value.«size¦double»()
+pub fn label(point :: Point) = "${point.x} ${Base.unit()}"
+pub fn plus(a, b) = Base.sum(a, b)
+
+pub fn length(shape :: Shape) -> Int do
+  case shape do
+    Dot -> 0
+    Line(n) -> Base.apply(fn m -> n + m end)
+    «¦_ -> 1»
+  end
+end
+""",
+    "jobs": """\
+import Base
+«¦import Geometry»
+
+pub fn run() -> Int do
+  «Base.scale(1)¦Job.await(Job.async(fn -> Base.scale(1) end)).unwrap_or(0)»
+end
+
+«¦service Till do
+  fn init() -> Int = 0
+  call Add(n :: Int) :: Int do |total|
+    (total + Base.scale(n), total)
+  end
+end¦@entity
+service Counter do
+  fn init(key :: String) -> Int = Base.stamp()
+  call Add() :: Int do |total|
+    (Base.next(total), total)
+  end
+end»
+
+«¦actor leaving() do
+  Base.resting(1)
+  terminate do
+    println("left")
+  end
+end»
+""",
+    "main": """\
+import Base
+import Geometry
+import Jobs
+
+«¦impl Display for Box do\n  fn to_string(self) -> String = "box"\nend»
+«¦fn unused() = 1¦!fn log() = Log.add(Log.start(), 1)¦!fn log() = Log.add(Log.start(), 0.5)»
+
+fn «main¦!start»() do
+  let point = Geometry.origin()
+  println("${Geometry.measure(Box { corner: point })} ${Geometry.plus(«1, 2¦1.5, 2.5¦!true, 2»)}")
+  println("${Base.apply(fn n -> «n¦Base.scale(n)» end)} ${Jobs.run()} ${Base.scale(«1¦!"1"»)}")
+  «¦send(spawn(Base.resting, 1), (:add, 1))¦Process.monitor(spawn(Base.resting, 1))¦Base.unit()»
+  println(Geometry.label(point))
+end
+""",
+}
+EXTRAS = (
+    "pub fn extra() = 1\n",
+    "import Base\nimpl Sized for Shape do\n  fn size(self) -> Int = 1\nend\n",
+    "import Base\npub fn later() = fn n do\n  Timer.sleep(n)\n  n\nend\n",
+    'import Base\npub fn far() = Node.call("a@b", Base.scale, 1)\n',
+    "pub struct Other do\n  x :: String\nend\nlet first = 1\n",
+)
+CHOICE = re.compile("«(.*?)»", re.DOTALL)
+
+
+class EditedProject:
+    """A project whose text follows from a selected option for each choice in `TEMPLATES`."""
+
+    def __init__(self, random: Random) -> None:
+        self.random = random
+        self.options = {
+            (name, match.start()): match[1].split("¦")
+            for name, template in TEMPLATES.items()
+            for match in CHOICE.finditer(template)
+        }
+        self.selected = {choice: options[0] for choice, options in self.options.items()}
+        self.comments = dict.fromkeys(TEMPLATES, 0)
+        self.extras: dict[str, str] = {}
+        self.jobs = "Jobs"
+
+    def edit(self) -> None:
+        """Repair the project if the last edit may have broken it. Otherwise make a random edit."""
+        random = self.random
+        broken = [choice for choice, text in self.selected.items() if text.startswith("!")]
+        kind = random.random()
+        if broken and kind < 0.8:
+            self.selected[broken[0]] = self.options[broken[0]][0]
+        elif kind < 0.75:
+            choice = random.choice(list(self.options))
+            others = [text for text in self.options[choice] if text != self.selected[choice]]
+            self.selected[choice] = random.choice(others)
+        elif kind < 0.88:
+            self.comments[random.choice(list(TEMPLATES))] = random.randrange(9)
+        elif kind < 0.97:
+            name = random.choice(["aside", "util"])
+            if self.extras.pop(name, None) is None:
+                self.extras[name] = random.choice(
+                    [e for e in EXTRAS if e not in self.extras.values()]
+                )
+        else:
+            self.jobs = "Chores" if self.jobs == "Jobs" else "Jobs"
+
+    def sources(self) -> dict[str, str]:
+        sources = {name: self.source(name) for name in TEMPLATES}
+        sources[self.jobs.lower()] = sources.pop("jobs")
+        return sources | self.extras
+
+    def source(self, name: str) -> str:
+        text = CHOICE.sub(lambda m: self.selected[name, m.start()].lstrip("!"), TEMPLATES[name])
+        return "# A comment.\n\n" * self.comments[name] + text.replace("Jobs", self.jobs)
+
+
+@pytest.fixture(autouse=True)
+def private_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+
+
+@pytest.mark.parametrize("seed", tiers.sampled(range(20), every=20))
+def test_incremental_build_equals_cold_build_after_random_edits(seed: int) -> None:
+    random = Random(seed)
+    project = EditedProject(random)
+    analyse_program(inputs_of(project.sources()))
+    for _ in range(tiers.examples(60)):
+        inputs = inputs_of(project.sources())
+        if random.random() < 0.1:
+            with suppress(CompilationFailed):
+                Build(inputs, ModuleStore()).check(needs_main=False)
+        verified_build(inputs, ALL_PASSES if random.random() < 0.1 else frozenset())
+        project.edit()
+
+
+PROJECTS = sorted(
+    str(main.parent.relative_to(ROOT))
+    for folder in ("samples", "tests/programs")
+    for main in (ROOT / folder).rglob("main.mpl")
+    if len(list(main.parent.rglob("*.mpl"))) > 1
+)
+
+
+@pytest.mark.parametrize("project", tiers.slow(*PROJECTS))
+def test_projects_of_the_repository_compile_incrementally(project: str) -> None:
+    inputs = discover(str(ROOT / project))
+    verified_build(inputs)
+    for file in Random(0).sample(inputs.files, min(3, len(inputs.files))):
+        file.data = b"# A comment.\n\n" + file.data
+        verified_build(inputs)

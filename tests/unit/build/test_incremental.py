@@ -1,0 +1,231 @@
+"""Incremental compilation: the modules that an edit affects, and the safety of their store."""
+
+from __future__ import annotations
+
+import os
+import pickle
+from pathlib import Path
+
+import pytest
+
+from meshc.build import cache, incremental, module_store, pipeline
+from meshc.build.dependencies import Facts
+from meshc.build.fingerprints import Uncacheable
+from meshc.build.incremental import Build
+from meshc.build.module_store import ModuleStore
+from meshc.build.summaries import Links, Reader
+from meshc.optimize.pipeline import ALL_PASSES
+from tests.support import forking
+from tests.support.builds import inputs_of, outcome, verified_build
+
+SOURCES = {
+    "base": """\
+pub struct Point do
+  x :: Int = 0
+end
+
+pub fn scale(n :: Int) -> Int do
+  n * 2
+end
+
+pub fn unit() = 1
+""",
+    "left": "import Base\npub fn run() -> Int = Base.scale(1)\n",
+    "right": 'import Base\npub fn run() -> String = "${Base.unit()}"\n',
+    "main": 'import Left\nimport Right\nfn main() = println("${Left.run()} ${Right.run()}")\n',
+}
+ALL = "Base Left Right Main"
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / ".cache"))
+    return tmp_path / ".cache" / "mesh-py" / "modules"
+
+
+def work(build: Build) -> tuple[str, str]:
+    return " ".join(build.checked), " ".join(build.lowered)
+
+
+def built(sources: dict[str, str]) -> Build:
+    build = Build(inputs_of(sources), ModuleStore())
+    build.compile()
+    return build
+
+
+def edited(sources: dict[str, str], name: str, old: str, new: str) -> dict[str, str]:
+    assert old in sources[name]
+    return sources | {name: sources[name].replace(old, new)}
+
+
+def test_edit_checks_and_lowers_only_the_modules_that_depend_on_it() -> None:
+    assert work(built(SOURCES)) == (ALL, ALL)
+    assert work(built(SOURCES)) == ("", "")
+    for name, old, new, checked, lowered in [
+        ("left", "(1)", "(100)", "Left", "Left"),
+        ("base", "n * 2", "let m = n + 1\n  m * m", "Base", "Base"),
+        ("base", "pub struct", "# A comment.\n\npub struct", "Base", "Base"),
+        ("base", "pub fn unit", "pub fn added() = 2\npub fn unit", "Base", "Base"),
+        ("base", "unit() = 1", "unit() = 1.5", "Base Right", "Base Right"),
+        ("base", "Int = 0", "Int = 1", "Base Left Right", "Base Left Right"),
+    ]:
+        build = verified_build(inputs_of(edited(SOURCES, name, old, new)))
+        assert work(build) == (checked, lowered), new
+
+
+def test_new_effect_lowers_the_callers_again() -> None:
+    sources = SOURCES | {"idle": "pub fn idle() = Timer.sleep(1)\n"}
+    built(sources)
+    build = verified_build(inputs_of(edited(sources, "base", "n * 2", "Timer.sleep(1)\n  n")))
+    assert work(build) == ("Base Left Main", "Base Left Main")
+
+
+def test_options_select_the_code_but_share_the_check() -> None:
+    inputs = inputs_of(SOURCES)
+    Build(inputs, ModuleStore()).check()
+    again = Build(inputs, ModuleStore())
+    again.check()
+    assert not again.checked
+    assert work(verified_build(inputs))[1] == ALL
+    assert work(verified_build(inputs, ALL_PASSES))[1] == ALL
+    assert work(verified_build(inputs, measured=True))[1] == "Base Left Right"
+    assert work(built(SOURCES)) == ("", "")
+
+
+def test_errors_label_the_current_position_in_another_module() -> None:
+    sources = {
+        "base": "pub fn add(a, b) = a + b\n",
+        "left": "import Base\npub fn plus(a, b) = Base.add(a, b)\n",
+        "main": 'import Left\nfn main() = println("${Left.plus(1, 2)}")\n',
+    }
+    built(sources)
+    sources = edited(edited(sources, "base", "pub", "\n\n\npub"), "main", "1, 2", "true, true")
+    assert verified_build(inputs_of(sources)).checked == ["Base", "Main"]
+
+
+def test_entity_is_checked_again_if_a_function_that_it_calls_changes() -> None:
+    entity = """\
+import Base
+@entity
+service Counter do
+  fn init(key :: String) -> Int = Base.unit()
+  call Get() :: Int do |n|
+    (n, n)
+  end
+end
+"""
+    sources = {"base": SOURCES["base"], "main": entity + "fn main() = ()\n"}
+    built(sources)
+    clock = edited(sources, "base", "= 1\n", "= DateTime.to_unix_ms(DateTime.utc_now())\n")
+    assert verified_build(inputs_of(clock)).checked == ["Base", "Main"]
+
+
+def test_types_that_importers_determine_are_never_cached() -> None:
+    service = """\
+service Sum do
+  fn init() = []
+  call Add(n) do |numbers|
+    (numbers.append(n + n), numbers.length())
+  end
+end
+"""
+    sources = {
+        "base": service,
+        "left": "pub fn unrelated() = 1\n",
+        "main": 'import Base\nfn main() = println("${Sum.add(Sum.start(), 1)}")\n',
+    }
+    verified_build(inputs_of(sources))
+    build = verified_build(inputs_of(edited(sources, "main", "1)", "0.5)")))
+    assert work(build) == ("Base Main", "Base Main")
+    assert work(built(sources)) == ("Base Main", "Base Main")
+
+
+def test_program_that_modifies_another_module_compiles_without_the_cache() -> None:
+    # The impls of an undeclared interface add their methods to the first one's declaration.
+    impl = "pub struct {0} do\n  x :: Int\nend\nimpl Named for {0} do\n  fn {1}(self) = 1\nend\n"
+    inputs = inputs_of(
+        {"base": impl.format("A", "a"), "main": impl.format("B", "b") + "fn main() = ()\n"}
+    )
+    with pytest.raises(Uncacheable, match="modified"):
+        Build(inputs, ModuleStore()).compile()
+    assert outcome(lambda: incremental.compile_program(inputs)) == outcome(
+        lambda: pipeline.compile_program(inputs)
+    )
+
+
+def test_damaged_entries_are_ignored(folder: Path) -> None:
+    built(SOURCES)
+    first, second, third, fourth = sorted(folder.iterdir())
+    first.write_bytes(first.read_bytes()[:-1])
+    second.write_bytes(second.read_bytes()[:-9] + b"corrupted")
+    third.write_bytes(fourth.read_bytes())
+    fourth.write_bytes(b"")
+    assert work(verified_build(inputs_of(SOURCES))) == (ALL, ALL)
+
+
+def test_build_succeeds_if_no_entry_can_be_written(
+    folder: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def full_disk(source: str, target: str) -> None:
+        raise OSError(28, "No space left on device")
+
+    monkeypatch.setattr(os, "replace", full_disk)
+    store = ModuleStore()
+    Build(inputs_of(SOURCES), store).compile()
+    assert not list(folder.iterdir())
+    again = Build(inputs_of(SOURCES), store)
+    again.compile()
+    assert work(again) == ("", "")
+
+
+def test_entries_of_another_compiler_are_not_used(monkeypatch: pytest.MonkeyPatch) -> None:
+    built(SOURCES)
+    (path, size, changed), *others = cache.source_files(cache.COMPILER)
+    for delta in (0, 1):
+        files = [(path, size, changed + delta), *others]
+        monkeypatch.setattr(cache, "source_files", lambda *_, files=files: files)
+        assert work(built(SOURCES)) == (ALL, ALL)
+
+
+def test_program_depends_on_the_compiler_files_of_its_cached_modules(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    built(SOURCES)
+    monkeypatch.setattr(cache, "loaded_files", list)
+    cache.store("key", incremental.compile_program(inputs_of(SOURCES))[0])
+    entry = cache.read_entry(str(cache.directory()), "key")
+    assert entry is not None
+    assert os.path.join(cache.COMPILER, "lower", "module.py") in entry[0]
+
+
+def test_store_is_bounded_in_entries_and_bytes(
+    folder: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(module_store, "MAX_ENTRIES", 3)
+    built(SOURCES)
+    assert len(list(folder.iterdir())) == 1
+    monkeypatch.setattr(module_store, "MAX_ENTRIES", 100)
+    monkeypatch.setattr(cache, "MAX_BYTES", 10)
+    built(SOURCES)
+    assert not list(folder.iterdir())
+
+
+@pytest.mark.parametrize("value", [os.system, Path, ModuleStore, cache.evict])
+def test_summary_can_create_only_data_classes_of_the_compiler(value: object) -> None:
+    with pytest.raises(Uncacheable, match="cannot contain"):
+        Reader(pickle.dumps(value), Links(Facts())).load()
+
+
+def test_commands_share_the_cache_and_print_its_warnings(tmp_path: Path, folder: Path) -> None:
+    sources = edited(SOURCES, "left", "pub fn", "1 + 1\npub fn")
+    for name, text in sources.items():
+        (tmp_path / f"{name}.mpl").write_text(text)
+    entries = 4
+    for command, output in (("check", ""), ("run", "4 1\n"), ("build", "")):
+        done = forking.meshc([command, "."], tmp_path, os.environ)
+        assert (done.returncode, done.stdout) == (0, output)
+        assert "W0003" in done.stderr
+        assert len(list(folder.iterdir())) == entries
+        base = tmp_path / "base.mpl"
+        base.write_text(base.read_text().replace("n * 2", "n * 2 * 2"))
+        entries += 1
