@@ -20,7 +20,8 @@ from meshc.types.environment.functions import Overload
 from meshc.types.environment.scopes import Frame
 from meshc.types.environment.traits import ImplInfo, TraitInfo
 from meshc.types.expressions.functions import FunctionState, parameter_types
-from meshc.types.terms.term import TFun, TVar, Type, free_variables, substitute
+from meshc.types.terms.subtypes import is_subtype
+from meshc.types.terms.term import TFun, TVar, Type, free_variables, prune, substitute
 
 
 class MethodChecking(FunctionState):
@@ -111,7 +112,10 @@ def _method(cx: Context, impl: ImplInfo, name: str, overload: Overload) -> Metho
     if first.result is not None:
         frame.declared = first.result
         frame.result = written_type(cx, first.result, names)
-        if expected is not None:
+        if expected is not None and is_subtype(prune(expected.type.result), frame.result):
+            # The body converts its String to the Json that the interface promises.
+            frame.result = expected.type.result
+        elif expected is not None:
             expected.check_annotation(cx, None, first.result, frame.result, names)
     elif expected is not None:
         frame.result = expected.type.result

@@ -14,6 +14,7 @@ from collections.abc import Mapping
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.late_checks import requirements
@@ -108,7 +109,9 @@ class ExpectedSignature:
         if self.impl.trait.key == "Iterable" and at is None:
             is_valid = fits(expected, written)
         else:
-            is_valid = cx.unify(expected, written, annotation.span) is None
+            # A method may return a subtype and accept a supertype, because neither needs code.
+            target, source = (expected, written) if at is None else (written, expected)
+            is_valid = coerce(cx, target, source, annotation.span) is None
         after = [prune(variable) for variable in rigid]
         if is_valid and all(
             part is ERROR or (isinstance(part, TVar) and after.count(part) == 1)

@@ -50,6 +50,10 @@ impl Describe for Json do
   fn describe(self) = json { document: self }
 end
 
+impl Display for Event do
+  fn to_string(self) -> Json = self.detail
+end
+
 fn clause(0) = json {}
 fn clause(_) = "clause"
 
@@ -99,5 +103,6 @@ fn main() do
   println(Json.encode(["text", json {}]))
   println("${or_name(false, "ann")} ${or_default("x", "bob")} ${loudly(1)}")
   println("${embedded_first(json { age: 7 })} ${embedded_last(json { age: 7 })}")
+  println("${event}")
   Log.info("fields", "x")
 end

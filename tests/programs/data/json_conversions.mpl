@@ -24,6 +24,12 @@ impl Wrap for Int do
   fn wrap(self, data :: Json) -> Json = envelope(data)
 end
 
+impl Wrap for String do
+  fn wrap(self, data :: String) -> String = self
+end
+
+fn wrapped<T>(value :: T) -> Json where T: Wrap = value.wrap("0")
+
 impl From<Json> for Event do
   fn from(detail :: Json) -> Event = Event { detail: detail }
 end
@@ -125,6 +131,7 @@ fn main() do
     event.detail
   end)
   check("selected impl", fn text -> Event.from(text).detail end)
+  check("impl result", fn text -> wrapped(text) end)
   check("keyword", fn text -> members(a: text) end)
   check("return", returned)
   check("final let", final_let)

@@ -44,5 +44,13 @@ fn late_loop(texts) do
   String.join(texts, "")
 end
 
+interface Accept do
+  fn accept(self, text :: String) -> Json
+end
+
+impl Accept for Int do
+  fn accept(self, text :: Json) -> Json = text
+end
+
 fn main() do
 end
