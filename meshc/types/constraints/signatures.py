@@ -12,6 +12,7 @@ from functools import partial
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
+from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.impl_selection import matching_impls, when_decided
 from meshc.types.constraints.late_checks import check_later
 from meshc.types.constraints.solver import Context, Obligation
@@ -90,6 +91,8 @@ class SignatureBound(Obligation):
         method = TTuple((substitute(overload.of, mapping or {}), signature))
         cx.checked_signatures.add(key)
         failure = cx.unify(method, use, span)
+        if failure is not None and coerce(cx, use, method, span) is None:
+            failure = None
         cx.checked_signatures.remove(key)
         # The `TraitBound` has already reported a conflict in a single implied type.
         if failure is not None and all(error.span != span for error in cx.diagnostics[-1:]):
