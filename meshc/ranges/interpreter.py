@@ -2,6 +2,10 @@
 
 It evaluates one body of code at a time on intervals: expressions, patterns, conditions, calls and
 closures. It gets facts about other bodies from a `Solver` (`meshc.ranges.analysis`).
+
+Evaluating an expression never changes its environment. A condition refines only a copy, for the
+code that the condition guards, so the results do not depend on the order of operands. A class of
+node without a rule may have any value, and its parts see no facts about local variables.
 """
 
 from __future__ import annotations
@@ -25,7 +29,6 @@ from meshc.ranges.equations import MAX_ELEMENTS, MAX_STEPS
 from meshc.ranges.intervals import FULL, SIZE, Interval, compared
 from meshc.ranges.stdlib_summaries import (
     CALLBACKS,
-    INDEXED,
     RESULTS,
     TRANSFER_FUNCTIONS,
     or_zero,
@@ -34,7 +37,7 @@ from meshc.ranges.stdlib_summaries import (
 from meshc.ranges.trip_counts import full_lists
 from meshc.syntax import tree
 from meshc.syntax.walk import children
-from meshc.types.environment.refs import GlobalRef, LibraryRef, Ref, VariantRef
+from meshc.types.environment.refs import GlobalRef, LibraryRef, LocalRef, Ref, VariantRef
 from meshc.types.terms.term import TCon, TTuple, Type
 from meshc.types.typed import TypedModule
 from meshrt.library_types import LIBRARY_TYPES
@@ -51,6 +54,7 @@ _COMPARISONS = frozenset({"<", ">", "<=", ">=", "==", "!="})
 _NEGATED = {"<": ">=", ">": "<=", "<=": ">", ">=": "<", "==": "!=", "!=": "=="}
 _MIRROR = {"<": ">", ">": "<", "<=": ">=", ">=": "<=", "==": "==", "!=": "!="}
 _ARITHMETIC = frozenset("+-*/%")
+_COLLECTIONS = frozenset({"List", "Map", "Queue", "Range", "Set"})
 
 
 class RangeFacts:
@@ -156,28 +160,30 @@ class Interpreter:
 
     def value(self, node: tree.Node, env: Env) -> Value:
         """Evaluate an expression or block, and record its interval and its calls."""
-        rule = _RULES.get(type(node))
-        if rule is None:
-            result: Value = ANYTHING
-            for child in children(node):
-                if self.value(child, env) is None:
-                    result = None
-        else:
-            result = rule(self, node, env)
+        result = _RULES.get(type(node), Interpreter._unmodelled)(self, node, env)
         if result is not None:
             if result.low > result.high and self.is_int(node):
                 return None
             self.notes.note(node, result.low, result.high)
         return result
 
+    def _unmodelled(self, node: tree.Node, env: Env) -> Value:
+        """Record the calls inside a node that may bind any name and evaluate any of its parts."""
+        return self._opaque(node, {})
+
+    def _opaque(self, node: tree.Node, env: Env) -> Value:
+        """Evaluate the operands of a node that binds no names, and whose value is not tracked."""
+        for child in children(node):
+            self.value(child, env)
+        return ANYTHING
+
     def _int(self, node: tree.Int, env: Env) -> Value:
         return number(node.value)
 
     def _name(self, node: tree.Name, env: Env) -> Value:
-        known = env.get(node.name)
-        if known is not None:
-            return known  # type: ignore[no-any-return]
         ref = self.refs.get(node)
+        if isinstance(ref, LocalRef | GlobalRef) and node.name in env:
+            return env[node.name]  # type: ignore[no-any-return]
         if isinstance(ref, GlobalRef) and ref.module == self.module.name:
             return self.solver.top_level(ref.name)
         return NOTHING if _is_built_in(ref) else ANYTHING
@@ -195,14 +201,15 @@ class Interpreter:
             spine.append(at)
             at = at.left
         left = self.value(at, env)
-        inside, op = env, ""
+        inside = env
         for link in reversed(spine):
             if link.op in ("and", "or"):
-                # In a chain of the same operator, the earlier operands are already assumed.
-                before = link.left.right if op == link.op else link.left  # type: ignore[union-attr]
-                if op != link.op:
-                    inside, op = dict(env), link.op
-                if self.assume(before, inside, op == "and"):
+                if isinstance(link.left, tree.Binary) and link.left.op == link.op:
+                    # `inside` already assumes the earlier operands of this chain.
+                    condition = link.left.right
+                else:
+                    condition, inside = link.left, dict(env)
+                if self.assume(condition, inside, link.op == "and"):
                     self.value(link.right, inside)
                 left = None if left is None else ANYTHING
                 continue
@@ -271,11 +278,8 @@ class Interpreter:
         of, index = self.value(node.object, env), self.value(node.index, env)
         if of is None or index is None:
             return None
-        type_ = self.module.types.get(node.object)
-        is_list = isinstance(type_, TCon) and type_.built_in == "List"
-        if not is_list or node in self.refs:
+        if self._type_name(node.object) != "List" or node in self.refs:
             return ANYTHING
-        self.assume_index(node.index, env)
         return contents(of)
 
     def _field(self, node: tree.Field, env: Env) -> Value:
@@ -306,6 +310,11 @@ class Interpreter:
                 result = ANYTHING
             elif isinstance(statement, tree.FunctionDef):
                 _forget(statement.name, env)
+            elif isinstance(statement, tree.If):
+                for branch, holds in ((statement.then, True), (statement.orelse, False)):
+                    # A branch without an interval never completes, so the other one was taken.
+                    if branch is not None and branch not in self.notes.intervals:
+                        self.assume(statement.condition, env, not holds)
         return result
 
     def _let(self, node: tree.Let, env: Env) -> Value:
@@ -324,15 +333,8 @@ class Interpreter:
         outcomes: list[Value] = []
         for block, holds in ((node.then, True), (node.orelse, False)):
             inside = dict(env)
-            possible = self.assume(node.condition, inside, holds)
-            outcome: Value = None
-            if possible:
-                outcome = self.value(block, inside) if block is not None else ANYTHING
-            outcomes.append(outcome)
-            if outcome is None:
-                # This branch never completes, so later code can assume the other branch's
-                # condition.
-                self.assume(node.condition, env, not holds)
+            if self.assume(node.condition, inside, holds):
+                outcomes.append(self.value(block, inside) if block is not None else ANYTHING)
         return join(*outcomes)
 
     def _case(self, node: tree.Case, env: Env) -> Value:
@@ -438,11 +440,10 @@ class Interpreter:
 
     def is_list_of_ints(self, node: tree.Node) -> bool:
         """Return whether a collection holds Ints, so that an empty interval means no items."""
-        type_ = self.module.types.get(node)
-        if not isinstance(type_, TCon) or type_.module is not None:
-            return False
-        of = type_.args[0] if len(type_.args) == 1 else None
-        return type_.built_in == "Range" or (isinstance(of, TCon) and of.built_in == "Int")
+        match self.module.types.get(node):
+            case TCon("Range", _, None) | TCon("List" | "Set", [TCon("Int", _, None)], None):
+                return True
+        return False
 
     # -- closures
 
@@ -467,8 +468,12 @@ class Interpreter:
 
     def is_int(self, node: tree.Node) -> bool:
         """Return whether a node has type Int."""
+        return self._type_name(node) == "Int"
+
+    def _type_name(self, node: tree.Node) -> str:
+        """Return the name of a node's type if the type is built in, otherwise ""."""
         type_ = self.module.types.get(node)
-        return isinstance(type_, TCon) and type_.built_in == "Int"
+        return type_.built_in if isinstance(type_, TCon) else ""
 
     def may_hold_ints(self, node: tree.Node) -> bool:
         """Return whether the values of a node may contain Ints."""
@@ -569,7 +574,8 @@ class Interpreter:
             low, high = self.interval_of(source.left), self.interval_of(source.right)
             first, last = low[0], min(high[1] - 1, low[1] + max_trips)
             return AbstractValue(first, last) if first <= last else NOTHING
-        return contents(value)
+        # The items of any other type may come from an impl.
+        return contents(value) if self._type_name(source) in _COLLECTIONS else ANYTHING
 
     def part(self, node: tree.Node, env: Env) -> Value:
         """Evaluate an expression as an element of a container."""
@@ -613,8 +619,6 @@ class Interpreter:
         is_range = name == "Range.to_list" or (name == "List.collect" and _is_span(args[0]))
         if is_range and values[0] is not None:
             return self.items_of(args[0], values[0], MAX_ELEMENTS)
-        if name in INDEXED:
-            self.assume_index(args[1], env)
         if name in TRANSFER_FUNCTIONS:
             return TRANSFER_FUNCTIONS[name](
                 [
@@ -679,14 +683,6 @@ class Interpreter:
         # Drop the site from the result, because all invocations of the callback would share it.
         result = self.solver.passed(key, node, values)
         return None if result is None else contents(result)
-
-    def assume_index(self, node: tree.Expr, env: Env) -> None:
-        """Assume that `node` is a valid list index, since the lookup did not panic."""
-        if isinstance(node, tree.Name):
-            known = env.get(node.name, ANYTHING)
-            low, high = max(known.low, 0), min(known.high, SIZE[1])
-            if low <= high:
-                env[node.name] = refined(known, (low, high))
 
     def leave(self, value: Value) -> None:
         """Record an early return from the innermost closure, or from the current function."""
@@ -753,11 +749,11 @@ def _map_known(env: Env, change: Callable[[AbstractValue], AbstractValue]) -> En
 
 def _may_hold_ints(type_: Type) -> bool:
     if isinstance(type_, TCon):
-        if type_.module is not None:
+        library_type = LIBRARY_TYPES.get(type_.built_in)
+        if library_type is None:
             return True
-        known = LIBRARY_TYPES[type_.name]
-        if known.is_scalar:
-            return "builtins.int" in known.classes
+        if library_type.is_scalar:
+            return "builtins.int" in library_type.classes
         return not type_.args or any(_may_hold_ints(arg) for arg in type_.args)
     if isinstance(type_, TTuple):
         return any(_may_hold_ints(item) for item in type_.items)
@@ -789,6 +785,11 @@ def _is_built_in(ref: object) -> bool:
 
 _Rule = Callable[[Interpreter, Any, Env], Value]
 _RULES: dict[type, _Rule] = {
+    **dict.fromkeys(
+        (tree.Interpolation, tree.StructLiteral, tree.StructUpdate, tree.Json, tree.FieldInit),
+        Interpreter._opaque,
+    ),
+    **dict.fromkeys((tree.Spawn, tree.Send, tree.Link), Interpreter._opaque),
     tree.Int: Interpreter._int,
     tree.Name: Interpreter._name,
     tree.Unary: Interpreter._unary,

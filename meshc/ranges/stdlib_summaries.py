@@ -41,9 +41,6 @@ RESULTS = {
 }
 """Functions whose results have fixed bounds for all arguments."""
 
-INDEXED = frozenset({"List.get", "List.nth"})
-"""Functions that panic if the second argument is not a valid index into the list."""
-
 PARAMETRIC = frozenset(
     {
         *(f"List.{name}" for name in (

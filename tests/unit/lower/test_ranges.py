@@ -9,6 +9,11 @@ import pytest
 
 from meshc.effects import analyse
 from meshc.optimize.pipeline import generate
+from meshc.ranges import interpreter
+from meshc.ranges.analysis import ranges
+from meshc.ranges.intervals import FULL
+from meshc.syntax import tree
+from meshc.syntax.walk import descendants
 from meshrt.values import divide, wrap
 from tests.unit.lower.test_ranges_observed import typed
 
@@ -118,9 +123,18 @@ pub fn run(n :: Int) -> Int do
   let numbers = for i in 0..n do i % 1000 end
   List.head(List.map(numbers, square)) + 1 + (numbers |> List.reduce(0, add))
 end""",
-    "a value already used as an index": """
-pub fn run(xs :: List<Int>, i :: Int) -> Int = List.get(xs, i) / 10 + (i + 1)
-pub fn second(xs :: List<Int>, i :: Int) -> Int = xs[i] / 10 + (i + 1)""",
+    "a value that an early return has bounded": """
+pub fn run(i :: Int) -> Int do
+  if i < 0 or i > 1000 do
+    return 0
+  end
+  i / 10 + (i + 1)
+end""",
+    "the fields of a struct literal": """
+struct Pair do
+  first :: Int
+end
+pub fn run(i :: Int) = if i > 0 and i < 9 do Pair { first: i + 1 } else Pair { first: 0 } end""",
     "a loop that builds a list": """
 pub fn run(n :: Int) -> List<(Int, Int)> do
   let numbers = for i in 0..n do i * 7919 % 100 end
@@ -325,6 +339,23 @@ pub fn run(x :: Int) -> Int = if f(x) do 1 else 0 end""",
         [-(2**63)],
         1,
     ),
+    "a conjunction is compared before another and": (
+        """
+fn f(x :: Int, flag :: Bool) = (x > 0 and x > 1) == flag and x % 2 == -1
+pub fn run(x :: Int) -> Int = if f(x, false) do 1 else 0 end""",
+        [-7],
+        1,
+    ),
+    "a piped value is evaluated before an argument that returns": (
+        """
+fn second(_first :: Int, value :: Int) = value
+pub fn run(n :: Int) -> Int do
+  let early = List.get([7], n / 2 + 3) |2> second(if n < 0 do return 1 else 0 end)
+  early + 1
+end""",
+        [-7],
+        1,
+    ),
     "the absolute value of the minimum Int": (
         "pub fn run(x :: Int) -> Int = Math.abs(x) - 1",
         [-(2**63)],
@@ -398,3 +429,20 @@ end""",
 def test_overflowing_arithmetic_wraps(shape: str) -> None:
     text, args, expected = WRAPS[shape]
     assert run(text + "\n", *args) == expected
+
+
+@pytest.mark.parametrize("construct", [tree.For, tree.Case, tree.Closure])
+def test_construct_without_a_rule_hides_the_variables_that_it_may_shadow(
+    construct: type, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.delitem(interpreter._RULES, construct)
+    module = typed("""
+pub fn run(large :: Int) do
+  let n = 1
+  let next = fn n -> n + 1 end
+  (for n in [large] do n + 1 end, case large do n -> n + 1 end, next)
+end
+""")
+    intervals = ranges(module)
+    sums = [node for node in descendants(module.tree) if isinstance(node, tree.Binary)]
+    assert [intervals.of(node) for node in sums] == [FULL] * 3
