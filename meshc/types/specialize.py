@@ -4,6 +4,9 @@
 
 This function accepts Ints or Floats. If its module calls it only with Ints, the code generator can
 emit `x * y` without a run-time type test.
+
+Definitions that are inferred together share their type variables, and the uses between them have no
+recorded instance. A variable is therefore specialized only if it is confined to private functions.
 """
 
 from __future__ import annotations
@@ -13,7 +16,15 @@ from dataclasses import replace
 from typing import TypeGuard
 
 from meshc.syntax import tree
-from meshc.types.environment.refs import DynamicMethodRef, FunctionRef, LibraryRef, MethodRef, Ref
+from meshc.syntax.walk import descendants
+from meshc.types.environment.refs import (
+    DynamicMethodRef,
+    FunctionRef,
+    LibraryRef,
+    MethodRef,
+    Ref,
+    target_of,
+)
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, free_variables, substitute
 from meshc.types.typed import TypedModule
 
@@ -47,16 +58,35 @@ def _decided(
 
 
 def _candidates(typed: TypedModule) -> set[TVar]:
-    """Return the type variables of functions that are used only within this module."""
+    """Return the type variables for which `typed.instances` lists every type argument.
+
+    Only private functions that quantify such a variable may mention it, or use one another without
+    a recorded instance. Any other code, such as an actor in the same group, can be entered with
+    other types.
+    """
     started = {remote.target for remote in typed.remote_starts.values()}
-    private: set[TVar] = set()
-    others: set[TVar] = set()
+    quantified: dict[FunctionRef, frozenset[TVar]] = {}
+    in_scope: dict[tree.Node, frozenset[TVar]] = {}
     for function in typed.functions:
-        is_known = not function.public and (
-            FunctionRef(typed.name, function.name, function.arity) not in started
-        )
-        (private if is_known else others).update(function.scheme.variables)
-    return private - others
+        ref = FunctionRef(typed.name, function.name, function.arity)
+        if function.scheme.variables and function.is_private and ref not in started:
+            quantified[ref] = frozenset(function.scheme.variables)
+            for clause in function.clauses:
+                in_scope |= dict.fromkeys(descendants(clause), quantified[ref])
+    candidates: set[TVar] = set().union(*quantified.values())
+    if not candidates:
+        return candidates
+    types_by_scope: dict[frozenset[TVar], list[Type]] = {}
+    for node, type_ in typed.types.items():
+        types_by_scope.setdefault(in_scope.get(node, frozenset()), []).append(type_)
+    for variables, types in types_by_scope.items():
+        candidates -= set(free_variables(types)) - variables
+    for node, reference in typed.refs.items():
+        target = target_of(reference)
+        if isinstance(target, FunctionRef) and target in quantified:
+            recorded = set(typed.instances.get(node, ())) or in_scope.get(node, frozenset())
+            candidates -= quantified[target] - recorded
+    return candidates
 
 
 def _is_built_in(type_: Type | None) -> TypeGuard[Type]:
