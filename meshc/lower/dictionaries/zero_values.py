@@ -65,6 +65,11 @@ def map_get(
         return f.keyed(f.py.operation(entries, "get", [key, missing]))
     if missing is None:
         return f.keyed(f.py.entry(*values))
+    return get_or_zero(f, values, missing)
+
+
+def get_or_zero(f: Lowerer, values: list[ast.expr], missing: ast.expr) -> ast.expr:
+    """Return a call to `Map.get` for the zero `missing`, which may be None at run time."""
     get = f.module.names.import_name("meshrt.std.map", "get_or_zero", "Map_get_or_zero")
     return f.py.call(get, [*values, missing])
 

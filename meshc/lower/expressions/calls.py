@@ -18,6 +18,7 @@ from meshc.lower.core import (
     value_rule,
 )
 from meshc.lower.dictionaries.dynamic_dispatch import methods_table
+from meshc.lower.dictionaries.parameters import zero
 from meshc.lower.dictionaries.references import (
     apply,
     dictionaries_of,
@@ -27,7 +28,7 @@ from meshc.lower.dictionaries.references import (
     table,
     target,
 )
-from meshc.lower.dictionaries.zero_values import by_result_type
+from meshc.lower.dictionaries.zero_values import by_result_type, get_or_zero
 from meshc.lower.expressions.arithmetic import inline_numeric_call
 from meshc.lower.expressions.functions import refers_to
 from meshc.lower.expressions.literals import map_of
@@ -243,13 +244,7 @@ def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statem
     if isinstance(ref, Dictionary):
         return _call_value(f, target(f, ref), values, out)
     if isinstance(ref, DynamicMethodRef):
-        if ref.name == "sum" and not ref.traits:
-            special = by_result_type(f, "List.sum", values, f.type_of(node))
-            if special is not None:
-                return special
-        values[0] = f.saved(values[0], out)
-        found = f.py.subscript(methods_table(f, ref), f.py.attribute(values[0], "__class__"))
-        return _call_value(f, found, values, out) if ref.traits else f.py.call(found, values)
+        return _call_by_class(f, ref, values, f.type_of(node), out)
     if isinstance(ref, LibraryRef):
         if ref.function.name in ENCODING:
             return encoding_call(f, callee, values, out)
@@ -369,6 +364,28 @@ def _dispatch(f: Lowerer, ref: TraitRef, values: list[ast.expr], out: Statements
     values[0] = f.saved(values[0], out)
     function = f.py.subscript(table(f, ref), f.py.attribute(values[0], "__class__"))
     return apply(f, function, values, colour, takes_me=colour)
+
+
+def _call_by_class(
+    f: Lowerer, ref: DynamicMethodRef, values: list[ast.expr], type_: Type | None, out: Statements
+) -> ast.expr:
+    """Lower a call of a method with several candidates, whose result has type `type_`."""
+    py = f.py
+    if ref.name == "sum" and not ref.traits:
+        total = by_result_type(f, "List.sum", values, type_)
+        if total is not None:
+            return total
+    values[0] = f.saved(values[0], out)
+    may_get_entry = any(function.name == "Map.get" for _, function in ref.functions)
+    missing = zero(f, type_) if may_get_entry else None
+    if missing is not None:
+        f.save(values, out)
+    method = py.subscript(methods_table(f, ref), py.attribute(values[0], "__class__"))
+    call = _call_value(f, method, values, out) if ref.traits else py.call(method, values)
+    if missing is None:
+        return call
+    is_map = py.class_is(values[0], f.runtime("meshrt.values.collections.map", "Map"))
+    return py.choose(is_map, get_or_zero(f, values, missing), call)
 
 
 def _call_value(

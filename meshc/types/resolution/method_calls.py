@@ -218,8 +218,8 @@ class _Undecided:
         cx.refs[callee] = MethodRef(functions)
         cx.types[callee] = use = TFun((receiver, *self.types), self.result)
         apply_common_type(cx, functions, use, callee.span)
-        if self.name == "sum":
-            note_zero(cx, "List.sum", cx.types[callee], callee.name_span)
+        for _, function in functions.functions:
+            note_zero(cx, function.name, use, callee.name_span)
         bound = MethodBound(functions, self.types, self.result, callee.name_span)
         cx.bound(receiver, bound, callee.span)
 
