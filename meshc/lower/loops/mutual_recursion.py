@@ -30,7 +30,7 @@ from meshc.lower.core import Lowerer, Statements
 from meshc.lower.loops.tail_calls import augmented, drop_redundant_continues
 from meshc.lower.matching.arm_dispatch import MAX_ELIF_CHAIN
 from meshc.lower.pyast.builder import AstBuilder
-from meshc.lower.pyast.queries import contains_yield, loaded_names
+from meshc.lower.pyast.queries import all_names, contains_yield, loaded_names
 from meshc.lower.pyast.rewriting import all_rewritten, as_generator, never_falls_through, rewritten
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
@@ -71,7 +71,7 @@ def merge_cycle(
     functions = _rename_captures(f, functions)
     at = f.names.claim("turn")
     params = list(dict.fromkeys(arg.arg for made in functions for arg in made.args.args))
-    if params[0] == "me":
+    if "me" in params:
         params.remove("me")
         leading = ["me", at]
     else:
@@ -96,9 +96,8 @@ def merge_cycle(
 def _rename_captures(f: Lowerer, functions: Sequence[ast.FunctionDef]) -> list[ast.FunctionDef]:
     """Rename the locals that would capture a free variable of another function in the cycle."""
     bound = [_bound_names(made) for made in functions]
-    f.names.used.update(*bound)
+    f.names.used.update(*map(all_names, functions))
     outer = set().union(*(loaded_names(m) - own for m, own in zip(functions, bound, strict=True)))
-    f.names.used |= outer
     others = {name: f.names.claim(name) for name in sorted(outer & set().union(*bound))}
 
     def renamed(own: set[str]) -> Callable[[ast.AST], ast.AST | None]:
