@@ -30,7 +30,7 @@ from meshc.lower.matching.arm_dispatch import (
 )
 from meshc.lower.matching.constructor_tests import constants_table, has_class, part, test_for_any
 from meshc.lower.pyast.queries import is_stable
-from meshc.lower.pyast.rewriting import never_falls_through
+from meshc.lower.pyast.rewriting import assigned, never_falls_through
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
 from meshc.syntax.walk import children, descendants
@@ -340,7 +340,7 @@ class Tree:
             value = py.attribute(value, "mesh_tag")
         constants = [_constant_of(body) for body in bodies]
         has_default = branching.default is not None
-        if has_default and all(constant is not None for constant in constants):
+        if has_default and None not in constants and _have_one_destination(bodies):
             # Every branch is a constant, so the table can hold the results directly.
             table = constants_table(f, groups, [c.value for c in constants if c is not None])
             out.append(py.assign(name, py.method(table, "get", [value])))
@@ -365,6 +365,14 @@ def _constant_of(body: Statements) -> ast.Constant | None:
         if isinstance(value, ast.Constant) and value.value is not None:
             return value
     return None
+
+
+def _have_one_destination(bodies: list[Statements]) -> bool:
+    """Return whether bodies of one statement all return, or all assign the same variable.
+
+    The leaf of a shared arm assigns the arm's number instead of the result.
+    """
+    return len({(assigned(statement) or [None])[0] for (statement,) in bodies}) == 1
 
 
 def _with_value(statement: ast.stmt, value: ast.expr) -> ast.stmt:
