@@ -19,6 +19,7 @@ from meshc.types.environment.refs import (
     Dictionary,
     DynamicMethodRef,
     FunctionRef,
+    GlobalRef,
     LibraryRef,
     LocalRef,
     PartialRef,
@@ -402,7 +403,7 @@ class Collector:
                 facts.calls.add(local[ref.name])
             facts.is_slow = True
             facts.value_calls.add(count)
-        elif ref is None:
+        elif ref is None or isinstance(ref, GlobalRef):
             facts.is_slow = True
             facts.value_calls.add(count)
             stack.append(callee)

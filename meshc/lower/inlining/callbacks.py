@@ -132,6 +132,7 @@ def _from_clause(f: Lowerer, clause: tree.Clause, count: int) -> InlinedCallback
     if (
         len(set(names)) != len(names)
         or _returns_early(clause.body)
+        or clause.body in f.module.typed.endings
         or _depth(clause) > _MAX_NESTING
     ):
         return None

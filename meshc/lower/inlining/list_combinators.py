@@ -232,7 +232,7 @@ def _filter_entries(
         does = lambda values: of_two(values[0].elts)  # type: ignore[attr-defined]  # noqa: E731
     (table,) = f.values(args[:1], out)
     pairs = f.py.operation(table, "pairs", [])
-    chosen = as_python(_filter(f, pairs, InlinedCallback([pattern], does), out))
+    chosen = as_python(_filter(f, pairs, function._replace(patterns=[pattern], does=does), out))
     return f.py.operation(
         f.py.name(f.runtime("meshrt.values.collections.map", "Map")), "of_list", [chosen]
     )
