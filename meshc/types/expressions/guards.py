@@ -1,7 +1,8 @@
 """Side effect check for guards (E0013).
 
 A guard may run for an arm that is not selected, and may run more than once. It must therefore not
-print, send messages or return from the function. Calls to user-defined functions are not checked.
+print, send messages, return from the function or leave a loop. Calls to user-defined functions are
+not checked.
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ _EFFECTS: dict[type, str] = {
     tree.Receive: "`receive`",
 }
 _LEAVING: dict[type, str] = {tree.Return: "`return`", tree.Try: "`?`"}
+_LEAVING_LOOP: dict[type, str] = {tree.Break: "`break`", tree.Continue: "`continue`"}
 
 
 def check_guard(cx: Context, guard: tree.Expr, *, of_clause: bool = False) -> None:
@@ -29,13 +31,15 @@ def check_guard(cx: Context, guard: tree.Expr, *, of_clause: bool = False) -> No
 
 
 def _check(cx: Context, guard: tree.Expr, of_clause: bool) -> None:
-    # Entries are (node, whether it is inside a closure).
-    stack: list[tuple[tree.Node, bool]] = [(guard, False)]
+    # Entries are (node, whether it is inside a closure, whether it is inside a loop).
+    stack: list[tuple[tree.Node, bool, bool]] = [(guard, False, False)]
     while stack:
-        node, inner = stack.pop()
+        node, inner, in_loop = stack.pop()
         effect = _EFFECTS.get(type(node)) or _effect_of_use(cx, node)
         if effect is None and not inner:
-            effect = _LEAVING.get(type(node))
+            effect = _LEAVING.get(type(node)) or (
+                None if in_loop else _LEAVING_LOOP.get(type(node))
+            )
         if effect is not None and of_clause:
             cx.error(
                 "E0013",
@@ -56,7 +60,8 @@ def _check(cx: Context, guard: tree.Expr, of_clause: bool) -> None:
             )
             return
         inner = inner or isinstance(node, tree.Closure)
-        stack.extend((child, inner) for child in reversed(list(children(node))))
+        is_loop = isinstance(node, tree.For | tree.While)
+        stack.extend((child, inner, in_loop or is_loop) for child in reversed(children(node)))
 
 
 def _effect_of_use(cx: Context, node: tree.Node) -> str | None:

@@ -134,7 +134,7 @@ def method_by_class(
     own = [trait for trait in traits if trait.module is not None]
     if len(own) < len(traits) and not own and not has_rivals(cx, name, arity):
         return None
-    if any(needs_type(cx, trait, name) for trait in own):
+    if any(not trait.methods[name].has_self or needs_type(cx, trait, name) for trait in own):
         return None
     return open_method(cx, name, arity, own)
 
