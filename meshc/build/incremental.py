@@ -39,6 +39,7 @@ from meshc.modules.project import Parsed, entry_path, package_name, parse_module
 from meshc.modules.scope import ModuleScope
 from meshc.source import decode_source
 from meshc.syntax import tree
+from meshc.syntax.nesting_limit import may_exceed_python_limits
 from meshc.types import infer
 from meshc.types.terms.term import TVar
 from meshc.types.typed import TypedModule
@@ -80,7 +81,9 @@ def check_program(inputs: Inputs, *, needs_main: bool = True) -> list[Diagnostic
     """
     with _or_without_cache():
         return Build(inputs, ModuleStore()).check(needs_main=needs_main)
-    return pipeline.analyse_program(inputs, needs_main=needs_main).warnings
+    analysis = pipeline.analyse_program(inputs, needs_main=needs_main)
+    pipeline.check_nesting(analysis)
+    return analysis.warnings
 
 
 @contextmanager
@@ -111,6 +114,7 @@ class _Module:
         typed: The complete typed module, if this build has needed it.
         unit_keys: The keys of the AST nodes of `typed` in the result of effect analysis.
         is_open: Whether the module has or uses types that later modules determine.
+        is_deep: Whether only code generation can tell if the module is nested too deeply.
         is_modified: Whether the store must be updated.
     """
 
@@ -125,6 +129,7 @@ class _Module:
     typed: TypedModule | None = None
     unit_keys: dict[tree.Node, Hashable] | None = None
     is_open: bool = False
+    is_deep: bool = False
     is_modified: bool = False
 
 
@@ -152,7 +157,13 @@ class Build:
     def check(self, *, needs_main: bool = True) -> list[Diagnostic]:
         """Type-check the program, and return its warnings."""
         with self._building():
-            return self._check_all(needs_main)
+            warnings = self._check_all(needs_main)
+            deep = [module for module in self._modules.values() if module.is_deep]
+            if deep:
+                self._analyse()
+            for module in deep:
+                self._code(module, frozenset(), False)
+            return warnings
 
     def compile(
         self, disabled: frozenset[str] = frozenset(), *, measured: bool = False
@@ -253,7 +264,7 @@ class Build:
             module.trace = self._loaded(module.entry.trace)
         if reader is None or not self._facts.holds(module.trace):
             reader = self._summarize(module)
-        module.summary, diagnostics = reader.load()
+        module.summary, diagnostics, module.is_deep = reader.load()
         roots["summary", scope.name] = module.summary
         # An unbound variable makes the version incomparable, like the types of an open module.
         version = TVar(0) if module.is_open else (module.key, frozenset(module.trace.items()))
@@ -267,7 +278,8 @@ class Build:
         typed, diagnostics = self._infer(module, recorder)
         writer = Writer(self._links, recorder)
         parsed = replace(module.parsed, written=None, package=None)
-        data = writer.write(parsed, (without_tables(typed), diagnostics))
+        is_deep = may_exceed_python_limits(typed.tree)
+        data = writer.write(parsed, (without_tables(typed), diagnostics, is_deep))
         module.trace = recorder.trace
         module.is_open = writer.is_open or not is_comparable(recorder.trace)
         module.entry = Entry(data, self._serialized(recorder.trace), b"")

@@ -1,5 +1,6 @@
-"""`meshc check`: report the diagnostics of a program without generating code.
+"""`meshc check`: report the diagnostics of a program.
 
+It generates code only to find out whether a very deeply nested program exceeds CPython's limits.
 A check without diagnostics is recorded in the build cache, keyed by the hash of all inputs.
 """
 
@@ -119,6 +120,7 @@ def _findings(
     cached = None if hints or python else _with_cached_modules(inputs, needs_main)
     if cached is not None:
         return found + cached, None
+    from meshc.syntax.nesting_limit import may_exceed_python_limits
     from meshc.tools.ide.workspace import Workspace
 
     workspace = Workspace(inputs, incremental=False)
@@ -126,6 +128,9 @@ def _findings(
     if workspace.problem is not None:
         return [], workspace.problem
     found += [each for analysis in analyses.values() for each in analysis.diagnostics]
+    is_deep = any(may_exceed_python_limits(analysis.typed.tree) for analysis in analyses.values())
+    if is_deep and all(diagnostic.severity != "error" for diagnostic in found):
+        found += _nesting_errors(inputs)
     if hints:
         from meshc.tools.ide.call_deadlocks import call_cycle_hints
         from meshc.tools.ide.message_flow import lost_messages
@@ -167,6 +172,17 @@ def _with_cached_modules(inputs: Inputs, needs_main: bool) -> list[Diagnostic] |
         return failed.diagnostics
     except ProjectError:
         return None
+
+
+def _nesting_errors(inputs: Inputs) -> list[Diagnostic]:
+    """Return the errors that code generation reports for a program that type-checks."""
+    from meshc.build.pipeline import CompilationFailed, analyse_program, check_nesting
+
+    try:
+        check_nesting(analyse_program(inputs, needs_main=False))
+    except CompilationFailed as failed:
+        return failed.diagnostics
+    return []
 
 
 TYPE_CHECKING = False

@@ -8,6 +8,8 @@ from typing import Any
 import pytest
 
 from meshc.build.pipeline import compile_program
+from meshc.cli.commands.check import check
+from meshc.cli.report import Reporter
 from meshc.discovery import discover
 from tests.support.tiers import sampled
 
@@ -76,3 +78,20 @@ def test_long_case_tries_the_guard_for_each_alternative(tmp_path: Path) -> None:
     exec(program.codes["mesh.main"], names)
     found = [names["f"](*pair) for pair in [(7, 9), (300, 201), (201, 300), (300, 300)]]
     assert found == [7, 3201, 3201, 0]
+
+
+@pytest.mark.parametrize("modules", [["main"], ["main", "other"]], ids=["file", "project"])
+def test_check_reports_code_that_python_cannot_compile(
+    modules: list[str],
+    tmp_path: Path,
+    capsys: pytest.CaptureFixture[str],
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / ".cache"))
+    for name in modules:
+        (tmp_path / f"{name}.mpl").write_text("pub fn one() = 1\n")
+    loops = "for n in 0..2 do\n" * 21 + "inc(n)\n" + "end\n" * 21
+    (tmp_path / "main.mpl").write_text(_main(loops + "()"))
+    for _ in ("cold", "cached"):
+        assert check(discover(str(tmp_path)), Reporter(no_color=True)) == 1
+        assert "nested too deeply" in capsys.readouterr().err
