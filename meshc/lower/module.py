@@ -194,7 +194,7 @@ def _cycles(module: ModuleContext) -> list[Cycle]:
         called[own] = names["actor", node.name]
 
     def means(callee: tree.Expr) -> FunctionRef | ActorRef | None:
-        ref = typed.target(callee)
+        ref = typed.named(callee)
         return ref if isinstance(ref, FunctionRef | ActorRef) else None
 
     found: list[Cycle] = []

@@ -215,6 +215,13 @@ class TypedModule:
             return self.conversions.get(node)
         return target_of(self.refs.get(node))
 
+    def named(self, node: syntax.Node) -> Ref | None:
+        """Return the target of a name, or None for any other expression.
+
+        Use this for a callee: in `(a + b)(x)`, the target of `+` only computes the function.
+        """
+        return self.target(node) if isinstance(node, syntax.Name | syntax.Field) else None
+
     def application(self, node: syntax.Call | syntax.Pipe) -> tuple[Ref | None, list[syntax.Expr]]:
         """Return the target of a call or pipe, and one argument for each parameter.
 
@@ -230,7 +237,7 @@ class TypedModule:
         if isinstance(ref, MethodRef):
             assert isinstance(callee, syntax.Field)
             return ref.target, [callee.object, *arguments]
-        return ref, arguments
+        return self.named(callee), arguments
 
 
 RemoteOperation = Literal["spawn", "spawn_link", "call", "call_within"]

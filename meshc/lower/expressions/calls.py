@@ -142,7 +142,7 @@ def _piped(f: Lowerer, node: tree.Pipe, left: ast.expr, out: Statements) -> Oper
     operands = _operands(f, node)
     position = operands.index(node.left)
     earlier = operands[:position]
-    if f.ref(node.callee) is None:
+    if f.module.typed.named(node.callee) is None:
         earlier.append(node.callee)
     if not all(isinstance(operand, _PURE_OPERANDS) for operand in earlier):
         left = f.saved(left, out)
@@ -209,7 +209,7 @@ def _arguments(
 
 def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statements) -> ast.expr:
     callee, keywords = node.callee, node.keywords
-    ref = f.module.typed.target(callee)
+    ref = f.module.typed.named(callee)
     if isinstance(ref, LocalRef):
         local = f.env[ref.name]
         values = _arguments(f, args, keywords, out)
@@ -455,7 +455,7 @@ def spawn(f: Lowerer, node: tree.Spawn, out: Statements) -> ast.expr:
 
 
 def _start(f: Lowerer, node: tree.Spawn, out: Statements, *, link: bool) -> ast.expr:
-    ref = f.ref(node.target)
+    ref = f.module.typed.named(node.target)
     ending = "_link" if link else ""
     if isinstance(ref, SupervisorRef):
         start = f.py.name(f.runtime("meshrt.process.behaviours.supervisor", "start_supervisor"))

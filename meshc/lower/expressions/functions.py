@@ -449,7 +449,7 @@ def refers_to(
     f: Lowerer, callee: tree.Expr, ref: FunctionRef | ActorRef | tree.FunctionDef
 ) -> bool:
     """Return whether a callee refers to the function `ref`."""
-    found = f.module.typed.target(callee)
+    found = f.module.typed.named(callee)
     if isinstance(found, TraitRef):
         return isinstance(ref, FunctionRef) and _inherits(f, found, ref)
     if isinstance(ref, tree.FunctionDef):

@@ -110,7 +110,9 @@ def _ends_in_jump(f: Lowerer, node: tree.Expr) -> bool:
         return False
     is_cons = partial(is_cons_step, f) if f.tail and f.tail.front else None
     for callee in tail_callees(tree.Block(node.span, (node,)), is_cons):
-        if f.module.in_cycle(f.ref(callee)) or (f.tail and refers_to(f, callee, f.tail.ref)):
+        if f.module.in_cycle(f.module.typed.named(callee)) or (
+            f.tail and refers_to(f, callee, f.tail.ref)
+        ):
             return True
     return False
 
