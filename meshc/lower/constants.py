@@ -11,16 +11,11 @@ from meshc.lower.pyast.names import mangle
 def module_constant(f: Lowerer, key: str, wanted: str, value: ast.expr) -> ast.expr:
     """Return a reference to the constant identified by `key`, adding it to the pool if necessary.
 
-    A new constant is initialized with `value`. Its name is based on `wanted` and does not collide
-    with any local of the current function.
+    A new constant is initialized with `value`. Its name is based on `wanted`.
     """
     constants = f.module.constants
     if key not in constants:
-        name, n = wanted, 1
-        while f.names.is_taken(name):
-            n += 1
-            name = f"{wanted}_{n}"
-        constants[key] = f.module.names.claim(name), value
+        constants[key] = f.module.names.claim(wanted), value
     return f.py.name(constants[key][0])
 
 

@@ -222,9 +222,9 @@ class ModuleContext:
     def runtime(self, module: str, name: str) -> str:
         """Import a name from the runtime and return its global name.
 
-        The name is reserved, so it never collides with user-defined names.
+        A name in `RUNTIME_NAMES` is reserved, so passes can match on it. Others may be renamed.
         """
-        return self.names.import_reserved(module, name)
+        return self.names.import_name(module, name)
 
 
 ModulePass = Callable[[ModuleContext, Statements], None]

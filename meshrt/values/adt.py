@@ -259,7 +259,7 @@ def _hash_of_payload(self: Any) -> int:
     return hash((self.__class__, part)) if part.__class__ in LEAVES else structural_hash(self)
 
 
-def update(value: T, **changes: Any) -> T:
+def update(value: T, /, **changes: Any) -> T:
     """Return a copy of the struct `value` with `changes`, whose keys are slot names."""
     cls = value.__class__
     slots: tuple[str, ...] = cls.__match_args__

@@ -34,7 +34,6 @@ from meshc.lower.expressions.functions import refers_to
 from meshc.lower.expressions.literals import map_of
 from meshc.lower.expressions.remote_entry_points import entry_of, wire_name
 from meshc.lower.expressions.specialized_calls import simpler_call
-from meshc.lower.foreign.names import runtime
 from meshc.lower.inlining.list_combinators import inline_call
 from meshc.lower.inlining.pure_constructors import is_pure_construction
 from meshc.lower.inlining.search_combinators import distinct
@@ -438,7 +437,7 @@ def send(f: Lowerer, node: tree.Send, out: Statements) -> ast.expr:
         message = checked
     kind = f.module.typed.near_sends.get(node)
     if kind is not None:
-        near = runtime(f, "meshrt.process.core.sendable", "near")
+        near = f.runtime("meshrt.process.core.sendable", "near")
         pid = f.py.call(near, [pid, f.py.constant(kind)])
     return f.py.call(Sending(pid, "send", LOAD, **f.py.place), [message])
 

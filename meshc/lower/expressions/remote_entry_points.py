@@ -7,6 +7,7 @@ from collections.abc import Container
 
 from meshc.lower.core import Lowerer
 from meshc.lower.dictionaries.references import suspends, target
+from meshc.lower.pyast.names import Locals
 from meshc.modules import naming
 from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef
 from meshc.types.terms.term import Scheme, Type
@@ -44,7 +45,8 @@ def entry_of(f: Lowerer, ref: ActorRef | SupervisorRef | FunctionRef) -> ast.exp
     function = target(f, ref)
     if isinstance(ref, ActorRef) or suspends(f, ref):
         return function
-    params = [f"arg{i + 1}" for i in range(ref.arity)]
+    names = Locals(f.module.names, None)
+    params = [names.claim(f"arg{i + 1}") for i in range(ref.arity)]
     py = f.py
     return py.lambda_(
         py.arguments(["me", *params]), py.call(function, [py.name(p) for p in params])

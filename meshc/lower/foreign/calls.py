@@ -23,7 +23,7 @@ import ast
 from meshc.lower.constants import module_constant
 from meshc.lower.core import RETURN, Destination, Lowerer, Statements, into_rule
 from meshc.lower.foreign.conversions import Conversions, class_of, holds_object
-from meshc.lower.foreign.names import parse_expression, relocate, resolve_dotted, runtime
+from meshc.lower.foreign.names import parse_expression, relocate, resolve_dotted
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
 from meshc.types.foreign.expressions import expression_of
@@ -72,7 +72,7 @@ class _Call:
 
     def runtime(self, module: str, name: str) -> str:
         """Import a name from a module in `meshrt.python` and return its global name."""
-        return runtime(self.f, f"meshrt.python.{module}", name)
+        return self.f.runtime(f"meshrt.python.{module}", name)
 
     # ------------------------------------------------------------------ the call
 

@@ -10,7 +10,7 @@ import ast
 
 from meshc.lower.constants import module_constant
 from meshc.lower.core import Lowerer, ModuleContext
-from meshc.lower.foreign.names import parse_expression, resolve_dotted, runtime
+from meshc.lower.foreign.names import parse_expression, resolve_dotted
 from meshc.lower.pyast.names import Locals, slot_name
 from meshc.types.environment.declarations import StructInfo, SumInfo, TypeInfo
 from meshc.types.foreign.marshalling import Marshalling
@@ -49,7 +49,7 @@ class Conversions:
 
     def runtime(self, name: str, module: str = _CONVERT) -> str:
         """Import a name from the runtime and return its global name."""
-        return runtime(self.f, module, name)
+        return self.f.runtime(module, name)
 
     # ------------------------------------------------------------------ from Mesh to Python
 

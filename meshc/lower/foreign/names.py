@@ -1,4 +1,4 @@
-"""Names for Python packages and runtime functions in generated foreign calls.
+"""Names for Python packages in generated foreign calls.
 
 Conversion code is assembled as Python source from these names and then parsed.
 """
@@ -27,19 +27,6 @@ def relocate(f: Lowerer, expression: ast.expr) -> ast.expr:
     return expression
 
 
-def runtime(f: Lowerer, module: str, name: str) -> str:
-    """Import a name from the runtime under a global name that no local shadows, and return it."""
-    names = f.module.names
-    found = names.imports.get((module, name))
-    if found is not None:
-        return found
-    wanted, n = name, 1
-    while f.names.is_taken(wanted):
-        n += 1
-        wanted = f"{name}_{n}"
-    return names.import_name(module, name, wanted)
-
-
 def resolve_dotted(f: Lowerer, dotted: str) -> str:
     """Return source that evaluates a dotted Python name.
 
@@ -50,7 +37,7 @@ def resolve_dotted(f: Lowerer, dotted: str) -> str:
         return dotted
     before, _, last = dotted.rpartition(".")
     whole = before or dotted
-    find = runtime(f, "meshrt.python.name_lookup", "package")
+    find = f.runtime("meshrt.python.name_lookup", "package")
     made = parse_expression(f, f"{find}({whole!r})")
     constant = module_constant(f, f"Python {whole}", whole.replace(".", "_"), made)
     found = ast.unparse(constant)

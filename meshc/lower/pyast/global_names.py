@@ -121,11 +121,11 @@ def plan(module: TypedModule) -> Exports:
         names.reserve(source, group)
     out: dict[Key, str] = {}
     for struct in module.structs:
-        out[("struct", struct.ref.name)] = names.claim(mangle(struct.ref.name))
+        out[("struct", struct.ref.name)] = names.claim(_class_name(struct.ref.name))
     for sum_ in module.sums:
         type_name = sum_.definition.name
         for variant in sum_.variants:
-            name = names.claim(mangle(variant.name))
+            name = names.claim(_class_name(variant.name))
             out[("variant", type_name, variant.name)] = name
             if variant.arity == 0:
                 out[("class", type_name, variant.name)] = names.claim(name + "Variant")
@@ -157,6 +157,11 @@ def plan(module: TypedModule) -> Exports:
                 wanted = mangle(f"{struct.ref.name}_default_{field.name}")
                 out[("default", struct.ref.name, field.name)] = names.claim(wanted)
     return Exports(out, names)
+
+
+def _class_name(name: str) -> str:
+    """Return a class name that the fixed lower-case locals of derived decoders cannot shadow."""
+    return mangle(name + "_" if name[0].islower() and "." not in name else name)
 
 
 _METHOD = re.compile(r"(?:[\w.]+(?:<(.*)>)? for )?([\w.]+)\.(\w+)")

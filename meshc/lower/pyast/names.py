@@ -55,10 +55,12 @@ class Globals:
     """The global names and imports of one generated module.
 
     `counts` holds the last numeric suffix used for each base name, where the next search starts.
+    `local_names` holds the locals of all functions so far, which a later global must avoid.
     """
 
     def __init__(self) -> None:
         self.used: set[str] = set()
+        self.local_names: set[str] = set()
         self.counts: dict[str, int] = {}
         self.imports: dict[tuple[str, str], str] = {}
         self.reserved: set[tuple[str, str]] = set()
@@ -67,7 +69,7 @@ class Globals:
         """Allocate a new global name, adding a numeric suffix to `wanted` if necessary."""
         n = self.counts.get(wanted, 1)
         name = wanted if n == 1 else f"{wanted}_{n}"
-        while name in self.used:
+        while name in self.used or name in self.local_names:
             n += 1
             name = f"{wanted}_{n}"
         self.counts[wanted] = n
@@ -77,17 +79,9 @@ class Globals:
     def import_name(self, module: str, name: str, wanted: str | None = None) -> str:
         """Import `name` from a Python module and return its global name."""
         key = (module, name)
-        if key in self.reserved:
-            return self.import_reserved(module, name)
-        found = self.imports.get(key)
-        if found is None:
-            found = self.imports[key] = self.claim(wanted or name)
-        return found
-
-    def import_reserved(self, module: str, name: str) -> str:
-        """Import a reserved name, which never needs an alias."""
-        self.imports[(module, name)] = name
-        return name
+        if key not in self.imports:
+            self.imports[key] = name if key in self.reserved else self.claim(wanted or name)
+        return self.imports[key]
 
     def reserve(self, module: str, names: Iterable[str]) -> None:
         """Reserve global names for imports from a Python module."""
@@ -125,4 +119,5 @@ class Locals:
             name = f"{wanted}_{n}"
         self.counts[wanted] = n
         self.used.add(name)
+        self.module.local_names.add(name)
         return name
