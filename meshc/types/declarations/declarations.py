@@ -240,11 +240,11 @@ def _declare_values(cx: Context) -> None:
 
 
 def _declare_constructors(cx: Context, variants: Iterable[VariantInfo]) -> None:
-    """Bring variants into scope, and record those whose names other user-defined variants have."""
+    """Bring variants into scope, and record those whose names other variants have."""
     for variant in variants:
         name = variant.ref.name
         earlier = cx.values.get(name)
-        if isinstance(earlier, VariantInfo) and earlier.of.module is not None:
+        if isinstance(earlier, VariantInfo):
             cx.shared_variants.setdefault(name, [earlier]).append(variant)
         cx.values[name] = variant
 

@@ -19,6 +19,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.declarations.declarations import exported_value
 from meshc.types.environment.declarations import AliasInfo, Interface
 from meshc.types.environment.refs import ClientRef, LibraryRef, LocalRef, StructRef, VariantRef
+from meshc.types.resolution.derived_functions import static_member
 from meshc.types.terms.print import show_scheme
 from meshc.types.terms.term import TCon, prune
 
@@ -49,7 +50,8 @@ def qualified_spelling(cx: Context, module: str, name: str) -> str:
     for qualifier in scope.qualifiers:
         providers = scope.shared_qualifiers.get(qualifier, {}).get(name, ())
         if (
-            "." not in qualifier
+            not _is_own_member(cx, qualifier, name)
+            and "." not in qualifier
             and scope.module_of(qualifier, name) == module
             and not providers[1:]
         ):
@@ -79,7 +81,7 @@ def _has_clashes(cx: Context) -> bool:
         scope.shared_qualifiers
         or scope.shared_names
         or any(count > 1 for count in (*names.values(), *services.values()))
-        or scope.names.keys() & {*own.types, *own.traits, *own.services}
+        or {*scope.names, *scope.qualifiers} & {*own.types, *own.traits, *own.services}
     )
 
 
@@ -123,7 +125,11 @@ def _uses(cx: Context, item: tree.Node) -> Iterator[tuple[Span, str, str, list[s
             case tree.Field(object=tree.Name() as qualifier) if qualifier not in cx.refs:
                 qualifiers.add(qualifier)
                 if _is_module_member(cx, qualifier.name, node.name):
-                    yield path(node.span, f"{qualifier.name}.{node.name}")
+                    _, _, _, modules = path(node.span, f"{qualifier.name}.{node.name}")
+                    if _is_own_member(cx, qualifier.name, node.name):
+                        module = str(cx.scope.module_of(qualifier.name, node.name))
+                        modules = [f"{cx.scope.name}.{qualifier.name}", module]
+                    yield node.span, qualifier.name, node.name, modules
                 elif isinstance(ref, ClientRef):
                     yield path(qualifier.span, qualifier.name, _services)
                 elif not isinstance(ref, LibraryRef):
@@ -144,6 +150,14 @@ def _is_module_member(cx: Context, qualifier: str, name: str) -> bool:
         return True
     is_variant = any(variant.ref.name == name for variant in interface.constructors())
     return not _types(cx, qualifier)[1] if is_variant else name in interface.types
+
+
+def _is_own_member(cx: Context, qualifier: str, name: str) -> bool:
+    """Return whether `qualifier.name` is a function of a service or type of this module."""
+    service = cx.world.own.services.get(qualifier)
+    if service is not None and name in service.clients:
+        return True
+    return qualifier in cx.world.own.types and static_member(cx, qualifier, name) is not None
 
 
 def _values(cx: Context, name: str) -> tuple[str, list[str]]:

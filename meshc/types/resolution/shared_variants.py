@@ -1,7 +1,8 @@
 """Resolution of a variant name that several sum types in scope have.
 
 The expected type selects the variant, as in OCaml's type-directed disambiguation. Without one, the
-name refers to the module's own variant. Otherwise it is ambiguous (E0071).
+name refers to the module's own variant, or else to an imported one, and last to a built-in one. Two
+imported variants make it ambiguous (E0071).
 """
 
 from __future__ import annotations
@@ -33,7 +34,9 @@ def variant_for(cx: Context, default: VariantInfo, expected: Type | None) -> Var
         for variant in candidates:
             if (variant.of.module, variant.of.name) == (type_.module, type_.name):
                 return variant
-    return None if type_ is not ERROR and _rivals(cx, default) else default
+    return (
+        None if type_ is not ERROR and _rivals(cx, default) else expected_variant(default, expected)
+    )
 
 
 def _rivals(cx: Context, default: VariantInfo) -> list[VariantInfo]:
@@ -41,8 +44,9 @@ def _rivals(cx: Context, default: VariantInfo) -> list[VariantInfo]:
     if cx.scope.is_repl_input:
         return []
 
-    def priority(variant: VariantInfo) -> tuple[bool, bool]:
-        return variant.of.module == cx.scope.name, "." in variant.of.name
+    def priority(variant: VariantInfo) -> tuple[bool, ...]:
+        sum_ = variant.of
+        return sum_.module is None, sum_.module == cx.scope.name, "." in sum_.name
 
     rivals = [v for v in cx.shared_variants[default.ref.name] if priority(v) == priority(default)]
     owners = {(variant.of.module, variant.of.name.rpartition(".")[0]) for variant in rivals}

@@ -145,10 +145,13 @@ def report_no_member(cx: Context, node: tree.Field, qualifier: str) -> None:
     trait_info = find_trait(cx, (qualifier,)) if module is None else None
     is_variant = sum_ is not None and name[:1].isupper()
     helps: list[str] = []
-    if interface is not None and name in interface.functions:
+    type_ = interface.types.get(name) if interface is not None else None
+    if interface is not None and (name in interface.functions or (type_ and not type_.public)):
         helps = [f"`{name}` is private in `{qualifier}`; add `pub` to its definition"]
-    elif interface is not None and name in interface.types:
-        helps = [f"use imported types without the module name: `{name}`"]
+    elif type_ is not None:
+        helps = [f"`{qualifier}.{name}` is a type, not a value"]
+    elif interface is not None and name in interface.services:
+        helps = [f"`{qualifier}.{name}` is a service; call one of its functions"]
     elif (trait := missing_derivation(cx, qualifier, name)) is not None:
         helps = [f"add `{trait}` to the `deriving(…)` clause of `{qualifier}`"]
     else:

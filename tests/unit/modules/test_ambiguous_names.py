@@ -96,6 +96,16 @@ service Till do
 end
 fn a() = («Row» { id: 1 }, «Till».start())
 """,
+    "qualifier and service": """
+import Db.User as Cache
+service Cache do
+  fn init() = 0
+  call Name() :: Int do |n|
+    (n, n)
+  end
+end
+fn a() = «Cache.name»(Cache.start())
+""",
     "inline modules": INLINE
     + """
 from Api import name, only_api
@@ -193,6 +203,23 @@ end
         result_of(f"@ main.mpl\n{modules}{text}{WITHOUT_PROCESSES}")
         == "[1, 2, 3, 4, 5, 6] true 7 8"
     )
+
+
+def test_expected_type_selects_a_built_in_variant(result_of: Callable[[str], object]) -> None:
+    text = """
+@ main.mpl
+import Levels
+fn size(value :: Int?) = case value do
+  Some(n) -> n
+  None -> 0
+end
+pub fn result() = "${size(None)} ${None == Level.None}"
+@ levels.mpl
+pub type Level do
+  None
+end
+"""
+    assert result_of(text) == "0 true"
 
 
 def test_names_with_one_meaning_of_top_priority_compile(result_of: Callable[[str], object]) -> None:

@@ -173,7 +173,7 @@ end
       help: start it with `spawn(Geometry.worker, …)`
     E0004 5:12 `Point` module `Geometry` has no function `Point`
       > not found
-      help: use imported types without the module name: `Point`
+      help: `Geometry.Point` is a type, not a value
     E0004 6:12 `shot` module `Geometry` has no function `shot`
       > not found
       help: did you mean `Geometry.shout`?
