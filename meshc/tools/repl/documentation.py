@@ -16,6 +16,10 @@ def documentation(session: Session, name: str) -> str:
     `name` may be a definition in the session, a project module, or a definition in such a module,
     qualified or not. Raises CompilationFailed and ProjectError.
     """
+    qualifier, dot, member = name.partition(".")
+    imported = session.names.get(qualifier)
+    if dot and imported is not None and not imported.name:
+        name = f"{imported.module}.{member}"
     known = session.names.get(name)
     if known is not None and known.module in session.modules:
         name = f"{known.module}.{known.name}".rstrip(".")

@@ -405,5 +405,10 @@ end
 def test_imports_decide_between_modules_with_the_same_last_name(tmp_path: Path) -> None:
     files = {f"{name}/user.mpl": f'pub fn name() = "{name}"' for name in ("api", "db")}
     write_files(tmp_path, {"main.mpl": "", **files})
-    done = repl("import Db.User as Db\nimport Api.User\nDb.name() <> User.name()", tmp_path)
-    assert (done.stdout.splitlines()[-1], done.stderr) == ('"dbapi" :: String', "")
+    done = repl(
+        "import Db.User as Db\nimport Api.User\nDb.name() <> User.name()\n:doc Db.name", tmp_path
+    )
+    assert (done.stdout.splitlines()[-2:], done.stderr) == (
+        ['"dbapi" :: String', "fn name() -> String"],
+        "",
+    )
