@@ -102,6 +102,7 @@ class InferenceCache:
         self._types: list[dict[Any, Any]] = []
         self._mentions: dict[tree.Node, set[Mention]] = {}
         self._shown: dict[int, object] = {}
+        self._methods: tuple[object, ...] = ()
         self.taken = 0
 
     def begin(self, cx: Context) -> None:
@@ -125,6 +126,7 @@ class InferenceCache:
         self._last = self.environment, others
         self._names = types, self.imported
         self._pending, self._types, self._shown = [], [], {}
+        self._methods = ()
         self.taken = 0
         bodies = self._mentions
         self._mentions = {}
@@ -160,9 +162,15 @@ class InferenceCache:
         if len(subjects) < len(members):
             infer()
             self._shown.update((number, object()) for number in numbers)
+            # Operators and bounds depend on the inferred bounds of an impl without naming it.
+            generic = (impl for impl in cx.world.own.impls if impl.variables)
+            methods = {overload for impl in generic for overload in impl.overloads()}
+            inferred = (getattr(member, "subject", None) for member in members)
+            self._methods += tuple(_shown(method) for method in inferred if method in methods)
             return
         roots = tuple(root for subject in subjects for root in _roots(subject))
         needs = (
+            self._methods,
             *(self._shown.get(number) for number in outer),
             *(getattr(subject, "has_scattered_clauses", False) for subject in subjects),
         )

@@ -116,3 +116,19 @@ if __name__ == "__main__":
         for line in compare(project, int(sys.argv[1]), int(sys.argv[2])):
             print(line, flush=True)
         print("done", project, flush=True)
+
+
+def test_an_edit_that_changes_the_bounds_of_an_impl_rechecks_its_uses() -> None:
+    text = """
+struct Box<T> do value :: T end deriving()
+fn matches(a, b) = true
+impl Eq for Box do fn eq(self, other) = matches(self.value, other.value) end
+fn compare_boxes(box :: Box<Bool>) = box == box
+fn main() = ()
+"""
+    workspace = Workspace(
+        Inputs("project", False, None, [InputFile("main.mpl", "main.mpl", text.encode())])
+    )
+    assert workspace.analyses()["main.mpl"].diagnostics == []
+    workspace.change("main.mpl", "main.mpl", text.replace("= true", "= a < b"))
+    assert [error.code for error in workspace.analyses()["main.mpl"].diagnostics] == ["E0006"]
