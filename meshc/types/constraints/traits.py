@@ -395,6 +395,11 @@ class _Search:
         elif isinstance(part, TCon):
             return trait == ZERO or fits_anything(part) or self._reduce_named(goal, part)
         elif isinstance(part, TTuple) and trait in _OF_PARTS:
+            keys = ("Display",) if trait == TEXT else _CALLED_FOR.get(trait, (trait,))
+            impls = [impl for key in keys for impl in impls_for(cx, key, part)]
+            if impls and (goal.is_generic or trait in _WEAK):
+                goal.bypassed = impls[0]
+                return False
             self._add_parts(goal, part.items)
         else:
             return trait in _WEAK
