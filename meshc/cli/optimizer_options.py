@@ -12,7 +12,7 @@ from meshc.cli.parser import Parser, UsageError
 
 
 def add_optimizer_options(parser: Parser) -> None:
-    """Add `--no-optimize` and `--disable-pass` to a command."""
+    """Add `--no-optimize`, `--disable-pass` and `--checked` to a command."""
     parser.add_argument("--no-optimize", action="store_true", help="disable all optimizer passes")
     parser.add_argument(
         "--disable-pass",
@@ -20,6 +20,11 @@ def add_optimizer_options(parser: Parser) -> None:
         default=[],
         metavar="NAME",
         help="disable one optimizer pass (repeatable; see meshc build --list-passes)",
+    )
+    parser.add_argument(
+        "--checked",
+        action="store_true",
+        help="assert the inferred types and ranges at run time, to test the compiler (slow)",
     )
 
 
@@ -31,11 +36,24 @@ def disabled_passes(options: argparse.Namespace) -> frozenset[str]:
     """
     for name in options.disable_pass:
         require_pass(name, "--disable-pass")
+    if options.checked:
+        from meshc.optimize.pipeline import CHECKED_BUILD
+
+        return CHECKED_BUILD
     if options.no_optimize:
         from meshc.optimize.pipeline import ALL_PASSES
 
         return ALL_PASSES
     return frozenset(options.disable_pass)
+
+
+def arguments_for(disabled: frozenset[str]) -> list[str]:
+    """Return the command-line arguments for which `disabled_passes` returns `disabled`."""
+    from meshc.optimize.pipeline import CHECKED_BUILD
+
+    if disabled == CHECKED_BUILD:
+        return ["--checked"]
+    return [f"--disable-pass={name}" for name in sorted(disabled)]
 
 
 def require_pass(name: str, option: str) -> None:

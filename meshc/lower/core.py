@@ -21,6 +21,7 @@ from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple
 
 from meshc.effects import Effects, Unit
+from meshc.lower.assertions import Assertions
 from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.facts import Inspecting, KeyedEntry, KeyedOperation, KeyIn, Operation
 from meshc.lower.pyast.global_names import Exports, Key, plan
@@ -142,6 +143,8 @@ class ModuleContext:
     """With coverage enabled, the synthetic line number that marks entry into each block
     (`meshc.syntax.coverage_branches`).
     """
+    assertions: Assertions | None = None
+    """In a checked build, the builder of the module's assertions."""
 
     actors: list[tuple[int, int, str, tuple[tuple[str, str], ...]]] = field(default_factory=list)
     """The lines, name and parameters (Mesh name, Python name) of each actor, for crash reports."""
@@ -309,6 +312,8 @@ class Lowerer:
             name = self.names.claim("value")
             INTO_RULES[type(node)](self, node, Assign(name), out)
             result = self.py.name(name)
+        if self.module.assertions is not None:
+            result = self.module.assertions.checked(result, node)
         self.module.value_types[result] = self.types.get(node)
         result = self.coerced(node, result)
         self.py.back(before)
@@ -337,7 +342,10 @@ class Lowerer:
         if void and dest is RETURN and self._may_fail(node):
             self.void = False
         rule = INTO_RULES.get(type(node))
-        if node in self.module.typed.coercions:
+        assertions = self.module.assertions
+        if node in self.module.typed.coercions or (
+            assertions is not None and assertions.needs_value(node, is_returned=dest is RETURN)
+        ):
             self.finish(self.value(node, out), dest, out)
         elif rule is not None:
             rule(self, node, dest, out)
@@ -419,6 +427,7 @@ class Lowerer:
         saved = self.env
         self.env = dict(saved)
         self.enter(block.span, out)
+        self.assert_bindings(block, out)
         BLOCK_RULE[0](self, block, dest, out)
         self.env = saved
 
@@ -427,6 +436,13 @@ class Lowerer:
         line = self.module.entries.get(start)
         if line is not None:
             out.append(ast.Pass(lineno=line, col_offset=0))
+
+    def assert_bindings(self, binder: tree.Block | tree.Let, out: Statements) -> None:
+        """In a checked build, assert the types of the names that `binder` binds."""
+        if self.module.assertions is not None:
+            for name, pattern in self.module.assertions.bindings(binder):
+                value = self.module.assertions.checked(self.env[name].value, pattern)
+                out.append(self.py.expression(value))
 
     def block_statements(self, block: tree.Block, dest: Destination) -> Statements:
         """Lower a block to a new list of statements."""

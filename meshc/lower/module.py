@@ -6,6 +6,7 @@ import ast
 from collections.abc import Collection, Mapping, Sequence
 
 from meshc.effects import Effects
+from meshc.lower.assertions import Assertions
 from meshc.lower.core import (
     DISCARD,
     Cycle,
@@ -71,6 +72,7 @@ def lower(
     *,
     measured: bool = False,
     exports: Mapping[str, Exports] | None = None,
+    checked: bool = False,
 ) -> ast.Module:
     """Lower a typed module to a Python AST that is ready for `compile()`.
 
@@ -81,6 +83,7 @@ def lower(
         passes: The passes to run on the result, before its imports are added.
         measured: Whether the line table marks each branch (`meshc.syntax.coverage_branches`).
         exports: The Python names of the other modules' definitions, if they are already allocated.
+        checked: Whether to add the assertions of the checked build (`meshc.lower.assertions`).
 
     Raises:
         RecursionError: The code is nested beyond the interpreter's limit.
@@ -94,6 +97,8 @@ def lower(
     module.planned = exports or {}
     if measured:
         module.entries = entries(typed.source, typed.tree)
+    if checked:
+        module.assertions = Assertions(typed, effects.modules, python, own.globals)
     module.cycles += _cycles(module)
     _claim_imports(module)
     body: Statements = []
@@ -125,6 +130,8 @@ def lower(
     for run in passes:
         run(module, [*_constants(module), *body])
     constants = _constants(module)
+    if module.assertions is not None:
+        constants.insert(0, module.assertions.definition())
     head: Statements = [python.assign("__mesh__", python.constant(typed.name))]
     # `meshrt.crash_report` reads these two markers to explain an unexpected exception.
     if has_untyped_values(typed):

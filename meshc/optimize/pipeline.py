@@ -52,6 +52,15 @@ PASSES = (
 
 ALL_PASSES: frozenset[str] = frozenset(each.name for each in PASSES)
 
+OMIT_ASSERTIONS = "omit-assertions"
+"""A step that is selected like a pass, but that `ALL_PASSES` does not include.
+
+Disabling it gives the checked build (`meshc.lower.assertions`), which runs no pass.
+"""
+
+CHECKED_BUILD = ALL_PASSES | {OMIT_ASSERTIONS}
+"""The value of `disabled` that selects the checked build."""
+
 # CPython allows 20 nested blocks in a function, and a generator takes one of them.
 _MAX_BLOCKS = 19
 _NESTING_PASSES = frozenset({"inline-callbacks", "inline-comprehensions"})
@@ -83,6 +92,8 @@ def generate(
     Raises:
         RecursionError: The code is nested beyond the interpreter's limit.
     """
+    if OMIT_ASSERTIONS in disabled:
+        return lower(typed, effects, measured=measured, exports=exports, checked=True)
     passes = [each for each in PASSES if each.name not in disabled]
     enabled = frozenset(each.name for each in passes)
     runs = [each.run for each in passes if each.run is not None]

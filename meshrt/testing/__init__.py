@@ -1,6 +1,7 @@
-"""Support for the standard library's `Test` module.
+"""Support for the standard library's `Test` module, and for the tests of the compiler.
 
-diff       structural differences between two values
-shrinking  choice sequences and shrinking for property tests
-snapshots  snapshot storage
+assertions  the run-time assertions of the checked build
+diff        structural differences between two values
+shrinking   choice sequences and shrinking for property tests
+snapshots   snapshot storage
 """

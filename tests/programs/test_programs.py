@@ -14,7 +14,8 @@ Test cases may be in any directory under `tests/programs`:
   `expected.args`, `expected.in` or `expected.codes`: the same for a multi-file project.
 
 One program in each directory is run a second time, from the code cache. The default tier does this
-in a fifth of the directories. With `--all`, every program also runs with `--no-optimize`.
+in a fifth of the directories. With `--all`, every program also runs in the checked build, which is
+not optimized. The default tier does this for a sample.
 """
 
 from __future__ import annotations
@@ -34,6 +35,7 @@ import pytest
 from meshc.build.pipeline import CompilationFailed, analyse_program
 from meshc.diagnostics import render, render_json
 from meshc.discovery import discover
+from meshrt.testing import assertions
 from tests.support import forking, tiers
 
 PROGRAMS = Path(__file__).parent
@@ -189,13 +191,44 @@ NEED_THE_OPTIMIZER = {
 """Programs that test the memory or stack use of optimized code, and fail without the optimizer."""
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    "program", [p for p in _programs(".out") if _name(p) not in NEED_THE_OPTIMIZER], ids=_name
-)
-def test_program_behaves_the_same_without_the_optimizer(program: Path, tmp_path: Path) -> None:
-    result = _run(program, ["--no-optimize"], tmp_path, forked=program != PRINTS_MODULES)
-    _check_run(program, result, "not optimized")
+UNCHECKED_ESCAPES = {
+    "actors/wrong_types.mpl": "an untyped Pid",
+}
+"""Programs that must fail an assertion of the checked build, with the escape that they use."""
+
+TOO_SLOW_TO_CHECK = {
+    "actors/services/busy_service.mpl",
+}
+"""Programs that would reach a timeout in the checked build."""
+
+ALWAYS_CHECKED = {
+    "actors/services/messages/kinds.mpl",
+    "actors/wrong_types.mpl",
+    "data/deriving_collections.mpl",
+    "lowering/fields.mpl",
+}
+"""The sample that the default tier runs in the checked build."""
+
+
+def _checked_cases() -> list[object]:
+    return [
+        pytest.param(program, marks=() if _name(program) in ALWAYS_CHECKED else pytest.mark.slow)
+        for program in _programs(".out")
+        if _name(program) not in NEED_THE_OPTIMIZER
+    ]
+
+
+@pytest.mark.parametrize("program", _checked_cases(), ids=_name)
+def test_program_behaves_the_same_in_the_checked_build(program: Path, tmp_path: Path) -> None:
+    forked = program != PRINTS_MODULES
+    if _name(program) in UNCHECKED_ESCAPES:
+        assert _run(program, ["--checked"], tmp_path, forked=forked).returncode == assertions.STATUS
+    is_exempt = _name(program) in {*UNCHECKED_ESCAPES, *TOO_SLOW_TO_CHECK}
+    option = "--no-optimize" if is_exempt else "--checked"
+    result = _run(program, [option], tmp_path, forked=forked)
+    # A worker OS process of a job can fail an assertion without stopping the program.
+    assert assertions.PREFIX not in result.stderr
+    _check_run(program, result, option)
 
 
 def _location(program: Path, report: dict[str, Any]) -> str:
@@ -266,4 +299,5 @@ def test_programs_are_discovered() -> None:
     assert len(_programs(".out")) >= 40
     names = {_name(program) for program in _programs(".out")}
     assert names >= SLOW | PREEMPTED | NEED_THE_OPTIMIZER
+    assert names >= ALWAYS_CHECKED | TOO_SLOW_TO_CHECK | UNCHECKED_ESCAPES.keys()
     assert len(_programs(".codes")) >= 180

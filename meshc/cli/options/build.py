@@ -58,7 +58,7 @@ def _disabled_passes(options: argparse.Namespace) -> frozenset[str]:
 
     disabled = disabled_passes(options)
     if options.opt_level == 0:
-        disabled = ALL_PASSES
+        disabled |= ALL_PASSES
     elif options.opt_level is not None and options.no_optimize:
         raise UsageError(f"--no-optimize contradicts --opt-level {options.opt_level}")
     if options.after is None:

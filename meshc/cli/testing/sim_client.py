@@ -26,6 +26,7 @@ from typing import Any, Final
 import trio
 
 import meshrt
+from meshc.cli.optimizer_options import arguments_for
 from meshc.confinement import writable
 from meshc.discovery import ProjectError, project_root
 from meshc.sim_options import DEFAULT_LIMIT, SimOptions
@@ -261,7 +262,7 @@ class SimClient:
         words = ["--sim-seed", f"{seed}{kept}"]
         if self.options.limit != DEFAULT_LIMIT:
             words += ["--sim-limit", str(self.options.limit)]
-        words += [f"--disable-pass={each}" for each in sorted(self.disabled_passes)]
+        words += arguments_for(self.disabled_passes)
         try:
             files, problem = self._save(result, name, seed), ""
         except (OSError, ProjectError) as error:

@@ -81,7 +81,15 @@ def wide(f: Lowerer, node: tree.Expr | ast.expr, out: Statements) -> tuple[ast.e
             result = f.saved(result, out)
             out.extend(more)
         before = f.py.at(link.op_span)
-        result, interval = _link(f, link, result, right, interval, other)
+        if f.module.assertions is None:
+            result, interval = _link(f, link, result, right, interval, other)
+        else:
+            # Each link is wrapped and stored, so that its value can be asserted.
+            operands = [wrapped(f, result, interval), wrapped(f, right, other)]
+            f.save(operands, out)
+            out += f.module.assertions.division(link, *operands)
+            result = wrapped(f, *_link(f, link, operands[0], operands[1], FULL, FULL))
+            result, interval = f.module.assertions.checked(result, link), FULL
         if i % MAX_CHAIN_LENGTH == 0:
             result = f.saved(result, out)
         f.py.back(before)

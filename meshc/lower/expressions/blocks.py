@@ -124,6 +124,7 @@ def let(f: Lowerer, node: tree.Let, dest: Destination, out: Statements) -> None:
             out.append(f.py.assign(name, value))
             value = f.py.name(name)
         destructure(f, pattern, value, out)
+    f.assert_bindings(node, out)
     if dest is not DISCARD:
         f.finish(f.coerced(node, value), dest, out)
 

@@ -100,6 +100,8 @@ def pipe(f: Lowerer, node: tree.Pipe, out: Statements) -> ast.expr:
     for i, stage in enumerate(reversed(stages), 1):
         before = f.py.at(stage.op_span)
         value = f.record_constructor(_invoke(f, stage, _piped(f, stage, value, out), out), stage)
+        if f.module.assertions is not None and stage is not node:
+            value = f.module.assertions.checked(value, stage)
         f.module.value_types[value] = f.type_of(stage)
         if stage is not node:
             value = f.coerced(stage, value)

@@ -250,7 +250,8 @@ def closure(
     If the closure has dictionary parameters, `bound` is the name that a `let` binds it to.
     """
     suspends = node in f.module.effects.suspending
-    if not suspends:
+    # A lambda has no room for the assertions about its parameters.
+    if not suspends and f.module.assertions is None:
         short = _lambda(f, _child(f, node, suspends), node, bound)
         if short is not None:
             return short

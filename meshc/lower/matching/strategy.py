@@ -35,7 +35,12 @@ def choose(
     If the rows have several columns, `subject` is a tuple with one item per column.
     """
     decision = build_decision_tree(f, rows, arms, is_open=False)
-    if decision is not None:
+    assertions = f.module.assertions
+    if assertions is not None:
+        # A decision tree omits the tests that the types make redundant, such as the last arm's.
+        if arms and decision is not None and not decision.failures:
+            failure = [assertions.unmatched(subject, arms[-1].body)]
+    elif decision is not None:
         choice = Choice(f, subject, arms, decision.tree, failure)
         if not choice.is_deep():
             choice.run(dest, out)
@@ -43,7 +48,7 @@ def choose(
     choices = [
         branch
         for row, arm in zip(rows, arms, strict=True)
-        for branch in expand_arm(f, row, subject, arm, is_open=False)
+        for branch in expand_arm(f, row, subject, arm, is_open=assertions is not None)
     ]
     branches(f, choices, dest, out, failure)
 
@@ -79,7 +84,7 @@ def expand_arm(
     A guarded arm gets one branch for each way of binding its variables, since the guard may succeed
     for any of them.
     """
-    values = subject.elts if len(row) > 1 and isinstance(subject, ast.Tuple) else [subject]
+    values = subject.elts if len(row) != 1 and isinstance(subject, ast.Tuple) else [subject]
     pairs = list(zip(row, values, strict=True))
     found: list[Way] = [{}]
     if arm.guard is not None:
