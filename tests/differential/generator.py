@@ -12,20 +12,21 @@ from tests.differential.model import BOOL, FLOAT, INT, STRING, Scope, T, Type, V
 
 def generate_program(rng: random.Random) -> str:
     """Return the source of a random program. It depends only on the state of `rng`."""
-    return _indent(_ProgramGenerator(rng).program())
+    return indent(ProgramGenerator(rng).program())
 
 
-def _indent(source: str) -> str:
+def indent(source: str) -> str:
+    """Indent generated source by its blocks."""
     lines, depth = [], 0
     for line in source.splitlines():
         closes = line.startswith(("end", "else"))
         depth -= closes
         lines.append("  " * depth + line)
-        depth += line.endswith((" do", "else"))
+        depth += line.endswith((" do", "else", "|"))
     return "\n".join(lines) + "\n"
 
 
-class _ProgramGenerator(ExpressionGenerator):
+class ProgramGenerator(ExpressionGenerator):
     """An expression generator that also generates loops and `main`."""
 
     def __init__(self, rng: random.Random) -> None:

@@ -1,25 +1,25 @@
-"""The fuzz command: ./scripts/fuzz [cluster | programs | optimizer] [--inputs N] [--seed S]"""
+"""The fuzz command: ./scripts/fuzz [cluster | programs | optimizer | soundness] [OPTIONS]"""
 
 from __future__ import annotations
 
 import argparse
 import ast
 import itertools
-import multiprocessing
 import os
 import random
 import resource
-import signal
 import subprocess
 import sys
 import time
 import traceback
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from tests.differential import compare
 from tests.fuzz import decoders, programs, states
+from tests.fuzz.soundness import campaign
+from tests.fuzz.workers import Progress, in_parallel
 from tests.support.command_arguments import positive
 from tests.support.cpu_time import scaled
 
@@ -128,29 +128,17 @@ def feed_all(batch: Batch) -> Outcome:
     return outcome
 
 
-def outcomes(batches: Iterator[Batch], jobs: int) -> Iterator[Outcome]:
-    """Run the batches in `jobs` OS processes and yield their outcomes in order of completion."""
-    if jobs == 1:
-        yield from map(feed_all, batches)
-        return
-    # Workers inherit the signal mask, so only the parent handles Ctrl-C. It then terminates them.
-    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT])
-    with multiprocessing.Pool(jobs) as pool:
-        signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGINT])
-        yield from pool.imap_unordered(feed_all, batches)
-
-
 def fuzz(options: argparse.Namespace) -> int:
     """Run all inputs and return the exit status: 0, 1 after a failure, or 130 if interrupted."""
     starts = range(options.seed, options.seed + options.inputs, BATCH)
     end = options.seed + options.inputs
     batches = (Batch(first, min(BATCH, end - first), options.target) for first in starts)
-    begin = last_report = time.monotonic()
+    begin, progress = time.monotonic(), Progress(options.inputs)
     done, grown, slowest, failed, status = 0, 0, (0.0, options.seed), 0, 0
     rejected = 0
     try:
         print(f"{options.inputs:,} inputs from seed {options.seed}", flush=True)
-        for outcome in outcomes(batches, options.jobs):
+        for outcome in in_parallel(feed_all, batches, options.jobs):
             done += outcome.size
             grown, slowest = max(grown, outcome.grown), max(slowest, outcome.slowest)
             for seed, target, failure in itertools.islice(outcome.failures, MAX_FAILURES - failed):
@@ -163,12 +151,7 @@ def fuzz(options: argparse.Namespace) -> int:
             if failed == MAX_FAILURES:
                 print(f"stopping after {MAX_FAILURES} failures")
                 break
-            if time.monotonic() - last_report > (1 if sys.stderr.isatty() else 15):
-                last_report = time.monotonic()
-                left = (last_report - begin) / done * (options.inputs - done)
-                start, stop = ("\r\x1b[K", "") if sys.stderr.isatty() else ("", "\n")
-                line = f"{done:,}/{options.inputs:,} inputs, {failed} failed, {left:.0f} s left"
-                print(start + line, end=stop, file=sys.stderr, flush=True)
+            progress.report(done, failed)
     except KeyboardInterrupt:
         print("interrupted", file=sys.stderr)
         status = 130
@@ -201,18 +184,17 @@ def main(arguments: list[str]) -> int:
         description="Fuzz the runtime or the compiler. `cluster` (the default) feeds random and "
         "mutated input to the cluster's decoders and state machines. `programs` compares the "
         "output of random programs with a model of the language. `optimizer` runs random "
-        "programs with and without the optimizer and compares the results. An input depends "
-        "only on its seed.",
+        "programs with and without the optimizer and compares the results. `soundness` runs "
+        "generated and mutated programs in the checked build. An input depends only on its seed.",
     )
     parser.add_argument(
-        "what", nargs="?", choices=("cluster", *COMPILER_TARGETS), default="cluster"
+        "what", nargs="?", choices=("cluster", *COMPILER_TARGETS, "soundness"), default="cluster"
     )
     parser.add_argument(
         "--inputs",
         type=positive,
-        default=1_000_000,
         metavar="N",
-        help="number of inputs (default: 1000000)",
+        help="number of inputs (default: 1000000, or 20000 for soundness)",
     )
     parser.add_argument(
         "--seed", type=positive, metavar="S", help="seed of the first input (default: random)"
@@ -233,9 +215,21 @@ def main(arguments: list[str]) -> int:
         action="store_true",
         help="use coverage-guided fuzzing with atheris (decoders only)",
     )
+    parser.add_argument(
+        "--no-minimize", action="store_true", help="do not minimize findings (soundness only)"
+    )
+    parser.add_argument(
+        "--save", type=Path, metavar="DIR", help="save each finding in DIR (soundness only)"
+    )
     options = parser.parse_args(arguments)
+    if options.inputs is None:
+        options.inputs = 20_000 if options.what == "soundness" else 1_000_000
     if options.seed is None:
         options.seed = random.SystemRandom().randrange(1, 10**9)
+    if options.what == "soundness":
+        seeds = range(options.seed, options.seed + options.inputs)
+        minimizes = not options.no_minimize
+        return campaign.run(seeds, options.jobs, minimizes=minimizes, directory=options.save)
     if options.what in COMPILER_TARGETS:
         options.target = options.what
         return fuzz(options)

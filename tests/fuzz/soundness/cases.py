@@ -1,0 +1,114 @@
+"""The inputs of the soundness fuzzer: generated programs, test programs, and their mutants."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+from random import Random
+
+from tests.differential.generator import generate_program, indent
+from tests.fuzz.soundness.layout import BOUNDARY
+from tests.fuzz.soundness.mutations import mutate
+from tests.fuzz.soundness.processes import ProcessGenerator
+from tests.unit.lower.random_recursion import random_recursion
+from tests.unit.lower.random_state import random_state
+
+CORPUS_MUTANT = "corpus mutant"
+"""The origin of a mutant of a test program."""
+
+_PROGRAMS = Path(__file__).parents[2] / "programs"
+_MAX_CORPUS_BYTES = 1500
+
+# A mutant must be deterministic, and must have no effect outside of its OS process.
+_IMPURE = re.compile(
+    r"@|\b(File|Path|Env|IO|Node|Global|Name|Group|HTTP|Http|Ws|Sqlite|Pg|Pool|Repo|Sql|Job|Random"
+    r"|DateTime|Crypto|Log|Metric|Trace|Debug|Continuity|Entity|Lease|Sim|Health)\.|import "
+    r"|now_[mu]s|Process\.(info|list)|hash\("
+)
+
+# A program with such a number is likely to loop until it reaches the CPU time limit.
+_LARGE_COUNT = re.compile(r"\b[1-9]_?0[0_]{3,8}\b")
+
+_SCENES = {
+    "functions": (2, ProcessGenerator.functions_scene),
+    "json": (2, ProcessGenerator.json_scene),
+    "deriving": (3, ProcessGenerator.deriving_scene),
+    "generics": (4, ProcessGenerator.generics_scene),
+    "interface": (6, ProcessGenerator.interface_scene),
+    "actor": (4, ProcessGenerator.actor_scene),
+    "service": (1, ProcessGenerator.service_scene),
+}
+
+
+@dataclass(frozen=True)
+class Case:
+    """A program, and what the fuzzer knows about it.
+
+    Attributes:
+        origin: The name of the generator.
+        is_valid: Whether the compiler must accept the program.
+        has_laws: Whether the checks that the program makes itself must hold.
+        expected: The standard output according to a model, if there is one.
+        layout: The seed with which `tests.fuzz.soundness.layout` splits the source, if it does.
+    """
+
+    source: str
+    origin: str
+    is_valid: bool = False
+    has_laws: bool = False
+    expected: str | None = None
+    layout: int | None = None
+
+
+def case_for(seed: int) -> Case:
+    """Return the input for a seed. A mutant of a test program also depends on those programs."""
+    rng = Random(seed)
+    share = rng.randrange(100)
+    if share < 50:
+        return _generated(rng, in_modules=share < 14)
+    if share < 52:
+        return Case(generate_program(rng), "loops", is_valid=True)
+    if share < 53:
+        source, expected = random_state(rng.getrandbits(32))
+        return Case(source, "state", is_valid=True, expected=expected)
+    if share < 54:
+        source = random_recursion(rng.getrandbits(32))
+        return Case(f"{source}fn main() do\n  run()\n  ()\nend\n", "recursion", is_valid=True)
+    if share < 72:
+        return Case(mutate(_generated(rng, in_modules=False).source, rng), "mutant")
+    return Case(mutate(rng.choice(corpus()), rng), CORPUS_MUTANT)
+
+
+def _generated(rng: Random, *, in_modules: bool) -> Case:
+    generator = ProcessGenerator(rng, faults=0 if in_modules else rng.choice([0, 0, 0, 1, 2]))
+    weights = [weight for weight, _ in _SCENES.values()]
+    names = rng.choices([*_SCENES], weights, k=2 if rng.random() < 0.1 else 1)
+    for name in names:
+        _SCENES[name][1](generator)
+    parts = [indent(declaration) for declaration in generator.declarations]
+    if in_modules and parts:
+        # Types with the same name need modules of their own.
+        biases = [3 if part.startswith(("pub struct", "pub type")) else 1 for part in parts]
+        places = rng.choices(range(len(parts)), biases, k=rng.randint(3, 5))
+        parts = [part + BOUNDARY * (at in places) for at, part in enumerate(parts)]
+    parts.append(indent("\n".join(["fn main() do", *generator.lines, "()", "end"])))
+    return Case(
+        "".join(parts),
+        "modules" if in_modules else names[0],
+        generator.is_valid,
+        has_laws=not generator.has_faults,
+        layout=rng.getrandbits(32) if in_modules else None,
+    )
+
+
+@cache
+def corpus() -> list[str]:
+    """Return the short single-file test programs that are safe to mutate."""
+    sources = [
+        path.read_text(errors="replace")
+        for path in sorted(_PROGRAMS.rglob("*.mpl"))
+        if path.with_suffix(".out").exists() and path.stat().st_size <= _MAX_CORPUS_BYTES
+    ]
+    return [text for text in sources if not (_IMPURE.search(text) or _LARGE_COUNT.search(text))]
