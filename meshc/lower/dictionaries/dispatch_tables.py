@@ -44,6 +44,9 @@ def _implement(f: Lowerer, impl: Impl) -> ast.stmt:
     name = impl.target.name
     if impl.target.module is not None:
         name = f"{impl.target.module}.{name}"
+        if impl.target.module != f.module.typed.name:
+            # The runtime finds the type by name, so its module must be loaded first.
+            f.module.import_module(impl.target.module)
     keys: list[ast.expr | None] = []
     values: list[ast.expr] = []
     for method, ref in impl.methods.items():

@@ -1,0 +1,4 @@
+import Labels
+import Words
+
+fn main() = println("${Labels.title()} ${[Word { text: "a" }]}")

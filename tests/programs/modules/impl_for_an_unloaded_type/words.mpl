@@ -1,0 +1,3 @@
+pub struct Word do
+  text :: String
+end deriving(Debug)
