@@ -50,7 +50,8 @@ def _leaf(value: Any) -> int:
     elif cls is float:
         import struct  # Imported late: most programs hash no Floats.
 
-        data = struct.pack("<d", value)
+        # `-0.0` equals `0.0`, and the addition turns it into that.
+        data = struct.pack("<d", value + 0.0)
     elif cls is bool:
         data = b"\1" if value else b"\0"
     elif cls is Atom:

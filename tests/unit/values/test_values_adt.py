@@ -426,7 +426,7 @@ def test_fnv_hashes_of_composites() -> None:
     assert hash_value(Pair(1, 2)) == 2814214074664713915
     # A field that is a struct of one Int has the hash of that Int.
     assert hash_value(Pair(Cell(1), Cell(2))) == 2814214074664713915
-    assert hash_value(0.0) != hash_value(-0.0)
+    assert hash_value(0.0) == hash_value(-0.0)
     assert hash_value(End()) == hash_value(1)
     assert hash_value(Map.from_pairs([(1, 2), (3, 4)])) == hash_value(
         Map.from_pairs([(3, 4), (1, 2)])
