@@ -1,1 +1,6 @@
-"""Checks of the mailboxes that closures use, which run after inference."""
+"""Checks of mailboxes that run after inference.
+
+uses                the expressions that rely on the message type of the running process
+flow                the processes in which a closure with such an expression may run
+service_messages    messages to a pid whose type is written as `Pid<Service>`
+"""

@@ -32,7 +32,7 @@ from meshc.types.environment.refs import (
     LocalRef,
     Ref,
 )
-from meshc.types.mailboxes.uses import MailboxUse, agree, mailbox_use, message_type
+from meshc.types.mailboxes.uses import SENDING, MailboxUse, agree, mailbox_use, message_type
 from meshc.types.resolution.process_callbacks import CALLBACK_MODULES
 from meshc.types.resolution.sendable import may_hold_function
 from meshc.types.terms.print import show
@@ -45,9 +45,6 @@ _Uses = frozenset[MailboxUse]
 
 _Scope = Mapping[str, _Uses]
 _NONE: Final[_Uses] = frozenset()
-
-# The library functions that send their last argument to the address in their first.
-_SENDING: Final = ("Timer.send_after", "Timer.start", "Timer.send_every", "Group.publish")
 
 
 def check_mailbox_flow(cx: Context, others: Mapping[str, TypedModule]) -> None:
@@ -235,7 +232,7 @@ class _Flow:
         self._body.runs |= called
         passed = _NONE.union(*values)
         library = ref.function.name if isinstance(ref, LibraryRef) else ""
-        if library in _SENDING:
+        if library in SENDING:
             self._send(arguments[0], arguments[-1], values[-1])
         elif passed and isinstance(ref, ClientRef):
             pid = node if ref.name == "start" else arguments[0]

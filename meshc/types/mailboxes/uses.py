@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from meshc.syntax import tree
 from meshc.syntax.walk import children
@@ -17,6 +17,9 @@ from meshc.types.terms.service_pids import same_shape
 from meshc.types.terms.term import GENERIC, TCon, TFun, TVar, Type, expand_pid, prune
 from meshc.types.terms.term import children as subterms
 from meshc.types.typed import TypedModule
+
+SENDING: Final = ("Timer.send_after", "Timer.start", "Timer.send_every", "Group.publish")
+"""The library functions that send their last argument to the address in their first."""
 
 
 class MailboxUse(NamedTuple):

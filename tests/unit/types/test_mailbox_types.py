@@ -173,6 +173,15 @@ def test_a_message_to_a_job_must_fit_its_receive(check: Check) -> None:
     assert errors(check, "", body) == ["E0064"]
 
 
+@pytest.mark.parametrize("sending", ["send(pid, MESSAGE)", "Timer.send_after(pid, 1, MESSAGE)"])
+def test_a_pid_that_is_written_with_its_service_checks_messages(check: Check, sending: str) -> None:
+    program = (
+        "service S do\nreceive do |n| m -> n + m end\nend\nfn tell(pid :: Pid<S>) = " + sending
+    )
+    assert errors(check, program.replace("MESSAGE", "1"), "()") == []
+    assert errors(check, program.replace("MESSAGE", "1.5"), "()") == ["E0014"]
+
+
 def test_values_without_state_are_generalized(check: Check) -> None:
     body = f"""
         let p = spawn(show)
