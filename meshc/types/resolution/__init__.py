@@ -2,6 +2,8 @@
 
 names                         names of values and functions
 unknown_names                 diagnostics for undefined names
+ambiguous_names               diagnostics for names with two meanings
+shared_variants               variants with the same name, selected by the expected type
 method_calls                  `shape.area()`, deferred until the type of `shape` is known
 methods_by_receiver           method lookup on a known type or a type parameter
 methods_by_name               `Shape.area(shape)`, `T.make()`
