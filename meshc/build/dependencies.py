@@ -35,7 +35,7 @@ _OPEN = "open"
 
 
 class Omitted:
-    """The placeholder for a table that a module's summary does not contain."""
+    """The placeholder for a part that a module's summary does not contain."""
 
     __slots__ = ()
 

@@ -147,7 +147,7 @@ def _layout(cls: type) -> tuple[tuple[str], Callable[[Any], Iterable[object]]]:
         names = []
     elif issubclass(cls, tuple):
         return marker, tuple
-    elif cls is Source:
+    elif issubclass(cls, Source):
         names = ["path"]
     elif cls is TVar:
         names = ["bounds"]

@@ -8,6 +8,7 @@ the rest of the program only through the views of `meshc.build.dependencies`, wi
     ("scope", name)     the modules and names that the module could import
     ("summary", name)   the module without function bodies (`meshc.build.summaries`)
     ("version", name)   all inputs of the module's check, for passes that read its function bodies
+    ("text", path)      the text of a source file
     ("names", name)     the Python names of the module's definitions
     "effects"           the result of effect analysis, which is repeated in every build
 """
@@ -23,7 +24,7 @@ from types import CodeType
 from typing import Any
 
 from meshc.build import pipeline
-from meshc.build.dependencies import Facts, LazyMapping, Recorder, Trace, is_comparable
+from meshc.build.dependencies import Facts, LazyMapping, Omitted, Recorder, Trace, is_comparable
 from meshc.build.fingerprints import Uncacheable, fingerprint
 from meshc.build.module_store import MAX_VARIANTS, Entry, ModuleStore
 from meshc.build.pipeline import CompilationFailed
@@ -240,9 +241,9 @@ class Build:
             if entry is None:
                 parsed[file] = parse_module(file, is_entry, inputs.single)
                 module = _Module(file, key, parsed[file][0])
-                self._links.sources[file.shown] = module.parsed.source
+                self._links.add_source(module.parsed.source)
             else:
-                self._links.sources[file.shown] = decode_source(file.data, file.shown)
+                self._links.add_source(decode_source(file.data, file.shown))
                 reader = Reader(entry.module, self._links)
                 skeleton = replace(reader.load(), package=file.package)
                 module = _Module(file, key, skeleton, entry, reader)
@@ -255,7 +256,7 @@ class Build:
     def _check(self, module: _Module) -> list[Diagnostic]:
         """Set the summary of a module, from the cache if possible, and return its diagnostics."""
         scope, roots = module.scope, self._facts.roots
-        imports = replace(scope, tree=None, offers={}, paths={})  # type: ignore[arg-type]
+        imports = replace(scope, source=None, tree=None, offers={}, paths={})  # type: ignore[arg-type]
         roots["context", scope.name] = fingerprint((imports, list(self._modules))).digest
         roots["scope", scope.name] = scope
         self._modules[scope.name] = module
@@ -277,7 +278,7 @@ class Build:
         recorder.record((("context", module.scope.name),))
         typed, diagnostics = self._infer(module, recorder)
         writer = Writer(self._links, recorder)
-        parsed = replace(module.parsed, written=None, package=None)
+        parsed = replace(module.parsed, written=Omitted(), package=None)  # type: ignore[arg-type]
         is_deep = may_exceed_python_limits(typed.tree)
         data = writer.write(parsed, (without_tables(typed), diagnostics, is_deep))
         module.trace = recorder.trace
@@ -292,7 +293,8 @@ class Build:
         name = module.scope.name
         if module.reader is not None:
             parsed, _ = parse_module(module.file, module.parsed.entry, self._inputs.single)
-            module.parsed, module.reader = replace(module.parsed, tree=parsed.tree), None
+            module.parsed = replace(module.parsed, source=parsed.source, tree=parsed.tree)
+            module.reader = None
         earlier = list(takewhile(name.__ne__, self._modules))
 
         def with_bodies(other: str) -> TypedModule:
@@ -300,11 +302,12 @@ class Build:
             return self._typed(self._modules[other])
 
         view = recorder.view(("scope", name), ModuleScope)
-        scope = replace(module.scope, tree=module.parsed.tree, offers=view.offers, paths=view.paths)
+        scope = replace(module.scope, source=module.parsed.source, tree=module.parsed.tree)
+        scope.offers, scope.paths = view.offers, view.paths
         interfaces = {
             other: recorder.view(("summary", other), TypedModule).interface for other in earlier
         }
-        with pipeline.depth_of(scope):
+        with pipeline.depth_of(scope), self._links.recording(recorder):
             module.typed, diagnostics = infer(
                 scope, LazyMapping(earlier, with_bodies), interfaces=interfaces
             )
@@ -354,13 +357,12 @@ class Build:
                 typed if name == typed.name else recorder.view(("summary", name), TypedModule)
             ),
         )
-        code = pipeline.compile_module(
-            typed,
-            recorder.view("effects", Effects, modules=modules),
-            disabled,
-            measured=measured,
-            exports=LazyMapping(modules, lambda name: recorder.view(("names", name), Exports)),
-        )
+        effects = recorder.view("effects", Effects, modules=modules)
+        exports = LazyMapping(modules, lambda name: recorder.view(("names", name), Exports))
+        with self._links.recording(recorder):
+            code = pipeline.compile_module(
+                typed, effects, disabled, measured=measured, exports=exports
+            )
         self.lowered.append(typed.name)
         if is_comparable(recorder.trace):
             variant = options, self._serialized(recorder.trace), marshal.dumps(code)

@@ -13,7 +13,8 @@ from __future__ import annotations
 
 import pickle
 import sys
-from collections.abc import Callable, Hashable, Mapping
+from collections.abc import Callable, Hashable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import fields, replace
 from functools import cache
 from importlib import import_module
@@ -64,6 +65,7 @@ class Links:
     Attributes:
         facts: The facts that hold the objects of other modules.
         sources: The source files, by path.
+        recorder: The recorder of the pass that is running, if any.
         open_variables: The type variables that later modules can bind. All modules share them, so a
             value that refers to one is valid only during this build.
     """
@@ -71,7 +73,44 @@ class Links:
     def __init__(self, facts: Facts) -> None:
         self.facts = facts
         self.sources: dict[str, Source] = {}
+        self.recorder: Recorder | None = None
         self.open_variables: list[TVar] = []
+
+    def add_source(self, source: Source) -> None:
+        """Add a source file. Its text becomes a dependency of each pass that reads it."""
+        self.facts.roots["text", source.path] = source.text
+        self.sources[source.path] = _WatchedSource(source, self)
+
+    @contextmanager
+    def recording(self, recorder: Recorder) -> Iterator[None]:
+        """Record the reads of source text with `recorder`."""
+        outer, self.recorder = self.recorder, recorder
+        try:
+            yield
+        finally:
+            self.recorder = outer
+
+
+class _WatchedSource(Source):
+    """A source file as summaries refer to it. No fingerprint covers its text."""
+
+    __slots__ = ("_links", "_source")
+
+    def __init__(self, source: Source, links: Links) -> None:
+        self.path = source.path
+        self._source = source
+        self._links = links
+
+    def __getattr__(self, name: str) -> object:
+        return getattr(self._read(), name)
+
+    def _read(self) -> Source:
+        if self._links.recorder is not None:
+            self._links.recorder.record((("text", self.path),))
+        return self._source
+
+    def line_starts(self) -> list[int]:
+        return self._read().line_starts()
 
 
 class Writer(pickle.Pickler):
@@ -112,7 +151,7 @@ class Writer(pickle.Pickler):
         cls, identity = value.__class__, id(value)
         if identity in self._built_in:
             return _link, ("built-in", self._built_in[identity])
-        if cls is Source:
+        if cls is Source or cls is _WatchedSource:
             return _link, ("source", value.path)
         if cls is LibraryFunction:
             return _link, ("library", value.name)

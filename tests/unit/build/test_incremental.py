@@ -9,12 +9,13 @@ from pathlib import Path
 import pytest
 
 from meshc.build import cache, incremental, module_store, pipeline
-from meshc.build.dependencies import Facts
+from meshc.build.dependencies import Facts, Recorder
 from meshc.build.fingerprints import Uncacheable
 from meshc.build.incremental import Build
 from meshc.build.module_store import ModuleStore
 from meshc.build.summaries import Links, Reader
 from meshc.optimize.pipeline import ALL_PASSES
+from meshc.source import Source
 from tests.support import forking
 from tests.support.builds import inputs_of, outcome, verified_build
 
@@ -101,6 +102,18 @@ def test_errors_label_the_current_position_in_another_module() -> None:
     built(sources)
     sources = edited(edited(sources, "base", "pub", "\n\n\npub"), "main", "1, 2", "true, true")
     assert verified_build(inputs_of(sources)).checked == ["Base", "Main"]
+
+
+def test_source_text_of_another_module_is_a_dependency() -> None:
+    facts = Facts()
+    links, recorder = Links(facts), Recorder(facts)
+    for path in ("a.mpl", "b.mpl", "c.mpl"):
+        links.add_source(Source(path, "x\ny"))
+    with links.recording(recorder):
+        assert links.sources["a.mpl"].text == "x\ny"
+        assert links.sources["b.mpl"].position(2) == (2, 1)
+        assert links.sources["c.mpl"].path == "c.mpl"
+    assert list(recorder.trace) == [(("text", "a.mpl"),), (("text", "b.mpl"),)]
 
 
 def test_entity_is_checked_again_if_a_function_that_it_calls_changes() -> None:
