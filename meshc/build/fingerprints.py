@@ -102,6 +102,10 @@ def _fingerprint(
         elif cls is frozenset or cls is set:
             emit(("set", len(value)))
             stack += sorted(value, key=lambda item: _sort_key(item, built_in))
+        elif cls is Span:
+            # Whether two places share a span can depend on a function's body.
+            emit(("span",))
+            objects.append(value)
         elif (identity := id(value)) in positions:
             emit(("object", positions[identity]))
         elif identity in built_in:
@@ -109,7 +113,9 @@ def _fingerprint(
         elif cls is LibraryFunction:
             emit(("library", value.name, value.signature))
             objects.append(value)
-        elif cls is TVar and (value.ref is not None or value.level != GENERIC):
+        elif cls is TVar and value.ref is not None:
+            stack.append(value.ref)
+        elif cls is TVar and value.level != GENERIC:
             is_open = True
         elif nodes is not None and isinstance(value, tree.Node):
             if value not in nodes:
@@ -143,14 +149,14 @@ def _layout(cls: type) -> tuple[tuple[str], Callable[[Any], Iterable[object]]]:
         raise Uncacheable(f"a value of class {cls.__qualname__} has no fingerprint")
     marker = (f"{cls.__module__}.{cls.__qualname__}",)
     names = [name for base in cls.__mro__ for name in vars(base).get("__slots__", ())]
-    if issubclass(cls, Span | tree.Block):
+    if issubclass(cls, tree.Block):
         names = []
     elif issubclass(cls, tuple):
         return marker, tuple
     elif issubclass(cls, Source):
         names = ["path"]
     elif cls is TVar:
-        names = ["bounds"]
+        return marker, lambda variable: [variable.unsolved_bounds()]
     elif cls.__dictoffset__:
         names.append("__dict__")
     if len(names) > 1:

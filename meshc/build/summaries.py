@@ -175,8 +175,7 @@ class Writer(pickle.Pickler):
             return _link, ("variable", len(self._links.open_variables) - 1)
         if cls is TVar:
             # A solved constraint has no effect, but it holds closures over the checker's state.
-            bounds = [bound for bound in value.bounds or () if not bound.is_solved]
-            return cls, (GENERIC,), (None, {"bounds": bounds or None})
+            return cls, (GENERIC,), (None, {"bounds": value.unsolved_bounds() or None})
         return NotImplemented
 
 

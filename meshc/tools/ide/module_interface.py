@@ -1,29 +1,36 @@
 """Module interface fingerprints.
 
-A fingerprint is a textual form of everything that other modules can observe. While it is unchanged,
-dependent modules need not be rechecked.
+A fingerprint covers everything that other modules can observe. While it is unchanged, dependent
+modules need not be rechecked. The rule for what they can observe is that of the build cache
+(`meshc.build.fingerprints`). This module groups the parts by the modules that they affect.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from dataclasses import fields
+from itertools import count
 from typing import NamedTuple
 
+from meshc.build.fingerprints import Uncacheable, fingerprint
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.types.environment.declarations import Interface
-from meshc.types.environment.functions import Functions
 from meshc.types.invalidation import Declared, declared_types
-from meshc.types.terms.print import bound_kinds, show_result, show_scheme, show_signature
-from meshc.types.terms.term import Scheme, Type
+from meshc.types.terms.term import TCon
 
-_DECLARATIONS = (tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef, tree.ImplDef)
+_TYPES = (tree.StructDef, tree.SumDef, tree.AliasDef)
+_VALUES = ("functions", "actors", "supervisors", "services")
+
+_unique = count()
 
 
 class ModuleInterface(NamedTuple):
     """The fingerprint of a module.
 
     Attributes:
-        shape: Its interfaces and impls, which affect all modules.
+        shape: Everything that is not in another attribute, such as its interfaces and impls. It
+            affects all modules.
         types: Its types, which affect all modules.
         values: Its functions, actors, supervisors and services, which affect only its importers.
         lost: Names hidden by syntax errors. They affect only modules that have errors.
@@ -38,36 +45,28 @@ class ModuleInterface(NamedTuple):
 def interface_of(source: Source, module: tree.Module, interface: Interface) -> ModuleInterface:
     """Return the fingerprint of a type-checked module."""
     text = source.text
-    types, others = declared_types(
-        (item for item in module.items if isinstance(item, _DECLARATIONS)), text
-    )
+    types, others = declared_types((i for i in module.items if isinstance(i, _TYPES)), text)
     shape = [text[slice(*item.span)] for item in others]
     shape += [
-        _functions(functions) for impl in interface.impls for functions in impl.methods.values()
+        _text(getattr(interface, field.name))
+        for field in fields(interface)
+        if field.name not in (*_VALUES, "types", "lost")
     ]
-    shape += sorted(map(str, interface.dispatched))
-    shape += sorted(map(str, interface.selected.items()))
-    values = {name: _functions(functions) for name, functions in interface.functions.items()}
-    values |= {name: _type(actor.type) for name, actor in interface.actors.items()}
-    values |= {name: f"supervisor{_type(s.type)}" for name, s in interface.supervisors.items()}
-    for name, service in interface.services.items():
-        clients = [
-            f"{c.handler and c.handler.kind} {c.ref.name}{_type(c.type)}"
-            for c in service.clients.values()
-        ]
-        values[name] = f"{name}{clients}{service.entity and service.entity.stored_name}"
+    values: dict[str, str] = {}
+    for table in _VALUES:
+        for name, declaration in getattr(interface, table).items():
+            values[name] = values.get(name, "") + _text(declaration)
     return ModuleInterface(tuple(shape), types, values, module.lost)
 
 
-def _functions(functions: Functions) -> str:
-    parts = [
-        f"{arity}{overload.public}{_type(overload.type)}{len(overload.dictionaries)}"
-        for arity, overload in functions.overloads.items()
-    ]
-    return f"{functions.name}{parts}"
-
-
-def _type(type_: Scheme | Type) -> str:
-    kinds = bound_kinds(type_)
-    shown = show_signature(type_), show_result(type_), show_scheme(type_, qualified=True)
-    return f"{shown}{kinds}"
+def _text(value: object) -> str:
+    """Return the digest of a value, followed by the names of the types that it mentions."""
+    digest: bytes | None
+    objects: Iterable[object]
+    try:
+        digest, objects = fingerprint(value)
+    except Uncacheable:
+        digest, objects = None, ()
+    # A value without a digest differs from every other value.
+    words = [str(next(_unique)) if digest is None else digest.hex()]
+    return " ".join(words + sorted({part.name for part in objects if isinstance(part, TCon)})) + " "

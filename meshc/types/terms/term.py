@@ -42,6 +42,10 @@ class TVar:
         self.bounds: list[Bound] | None = None
         self.why: Span | None = None
 
+    def unsolved_bounds(self) -> list[Bound]:
+        """Return the bounds that still constrain the variable."""
+        return [bound for bound in self.bounds or () if not bound.is_solved]
+
     def __repr__(self) -> str:
         return f"?{self.id}" if self.ref is None else f"?{self.id}={self.ref!r}"
 

@@ -67,9 +67,10 @@ def test_importers_are_checked_again_only_if_the_interface_changes(
 ) -> None:
     project = workspace(f'{MAIN}\n\nfn main() = println("")\n', other=OTHER)
     before = project.analyses()
-    project.change("other.mpl", "other.mpl", OTHER.replace("= 1", "= 2"))
+    path = before["other.mpl"].source.path
+    project.change("other.mpl", path, OTHER.replace("= 1", "= 2"))
     assert project.analyses()["main.mpl"].typed is before["main.mpl"].typed
-    project.change("other.mpl", "other.mpl", OTHER.replace("= 1", '= "1"'))
+    project.change("other.mpl", path, OTHER.replace("= 1", '= "1"'))
     after = project.analyses()["main.mpl"]
     assert after.typed is not before["main.mpl"].typed
     assert {found.code for found in after.diagnostics} == {"E0001"}
