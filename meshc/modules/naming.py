@@ -23,6 +23,11 @@ def wire_name(module: str, name: str) -> str:
     return name if module == ENTRY else f"{module}.{name}"
 
 
+def without_package(module: str) -> str:
+    """Return `Utils` for `pricing.Utils`, the name of a dependency's module that is not unique."""
+    return module.partition(".")[2] if module[0].islower() or module[0] == "_" else module
+
+
 @cache
 def python_name(mesh_name: str) -> str:
     """Return the name of the Python module that a Mesh module compiles to.

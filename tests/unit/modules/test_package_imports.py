@@ -9,6 +9,7 @@ import pytest
 
 import meshc.importer
 from meshc.build.cache import key_of
+from meshc.build.pipeline import analyse_program
 from meshc.cli.commands.repl import modules_of
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.discovery import discover
@@ -88,6 +89,17 @@ def test_ambiguous_or_undeclared_import_is_rejected(
     (error,) = errors_of(files + PACKAGES)
     assert error.code == code
     assert advice in error.helps[0]
+
+
+def test_entity_keeps_its_stored_name_if_another_module_takes_the_name_of_its_own(
+    project: Callable[[str], Path],
+) -> None:
+    entity = "\n@ tax/rates.mpl\n@entity service Rate do end"
+    package = manifest("", tax="tax") + manifest("tax") + entity
+    root = project(f"@ main.mpl\n@ rates.mpl{package}")
+    modules = analyse_program(discover(str(root)), needs_main=False).modules
+    names = [(module.name, s.entity.stored_name) for module in modules for s in module.services]
+    assert names == [("tax.Rates", "Rates.Rate")]
 
 
 def test_package_does_not_see_the_interfaces_of_the_project(
