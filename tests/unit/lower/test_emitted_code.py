@@ -97,3 +97,8 @@ def test_statements_have_the_line_numbers_of_their_source() -> None:
     text = 'fn f(a) do\n  let b = a + 1\n\n  println("${b}")\n  b * 2\nend\n'
     (function,) = [n for n in emitted_module(text).body if isinstance(n, ast.FunctionDef)]
     assert list(dict.fromkeys(statement.lineno for statement in function.body)) == [2, 4, 5]
+
+
+def test_parameter_of_a_remote_entry_point_does_not_shadow_its_function() -> None:
+    module = emitted_module("pub fn arg1(n :: Int) = n\nactor idle() do () end\n")
+    assert "lambda me, arg1_2: arg1(arg1_2)" in ast.unparse(module)
