@@ -15,11 +15,11 @@ from meshc.ranges.intervals import FULL
 from meshc.syntax import tree
 from meshc.syntax.walk import descendants
 from meshrt.values import divide, wrap
-from tests.unit.lower.test_ranges_observed import typed
+from tests.differential.compare import type_check
 
 
 def emitted(text: str) -> str:
-    module = typed(text)
+    module = type_check(text)
     return ast.unparse(ast.fix_missing_locations(generate(module, analyse([module]))))
 
 
@@ -436,7 +436,7 @@ def test_construct_without_a_rule_hides_the_variables_that_it_may_shadow(
     construct: type, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.delitem(interpreter._RULES, construct)
-    module = typed("""
+    module = type_check("""
 pub fn run(large :: Int) do
   let n = 1
   let next = fn n -> n + 1 end
