@@ -53,6 +53,11 @@ def test_programs_run_in_virtual_time() -> None:
     assert examine(Case(source, "test", expected="late\n")).outcome == "ran"
 
 
+def test_state_of_an_earlier_run_is_no_finding() -> None:
+    source = 'fn main() = println("${Process.monitor(self())}")\n'
+    assert examine(Case(source, "test")).outcome == "ran"
+
+
 def test_endless_loop_is_inconclusive() -> None:
     assert examine(Case("fn main() = main()\n", "test")).outcome == "inconclusive"
 

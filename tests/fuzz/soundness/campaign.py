@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from tests.fuzz.soundness.cases import case_for
 from tests.fuzz.soundness.minimization import minimize
-from tests.fuzz.soundness.oracles import Verdict, examine, files_of
+from tests.fuzz.soundness.oracles import COMPILER_TIMEOUT, Verdict, examine, files_of
 from tests.fuzz.workers import Progress, in_parallel
 
 _BATCH = 25
@@ -92,9 +92,13 @@ def _examine_all(seeds: Sequence[int]) -> list[_Result]:
 
 def _example(task: tuple[_Result, int]) -> _Example:
     (_, seed, verdict), attempts = task
+    if verdict.signature == COMPILER_TIMEOUT:
+        # Each successful attempt takes as long as the timeout.
+        attempts //= 5
     case = minimize(case_for(seed), verdict.signature, attempts)
-    details = examine(case).details if attempts else verdict.details
-    return _Example(verdict.signature, seed, files_of(case), details)
+    if attempts and (repeated := examine(case)).signature == verdict.signature:
+        verdict = repeated
+    return _Example(verdict.signature, seed, files_of(case), verdict.details)
 
 
 def _report(example: _Example, directory: Path | None) -> None:

@@ -24,6 +24,9 @@ from tests.fuzz.soundness.layout import split
 from tests.fuzz.soundness.values import VIOLATED
 from tests.support.cpu_time import scaled
 
+COMPILER_TIMEOUT = "compiler timeout"
+"""The signature of an input that takes too long to compile."""
+
 # The CPU time limits. Compiling a typical input takes 30 ms, and running it takes 5 ms.
 _COMPILE_SECONDS = 1.5
 _CHECKED_SECONDS = 0.1
@@ -89,6 +92,9 @@ def _examine(case: Case) -> None:
         raise _Decided("finding", f"{law[0]} ({case.origin})", checked.output)
     if case.expected is not None:
         _compare("the model", case.expected, checked.output)
+    if any(_behaviour(run) != _behaviour(checked) for run in others):
+        # A run sees some state of the earlier runs in its OS process, such as the monitor counter.
+        others = [execute([program], [_OTHER_SECONDS])[0] for program in programs[1:]]
     _check_errors(others[0], case, " when optimized")
     _compare("the optimized build", _behaviour(others[0]), _behaviour(checked))
     if project is not None:
@@ -115,7 +121,7 @@ def _compiling(*, is_valid: bool) -> Iterator[None]:
     """Turn the compiler's diagnostics, crashes and timeouts into verdicts."""
 
     def expire(*_: object) -> None:
-        raise _Decided("finding", "compiler timeout", "".join(traceback.format_stack(limit=8)))
+        raise _Decided("finding", COMPILER_TIMEOUT, "".join(traceback.format_stack(limit=8)))
 
     previous = signal.signal(signal.SIGVTALRM, expire)
     # A collection would charge the garbage of earlier inputs to this one.
