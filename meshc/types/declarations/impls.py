@@ -30,7 +30,7 @@ from meshc.types.environment.declarations import (
 from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import ImplInfo, TraitInfo, TraitMethod
-from meshc.types.terms.term import GENERIC, TCon, TFun, TVar, Type, substitute, tuple_of
+from meshc.types.terms.term import ERROR, GENERIC, TCon, TFun, TVar, Type, substitute, tuple_of
 from meshrt.library_types import LIBRARY_TYPES
 
 
@@ -124,6 +124,9 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
         return tuple_of(shape)
     if isinstance(info, AliasInfo):
         target = alias_target(cx, info)
+        if target == ERROR:
+            # The error in the alias is already reported.
+            return None
         if isinstance(target, TCon):
             names = (*info.definition.type_params, *map(str, range(len(info.inferred))))
             params.update((parameter, TVar(1)) for parameter in names)
