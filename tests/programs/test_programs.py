@@ -196,10 +196,11 @@ UNCHECKED_ESCAPES = {
 }
 """Programs that must fail an assertion of the checked build, with the escape that they use."""
 
-TOO_SLOW_TO_CHECK = {
-    "actors/services/busy_service.mpl",
+DISTURBED_BY_ASSERTIONS = {
+    "actors/cores/failures.mpl": "the stack overflows in an assertion on another line",
+    "actors/services/busy_service.mpl": "a call times out",
 }
-"""Programs that would reach a timeout in the checked build."""
+"""Programs whose output depends on the time or the stack that the assertions take."""
 
 ALWAYS_CHECKED = {
     "actors/services/messages/kinds.mpl",
@@ -223,7 +224,7 @@ def test_program_behaves_the_same_in_the_checked_build(program: Path, tmp_path: 
     forked = program != PRINTS_MODULES
     if _name(program) in UNCHECKED_ESCAPES:
         assert _run(program, ["--checked"], tmp_path, forked=forked).returncode == assertions.STATUS
-    is_exempt = _name(program) in {*UNCHECKED_ESCAPES, *TOO_SLOW_TO_CHECK}
+    is_exempt = _name(program) in {*UNCHECKED_ESCAPES, *DISTURBED_BY_ASSERTIONS}
     option = "--no-optimize" if is_exempt else "--checked"
     result = _run(program, [option], tmp_path, forked=forked)
     # A worker OS process of a job can fail an assertion without stopping the program.
@@ -299,5 +300,5 @@ def test_programs_are_discovered() -> None:
     assert len(_programs(".out")) >= 40
     names = {_name(program) for program in _programs(".out")}
     assert names >= SLOW | PREEMPTED | NEED_THE_OPTIMIZER
-    assert names >= ALWAYS_CHECKED | TOO_SLOW_TO_CHECK | UNCHECKED_ESCAPES.keys()
+    assert names >= {*ALWAYS_CHECKED, *DISTURBED_BY_ASSERTIONS, *UNCHECKED_ESCAPES}
     assert len(_programs(".codes")) >= 180
