@@ -199,6 +199,7 @@ UNCHECKED_ESCAPES = {
 DISTURBED_BY_ASSERTIONS = {
     "actors/cores/failures.mpl": "the stack overflows in an assertion on another line",
     "actors/services/busy_service.mpl": "a call times out",
+    "recursion/suspending.mpl": "the stack overflows in an assertion on another line",
 }
 """Programs whose output depends on the time or the stack that the assertions take."""
 
