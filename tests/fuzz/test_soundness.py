@@ -58,6 +58,12 @@ def test_state_of_an_earlier_run_is_no_finding() -> None:
     assert examine(Case(source, "test")).outcome == "ran"
 
 
+def test_wrong_message_in_an_untyped_mailbox_is_inconclusive() -> None:
+    source = 'fn main() do\n  send(self(), "a")\n  receive do n -> n + 1 end\nend\n'
+    assert examine(Case(source, "test")).outcome == "inconclusive"
+    assert examine(Case(source, "test", has_laws=True)).outcome == "finding"
+
+
 def test_endless_loop_is_inconclusive() -> None:
     assert examine(Case("fn main() = main()\n", "test")).outcome == "inconclusive"
 
