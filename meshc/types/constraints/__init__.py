@@ -7,6 +7,11 @@ origins                     labels that show where the types of a mismatch come 
 to_string_hints             suggestions for values that cannot be interpolated
 traits, json                the types that have each built-in trait
 impl_lookup                 finds traits by name and impls by type
+impl_selection              selects among several impls for one type constructor
+signatures                  checks a generic method call against the method that runs
+late_checks                 checks the uses of a method that precede its inference
+simplification              merges the bounds that a scheme inherits from its callees
+coercions                   implicit conversions, such as String to Json
 fields, iteration, tuples   the types of fields, items and tuple components
 type_arguments              widens type arguments that receive the pids of different services
 value_restriction           the type variables that a `let` of a computed value cannot generalize

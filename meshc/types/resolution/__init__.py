@@ -13,6 +13,7 @@ conversions, default_calls    `into()`, `?` and `default()`, resolved by the exp
 derived_functions             `Type.from_json(text)`
 stream_bytes                  `Http.stream_bytes` with a callback that takes text
 arguments                     checks of arguments against parameters
+json_arguments                String and Json arguments for parameters that declare neither
 process_callbacks             callbacks that run in another process and may receive messages
 typed_monitors                monitors that deliver a message of the caller's message type
 duplicate_keys                warnings about duplicate keys in literals and keyword arguments
