@@ -148,7 +148,7 @@ def plan(module: TypedModule) -> Exports:
     for service in module.services:
         _plan_service(service, names, out)
     for let in module.globals:
-        for bound in bound_names(let.pattern):
+        for bound in bound_names(module, let.pattern):
             out[("let", bound)] = names.claim(mangle(bound))
     _plan_methods(module, names, out)
     for struct in module.structs:
@@ -209,13 +209,13 @@ def _plan_service(service: Service, names: Globals, out: dict[Key, str]) -> None
         out[("client", name, client)] = names.claim(f"{own}_{client}")
 
 
-def bound_names(pattern: tree.Pattern) -> list[str]:
+def bound_names(module: TypedModule, pattern: tree.Pattern) -> list[str]:
     """Return the names that a top-level `let` pattern binds, in order."""
     found: list[str] = []
     stack: list[tree.Node] = [pattern]
     while stack:
         at = stack.pop()
-        if isinstance(at, tree.PName | tree.PAs):
+        if isinstance(at, tree.PName | tree.PAs) and at not in module.refs:
             found.append(at.name)
         stack.extend(reversed(list(children(at))))
     return found

@@ -233,7 +233,8 @@ def _declare_values(cx: Context) -> None:
             cx.typed.supervisors.append(item)
         elif isinstance(item, tree.Let):
             for name in pattern_names(item.pattern):
-                values[name] = GlobalInfo(GlobalRef(own.name, name), cx.fresh())
+                if isinstance(item.pattern, tree.PName) or not names_variant(cx, name):
+                    values[name] = GlobalInfo(GlobalRef(own.name, name), cx.fresh())
     for name, functions in own.functions.items():
         values[name] = functions
     declare_services(cx)
