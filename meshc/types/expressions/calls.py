@@ -36,6 +36,7 @@ from meshc.types.resolution.names import (
     is_type_parameter,
     member,
     parameter_method,
+    qualifier_name,
     value_of_name,
 )
 from meshc.types.resolution.trait_methods import methods_of
@@ -235,6 +236,11 @@ def _parameter_count(cx: Context, env: Env, callee: tree.Expr, arity: int) -> in
             return _arity(cx.instance(value.type))
         return None
     if isinstance(callee, tree.Field) and is_module_name(cx, env, callee.object):
+        traits = cx.world.traits.by_key.values()
+        is_library = library_function(f"{qualifier_name(callee.object)}.{callee.name}") is not None
+        if not is_library and any(callee.name in trait.methods for trait in traits):
+            # A method is resolved later, and a second use would overwrite the call's target.
+            return arity
         errors = len(cx.diagnostics)
         type_ = member(cx, callee, None, arity)
         return _arity(type_) if len(cx.diagnostics) == errors else None
