@@ -36,7 +36,7 @@ class _Example(NamedTuple):
 
 
 def run(seeds: range, jobs: int, *, minimizes: bool, directory: Path | None) -> int:
-    """Examine the inputs for `seeds`, and print the findings and their counts.
+    """Examine the inputs for `seeds`. Print the counts, and then an example of each signature.
 
     Args:
         seeds: The seeds.
@@ -62,18 +62,21 @@ def run(seeds: range, jobs: int, *, minimizes: bool, directory: Path | None) -> 
     except KeyboardInterrupt:
         status, minimizes, jobs = 130, False, 1
     seconds = _cpu_seconds() - begin
-    attempts = _MINIMIZATION_ATTEMPTS if minimizes else 0
-    tasks = [(min(groups[signature]), attempts) for signature in sorted(groups)]
-    for example in in_parallel(_example, tasks, jobs):
-        _report(example, directory)
-    print()
     for signature in sorted(groups):
         print(f"{len(groups[signature]):6,}  {signature} [seed {min(groups[signature]).seed}]")
     print(
         f"{outcomes.total():,} programs in {seconds:.0f} s of CPU time: {outcomes['ran']:,} ran, "
         f"{outcomes['rejected']:,} rejected, {outcomes['inconclusive']:,} inconclusive, "
-        f"{outcomes['finding']:,} findings with {len(groups)} signatures"
+        f"{outcomes['finding']:,} findings with {len(groups)} signatures",
+        flush=True,
     )
+    attempts = _MINIMIZATION_ATTEMPTS if minimizes else 0
+    tasks = [(min(groups[signature]), attempts) for signature in sorted(groups)]
+    try:
+        for example in in_parallel(_example, tasks, jobs):
+            _report(example, directory)
+    except KeyboardInterrupt:
+        status = 130
     return status or int(bool(groups))
 
 
