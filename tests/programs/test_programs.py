@@ -199,9 +199,14 @@ UNCHECKED_ESCAPES = {
 DISTURBED_BY_ASSERTIONS = {
     "actors/cores/failures.mpl": "the stack overflows in an assertion on another line",
     "actors/services/busy_service.mpl": "a call times out",
+    "library/list/large.mpl": "it takes over 10 seconds",
+    "recursion/cycles.mpl": "it takes over 10 seconds",
+    "recursion/deep_values.mpl": "it takes over 10 seconds",
+    "recursion/methods.mpl": "it takes over 10 seconds",
     "recursion/suspending.mpl": "the stack overflows in an assertion on another line",
+    "semantics/functions/tail_calls.mpl": "it takes over 10 seconds",
 }
-"""Programs whose output depends on the time or the stack that the assertions take."""
+"""Programs that cannot afford the time or the stack that the assertions take."""
 
 ALWAYS_CHECKED = {
     "actors/services/messages/kinds.mpl",
