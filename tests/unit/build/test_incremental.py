@@ -13,9 +13,10 @@ from meshc.build.dependencies import Facts, Recorder
 from meshc.build.fingerprints import Uncacheable
 from meshc.build.incremental import Build
 from meshc.build.module_store import ModuleStore
-from meshc.build.summaries import Links, Reader
+from meshc.build.summaries import Links, Reader, Writer, without_tables
 from meshc.optimize.pipeline import ALL_PASSES
 from meshc.source import Source
+from meshc.types.typed import TypedModule
 from tests.support import forking
 from tests.support.builds import inputs_of, outcome, verified_build
 
@@ -102,6 +103,19 @@ def test_errors_label_the_current_position_in_another_module() -> None:
     built(sources)
     sources = edited(edited(sources, "base", "pub", "\n\n\npub"), "main", "1, 2", "true, true")
     assert verified_build(inputs_of(sources)).checked == ["Base", "Main"]
+
+
+def test_reading_a_body_or_a_side_table_of_a_summary_is_an_error() -> None:
+    facts = Facts()
+    links = Links(facts)
+    typed = pipeline.analyse_program(inputs_of(SOURCES)).modules[0]
+    links.add_source(typed.source)
+    facts.roots["base"] = Reader(Writer(links).write(without_tables(typed)), links).load()
+    summary = Recorder(facts).view("base", TypedModule)
+    with pytest.raises(Uncacheable, match="refs"):
+        len(summary.refs)
+    with pytest.raises(Uncacheable, match="body"):
+        len(summary.functions[0].clauses[0].clause.body.statements)
 
 
 def test_source_text_of_another_module_is_a_dependency() -> None:
