@@ -19,7 +19,7 @@ from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import ActorInfo, SupervisorInfo
 from meshc.types.environment.functions import Functions
-from meshc.types.environment.refs import ActorRef
+from meshc.types.environment.refs import ActorRef, ClientRef, FunctionRef, LibraryRef
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.unused_values import UNUSED
 from meshc.types.matching.system_messages import ALL_KINDS, kinds_of_type
@@ -192,9 +192,14 @@ def _spawn(cx: Context, env: Env, node: tree.Spawn, hint: Type | None) -> Type:
         if not (isinstance(known, TCon) and fits_anything(known)):
             _report_no_function(cx, node.target, known)
         return PID
-    check_arguments(cx, env, node.target, type_, arguments)
+    result = prune(check_arguments(cx, env, node.target, type_, arguments))
     note_arguments(cx, env, arguments)
-    return PID
+    # An actor that is used as a value has the type of a function that returns its pid.
+    is_function = isinstance(node.target, tree.Closure) or isinstance(
+        cx.refs.get(node.target), FunctionRef | LibraryRef | ClientRef
+    )
+    may_be_actor = not is_function and isinstance(result, TCon) and result.built_in == "Pid"
+    return result if may_be_actor else PID
 
 
 def _report_no_function(cx: Context, target: tree.Expr, known: Type) -> None:

@@ -51,6 +51,7 @@ fn make_with(maker) = maker.make([])
     [
         ("", "let p = spawn(keep, [])"),
         ("", "let p = spawn(add)"),
+        ("", "let start = add\nlet p = spawn(start)"),
         ("fn start() = spawn(keep, [])", "let (p, _) = (start(), 1)"),
         ("let p = spawn(keep, [])", ""),
         ("", 'let p = Node.spawn("a@b:1", keep, [])'),
