@@ -64,6 +64,8 @@ class Context:
         level: The current `let` depth.
         values: The module-level names in scope, excluding the prelude.
         shared_variants: The variants in scope for each name that several of them have.
+        reordered_sums: The built-in sum types that the module redeclares with another order of
+            variants, each with the span of its name.
         services: The services in scope.
         entity: The entity whose handler is being checked.
         has_services: Whether a type in this module can contain the pid of a known service.
@@ -108,6 +110,7 @@ class Context:
         self.refs: dict[tree.Node, Ref] = typed.refs
         self.values: dict[str, Value] = {}
         self.shared_variants: dict[str, list[VariantInfo]] = {}
+        self.reordered_sums: dict[str, Span] = {}
         self.services: dict[str, ServiceInfo] = {}
         self.entity: ServiceInfo | None = None
         self.has_services = any(

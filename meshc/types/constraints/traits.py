@@ -22,7 +22,7 @@ from meshc.types.constraints.json import JSON_TRAITS, json_help, json_parts
 from meshc.types.constraints.late_checks import check_later, is_pending
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
-from meshc.types.environment.declarations import StructInfo, SumInfo
+from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumInfo
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.schemes import deeper
@@ -317,6 +317,18 @@ def find_missing_trait(cx: Context, type_: Type, trait: str) -> Type | None:
     return None if missing is None else prune(missing.type)
 
 
+def _report_reordered(cx: Context, name: str, span: Span) -> None:
+    first, second = BUILT_IN_SUMS[name].variants
+    cx.error(
+        "E0006",
+        f"`{name}` cannot be ordered with `{second}` before `{first}`",
+        span,
+        label="this expression requires Ord",
+        labels=[Label(cx.reordered_sums[name], f"this repeats the built-in `{name}`")],
+        helps=[f"rename the type to keep its order, or remove it to order `{first}` first"],
+    )
+
+
 @dataclass(slots=True)
 class _Goal:
     """A requirement that `type` implements `trait`.
@@ -412,6 +424,8 @@ class _Search:
                 if impl.is_registered and not fits(impl.target, con):
                     goal.misapplied = impl
                     return False
+        if trait == "Ord" and con.built_in in cx.reordered_sums and self.span is not None:
+            _report_reordered(cx, con.name, self.span)
         if trait == TEXT:
             is_derived = con.module is None or _has(cx, con, "Display")
             impls = impls_for(cx, "Display", con) or (

@@ -1,14 +1,18 @@
 """Detection of user declarations that duplicate `Option`, `Result` or `Ordering`.
 
-Types are compared by unqualified name, so `type Option<T> do Some(T) None end` repeats the built-in
-definition. Such a declaration is treated as the built-in type, and works with `T?`, `?` and the
-standard library. A declaration with a different shape defines a new type.
+`type Option<T> do Some(T) None end` repeats the built-in definition. Such a declaration is treated
+as the built-in type, and works with `T?`, `?` and the standard library. A declaration with other
+variants, or one that derives a trait such as `Json`, defines a new type.
+
+A private `Option` or `Result` may list its variants in another order. Only `Ord` can observe the
+order, so the module cannot use that trait for the type (`Context.reordered_sums`).
 """
 
 from __future__ import annotations
 
 from meshc.syntax import tree
 from meshc.types.environment.declarations import BUILT_IN_SUMS
+from meshrt.library_types import LIBRARY_TYPES
 
 
 def is_built_in(definition: tree.SumDef) -> bool:
@@ -18,19 +22,25 @@ def is_built_in(definition: tree.SumDef) -> bool:
     built_in = BUILT_IN_SUMS[definition.name]
     if len(definition.type_params) != len(built_in.variables):
         return False
-    wanted = [
+    if not set(definition.deriving or ()) <= LIBRARY_TYPES[definition.name].traits:
+        return False
+    if is_reordered(definition) and (definition.public or definition.name == "Ordering"):
+        return False
+    built_in_variants = [
         (name, tuple(built_in.variables.index(part) for part in variant.payload))
         for name, variant in built_in.variants.items()
     ]
-    found = [
+    declared_variants = [
         (variant.name, tuple(_parameter(definition, written) for _, written in variant.fields))
         for variant in definition.variants
     ]
-    if definition.type_params:
-        # Variant order matters only for `Ordering`, whose values are compared.
-        wanted.sort()
-        found.sort()
-    return wanted == found
+    return sorted(built_in_variants) == sorted(declared_variants)
+
+
+def is_reordered(definition: tree.SumDef) -> bool:
+    """Return whether a redeclaration lists the variants in another order than the built-in type."""
+    names = [variant.name for variant in definition.variants]
+    return names != list(BUILT_IN_SUMS[definition.name].variants)
 
 
 def _parameter(definition: tree.SumDef, written: tree.TypeExpr) -> int:

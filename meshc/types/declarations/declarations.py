@@ -23,7 +23,7 @@ from meshc.types.declarations.annotations import (
     type_variables,
     written_type,
 )
-from meshc.types.declarations.builtin_redeclaration import is_built_in
+from meshc.types.declarations.builtin_redeclaration import is_built_in, is_reordered
 from meshc.types.declarations.derived import check_conversions
 from meshc.types.declarations.duplicates import check_duplicates
 from meshc.types.declarations.services import declare_services
@@ -76,6 +76,8 @@ def _declare_types(cx: Context) -> None:
             cx.typed.structs.append(Struct(item, ref, derives))
         elif isinstance(item, tree.SumDef):
             if is_built_in(item):
+                if is_reordered(item):
+                    cx.reordered_sums[item.name] = item.name_span
                 continue
             variables = type_variables(item.type_params)
             derives = _derived(cx, item, _SUM_DEFAULTS)
