@@ -41,6 +41,14 @@ def count(number: int, noun: str) -> str:
     return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
 
 
+def hiding_note(module: str, name: str) -> str:
+    """Return the note that the type `name` of `module` hides a built-in type."""
+    return (
+        f"`{name}` of module `{module}` hides the built-in `{name}`, which is a different type; "
+        "rename it to use both"
+    )
+
+
 def arity_help(source: Source, expected: TFun, found: tree.Node | None) -> str | None:
     """Return help for a function that takes separate parameters instead of a tuple, or vice
     versa.

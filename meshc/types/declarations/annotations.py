@@ -12,7 +12,7 @@ from meshc.diagnostics.other_language_names import help_for_type
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.errors import count
+from meshc.types.constraints.errors import count, hiding_note
 from meshc.types.constraints.impl_lookup import find_trait
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.tuples import any_tuple
@@ -80,7 +80,8 @@ def written_type(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]) -
 def _named(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type:
     name = expr.path[-1]
     if len(expr.path) == len(expr.args) == 1 and is_address(TCon(name)):
-        pid = None if find_type(cx, expr.path) else _pid_of_service(cx, expr.args[0], params)
+        is_hidden = find_type(cx, expr.path) and not selects_built_in(cx, expr)
+        pid = None if is_hidden else _pid_of_service(cx, expr.args[0], params)
         if pid is not None:
             return pid if name == "Pid" else TCon(name, (service_type(pid),))
     args = tuple(written_type(cx, arg, params) for arg in expr.args)
@@ -91,7 +92,7 @@ def _named(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type
         parameter = params.get(name)
         if parameter is not None:
             return parameter
-    info = find_type(cx, expr.path)
+    info = BUILT_IN_SUMS.get(name) if selects_built_in(cx, expr) else find_type(cx, expr.path)
     if info is not None:
         return _applied(cx, info, args, expr)
     if len(expr.path) > 1 and expr.path[0] == "Self":
@@ -107,6 +108,24 @@ def _named(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type
         return ERROR
     _report_unknown(cx, expr, params)
     return ERROR
+
+
+def selects_built_in(cx: Context, expr: tree.TypeName) -> bool:
+    """Return whether the number of type arguments selects a built-in type over imported ones.
+
+    A type that the module defines or lists in `from … import` always hides the built-in type.
+    """
+    name = ".".join(expr.path)
+    library = LIBRARY_TYPES.get(name)
+    if not expr.args or library is None or len(library.parameters) != len(expr.args):
+        return False
+    if name in cx.world.own.types or name in cx.scope.names:
+        return False
+    imported = (cx.world.others[module].types.get(name) for module in cx.scope.visible)
+    return not any(
+        info is not None and info.public and len(info.variables) == len(expr.args)
+        for info in imported
+    )
 
 
 def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]) -> TCon | None:
@@ -270,7 +289,19 @@ def _report_count(cx: Context, expr: tree.TypeName, needed: int, found: int) -> 
         f"type `{'.'.join(expr.path)}` takes {count(needed, 'type argument')}, found {found}",
         expr.span,
         label=f"expected {count(needed, 'type argument')}",
+        notes=_hiding_note(cx, expr),
     )
+
+
+def _hiding_note(cx: Context, expr: tree.TypeName) -> list[str]:
+    """Return a note that names the module whose type hides the built-in type in `expr`."""
+    name = ".".join(expr.path)
+    info = find_type(cx, expr.path) if name in LIBRARY_TYPES else None
+    return [
+        hiding_note(module.name, name)
+        for module in cx.world.modules.values()
+        if info is not None and module.types.get(name) is info
+    ]
 
 
 def _report_unknown(

@@ -16,6 +16,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
+from meshc.types.declarations.annotations import selects_built_in
 from meshc.types.declarations.declarations import exported_value
 from meshc.types.environment.declarations import AliasInfo, Interface
 from meshc.types.environment.refs import ClientRef, LibraryRef, LocalRef, StructRef, VariantRef
@@ -106,7 +107,7 @@ def _uses(cx: Context, item: tree.Node) -> Iterator[tuple[Span, str, str, list[s
     for node in nodes:
         ref = cx.refs.get(node)
         match node:
-            case tree.TypeName():
+            case tree.TypeName() if not selects_built_in(cx, node):
                 yield path(node.span, ".".join(node.path), _types, _services)
             case tree.Bound():
                 yield path(node.span, ".".join(node.trait), _traits)
