@@ -49,6 +49,23 @@ def hiding_note(module: str, name: str) -> str:
     )
 
 
+def hiding_notes(type_: Type, *built_in_names: str) -> list[str]:
+    """Return a note if `type_` is a project's type with the name of one of these built-in types."""
+    con = prune(type_)
+    if isinstance(con, TCon) and con.module is not None:
+        name = con.name.rpartition(".")[2]
+        if name in built_in_names:
+            return [hiding_note(con.module, name)]
+    return []
+
+
+def mismatch_notes(failure: Failure) -> list[str]:
+    """Return a note if unification failed for a built-in type and a type that hides it."""
+    types = prune(failure.left), prune(failure.right)
+    names = [type_.built_in for type_ in types if isinstance(type_, TCon)]
+    return [note for type_ in types for note in hiding_notes(type_, *names)]
+
+
 def arity_help(source: Source, expected: TFun, found: tree.Node | None) -> str | None:
     """Return help for a function that takes separate parameters instead of a tuple, or vice
     versa.

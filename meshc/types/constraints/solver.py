@@ -24,6 +24,7 @@ from meshc.types.constraints.errors import (
     arity_help,
     conversion_help,
     count,
+    mismatch_notes,
     number_help,
     service_help,
 )
@@ -251,6 +252,7 @@ class Context:
             label=text,
             labels=labels,
             helps=suggestions,
+            notes=mismatch_notes(failure),
             fix=suggestions[0] if suggestions else None,
         )
 

@@ -13,7 +13,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.dynamic_dispatch import results_of_methods
-from meshc.types.constraints.errors import labelled
+from meshc.types.constraints.errors import hiding_notes, labelled
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
@@ -81,12 +81,14 @@ def _operand(cx: Context, node: tree.Try, operand: Type, kind: _Kind) -> TCon | 
     if isinstance(known, TCon) and fits_anything(known):
         return None
     if _kind_of(known) is None or not isinstance(known, TCon) or not known.args:
+        notes = hiding_notes(known, "Option", "Result")
         cx.error(
             "E0037",
             "`?` requires a Result or an Option",
             node.operand.span,
             label=f"this has type {show(known)}",
-            helps=["remove the `?`"],
+            helps=["handle the value with `case`" if notes else "remove the `?`"],
+            notes=notes,
         )
         return None
     return known
@@ -136,7 +138,7 @@ def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon
             _mark(node),
             label=f"returns early from a function of type {show(result)}",
             labels=labels,
-            notes=[f"the function returns {show(result)}"],
+            notes=[f"the function returns {show(result)}", *hiding_notes(result, operand.name)],
             helps=helps,
         )
         return

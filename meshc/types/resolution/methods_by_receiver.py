@@ -13,6 +13,7 @@ from meshc.diagnostics.other_language_methods import help_for_contents, help_for
 from meshc.diagnostics.suggest import did_you_mean
 from meshc.syntax import tree
 from meshc.types.constraints.coercions import coerce
+from meshc.types.constraints.errors import hiding_notes
 from meshc.types.constraints.fields import field_type
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.stdlib_signatures import (
@@ -53,6 +54,7 @@ from meshc.types.terms.term import (
     fits_anything,
     prune,
 )
+from meshrt.library_types import LIBRARY_TYPES
 
 
 def call_on(
@@ -256,4 +258,7 @@ def _report_no_method(cx: Context, callee: tree.Field, known: Type) -> None:
         callee.name_span,
         label="no such method",
         helps=helps,
+        notes=hiding_notes(
+            known, *(owner for owner in LIBRARY_TYPES if name in library_module(owner))
+        ),
     )
