@@ -175,12 +175,22 @@ def _derived(
         else:
             derives.add(trait)
     if "Ord" in derives and "Eq" not in derives:
+        advice = "add `Eq` to the `deriving(…)` list"
+        if any(
+            isinstance(other, tree.ImplDef)
+            and (other.trait, other.target) == (("Eq",), (item.name,))
+            for other in cx.scope.tree.items
+        ):
+            advice = (
+                f"a derived order could contradict your `impl Eq`; remove `Ord` from the list, and "
+                f"write `impl Ord for {item.name}`"
+            )
         cx.error(
             "E0029",
             f"cannot derive `Ord` for `{item.name}` without `Eq`",
             _derived_span(cx, item, "Ord"),
             label="`Ord` requires `Eq`",
-            helps=["add `Eq` to the `deriving(…)` list"],
+            helps=[advice],
         )
     return frozenset(derives)
 

@@ -15,7 +15,7 @@ from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import find_trait, fits
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound, has_builtin_impl
-from meshc.types.declarations.annotations import alias_target, find_type, written_type
+from meshc.types.declarations.annotations import alias_target, declared, find_type, written_type
 from meshc.types.declarations.declarations import clause_groups
 from meshc.types.declarations.interfaces import takes_self, unique_key
 from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
@@ -225,7 +225,6 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
     is_foreign = isinstance(info, SumInfo) and info.python is not None
     if derives is not None and trait.key in derives and not is_foreign:
         assert isinstance(info, StructInfo | SumInfo) and info.definition is not None
-        kept = ", ".join(sorted(derives - {trait.key, "Ord" if trait.key == "Eq" else ""}))
         written = info.definition.deriving is not None
         how = (
             "already derived by the type's `deriving` clause"
@@ -240,7 +239,7 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
             labels=[Label(info.definition.name_span, "the type is defined here", info.source)]
             if info.source is not None
             else [],
-            helps=[f"declare the type with `deriving({kept})`, without {trait.name}"],
+            helps=_deriving_help(cx, info, trait.key),
         )
         return False
     is_known = trait.key in (derives or ()) if is_foreign else target.module is None
@@ -256,6 +255,24 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
         )
         return False
     return True
+
+
+def _deriving_help(cx: Context, info: StructInfo | SumInfo, trait: str) -> list[str]:
+    """Suggest the `deriving` clause that allows the impl of `trait` and the module's other impls."""
+    implemented = {trait} | {
+        written.key
+        for item in cx.scope.tree.items
+        if isinstance(item, tree.ImplDef) and declared(cx, *item.target) is info
+        if (written := find_trait(cx, item.trait)) is not None and written.key in info.derives
+    }
+    kept = info.derives - implemented
+    loses_order = "Eq" in implemented and "Ord" in kept
+    clause = ", ".join(sorted(kept - {"Ord"} if loses_order else kept))
+    removed = " and ".join(sorted(implemented))
+    helps = [f"declare the type with `deriving({clause})`, without {removed}"]
+    if loses_order:
+        helps.append("`Ord` can be derived only with `Eq`; to order the values, write `impl Ord`")
+    return helps
 
 
 def described(impl: ImplInfo) -> str:
@@ -327,9 +344,9 @@ def _takes_self(impl: ImplInfo, clauses: tuple[tree.FunctionDef, ...]) -> bool:
 
     A clause may use a pattern there, if the interface or another clause names the parameter `self`.
     """
-    declared = impl.trait.methods.get(clauses[0].name)
-    if declared is not None and not impl.trait.undeclared:
-        return declared.has_self and bool(clauses[0].clause.params)
+    method = impl.trait.methods.get(clauses[0].name)
+    if method is not None and not impl.trait.undeclared:
+        return method.has_self and bool(clauses[0].clause.params)
     return any(takes_self(definition.clause.params) for definition in clauses)
 
 
