@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import impl_with, trait_name
@@ -187,10 +188,34 @@ def _report(
     else:
         why = f"`{name}` of {impl.target_name} needs {needs} that is known only at the call site"
         advice = "call it where the type of the receiver is known"
+    impls = cx.world.traits.impls_of(wanted.trait)
+    rivals = [] if by_library else _first_with_one_class(impls)
+    notes = []
+    if rivals:
+        advice += ", for example after `let value :: Type = …`"
+        titles = " and ".join(f"`impl {rival.title}`" for rival in rivals)
+        notes = [
+            f"{titles} are for one run-time class, so a value cannot select between them; "
+            "removing one of them, or wrapping its type in a struct, also helps"
+        ]
     cx.error(
         "E0030",
         f"method `{name}` of {impl.target_name} cannot be dispatched dynamically",
         span,
         label=why,
+        labels=[
+            Label(rival.header, "this impl shares its class", rival.source) for rival in rivals
+        ],
         helps=[advice],
+        notes=notes,
     )
+
+
+def _first_with_one_class(impls: Iterable[ImplInfo]) -> list[ImplInfo]:
+    """Return the first two impls whose types share a run-time class, or an empty list."""
+    by_class: dict[str, ImplInfo] = {}
+    for impl in impls:
+        earlier = by_class.setdefault(impl.class_name, impl)
+        if earlier is not impl:
+            return [earlier, impl]
+    return []
