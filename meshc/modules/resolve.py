@@ -136,6 +136,9 @@ def _resolve_import(
             scope.paths = {**scope.paths, written: module.name}
         if module.name not in scope.visible:
             scope.visible = (*scope.visible, module.name)
+        if item.qualifier != item.path[-1] and item.qualifier in importables.library:
+            _leave_unresolved(item, scope)
+            return [_library_name_as_alias(scope.source, item)]
         if item.names is None:
             _bind_qualifier(item.prefix + item.qualifier, module, scope, importables)
             return []
@@ -320,6 +323,17 @@ def _renamed_library_module(source: Source, item: tree.Import) -> Diagnostic:
         item.path_span,
         label="not a module of the project or its dependencies",
         helps=[f"remove the import, and write `{name}` instead of `{item.alias}`"],
+    )
+
+
+def _library_name_as_alias(source: Source, item: tree.Import) -> Diagnostic:
+    return Diagnostic(
+        "E0072",
+        f"the alias `{item.alias}` is the name of a standard library module",
+        source,
+        item.alias_span or item.path_span,
+        label=f"`{item.alias}.…` would have two meanings",
+        helps=["choose another alias"],
     )
 
 

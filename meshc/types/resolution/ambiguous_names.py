@@ -65,9 +65,12 @@ def qualified_spelling(cx: Context, module: str, name: str) -> str:
 
 def _report(cx: Context, span: Span, qualifier: str, name: str, modules: list[str]) -> None:
     meanings = [f"{module}.{name}" for module in modules]
-    advice = qualified_spelling(cx, modules[-1], name)
+    spellings = [qualified_spelling(cx, module, name) for module in modules]
+    advice = spellings[-1]
     if cx.scope.name in modules:
         advice = f"rename this module's `{name}`, or remove it from the import and {advice}"
+    elif all(module in cx.world.others for module in modules):
+        advice = ", or ".join(spellings)
     written = f"{qualifier.rpartition('.')[2]}.{name}" if qualifier else name
     cx.report(ambiguous_name(cx.source, span, written, meanings, advice))
 

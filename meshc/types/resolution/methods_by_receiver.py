@@ -27,7 +27,7 @@ from meshc.types.constraints.tuples import TUPLE_FUNCTIONS, tuple_function
 from meshc.types.dictionaries.passing import use_generic, use_library
 from meshc.types.environment.declarations import LibraryInfo, StructInfo
 from meshc.types.environment.functions import Functions
-from meshc.types.environment.refs import LibraryRef, MethodRef
+from meshc.types.environment.refs import ActorRef, LibraryRef, MethodRef, SupervisorRef
 from meshc.types.environment.scopes import Env
 from meshc.types.environment.traits import ImplInfo, TraitInfo, head_of
 from meshc.types.resolution.arguments import Argument, check_arguments, infer_all
@@ -229,6 +229,10 @@ def _report_no_method(cx: Context, callee: tree.Field, known: Type) -> None:
     offering = [t for t in cx.world.traits.by_method.get(name, ()) if t.module is not None]
     if library is not None and library[0] in DERIVABLE and info is not None:
         helps = [f"add `{library[0]}` to the `deriving(…)` clause of `{info.name}`"]
+    elif isinstance(cx.refs.get(callee.object), ActorRef | SupervisorRef):
+        receiver = cx.source.text[slice(*callee.object.span)]
+        arguments = ", …" if isinstance(known, TFun) and known.params else ""
+        helps = [f"`{receiver}` is not a service: start it with `spawn({receiver}{arguments})`"]
     elif offering:
         trait = offering[0].name
         helps = [f"`{name}` is a method of {trait}: add `impl {trait} for {_head_name(known)}`"]

@@ -22,6 +22,7 @@ from meshc.types.declarations.annotations import (
 )
 from meshc.types.declarations.declarations import public_functions
 from meshc.types.environment.scopes import Env
+from meshc.types.resolution.ambiguous_names import qualified_spelling
 from meshc.types.resolution.derived_functions import (
     missing_derivation,
     static_names,
@@ -66,7 +67,7 @@ def _undefined_help(cx: Context, env: Env, node: tree.Name) -> list[str]:
         return [f"a closure cannot refer to itself: define a named function, `fn {name}(…)`"]
     if name in cx.scope.qualifiers or library_module(name):
         return [f"`{name}` is a module: write `{name}.` and the name of a function"]
-    elsewhere = exported_elsewhere(cx, name)
+    elsewhere = _module_path_help(cx, node) or exported_elsewhere(cx, name)
     if elsewhere:
         return elsewhere
     candidates = [*env.visible(), *cx.values, *cx.scope.library_names, *library_module("")]
@@ -90,6 +91,17 @@ def _undefined_help(cx: Context, env: Env, node: tree.Name) -> list[str]:
         or did_you_mean(name, (word for word in KEYWORDS if _same_kind(name, word)))
         or _import_or_qualifier_help(name)
     )
+
+
+def _module_path_help(cx: Context, node: tree.Name) -> list[str]:
+    """Return help if `node` starts the path of a module that has another qualifier."""
+    members = re.compile(r"(\.\w+)*").match(cx.source.text, node.span.end)
+    parts = [node.name, *(members[0].split(".")[1:] if members else ())]
+    for length in range(len(parts) - 1, 0, -1):
+        module = cx.scope.paths.get(".".join(parts[:length]))
+        if module is not None and (length > 1 or module in cx.scope.qualified):
+            return [qualified_spelling(cx, module, parts[length])]
+    return []
 
 
 def _same_kind(name: str, other: str) -> bool:
