@@ -36,7 +36,11 @@ from meshc.types.resolution.duplicate_keys import check_keys
 from meshc.types.resolution.json_arguments import accepted_type
 from meshc.types.resolution.process_callbacks import runs_callbacks_in_process
 from meshc.types.resolution.sendable import note_captured, note_sent
-from meshc.types.resolution.typed_monitors import check_typed_monitor
+from meshc.types.resolution.typed_monitors import (
+    check_typed_monitor,
+    link_typed_monitor,
+    monitor_help,
+)
 from meshc.types.terms.never import as_component
 from meshc.types.terms.print import show
 from meshc.types.terms.service_pids import has_service_pid
@@ -157,6 +161,8 @@ def check_arguments(
             type_arguments = _type_arguments(cx, callee, known)
             for at, (argument, parameter) in enumerate(zip(arguments, known.params, strict=True)):
                 check_argument(cx, env, callee, at, argument, parameter, type_arguments)
+        if arguments:
+            link_typed_monitor(cx, env.frame, callee, known.params[-1], arguments[-1].span)
         _check_choices(cx, ref, arguments, known.params)
         _check_literals(cx, ref, arguments)
         library = ref.function.name if isinstance(ref, LibraryRef) else ""
@@ -341,6 +347,8 @@ def check_argument(
     accepted = accepted_type(cx, callee, parameter, found, argument.span)
     failure = coerce(cx, accepted, found, argument.span, argument.node)
     if failure is not None and not _is_process_number(cx, callee, found):
+        text = cx.source.text[slice(*argument.span)]
+        helps = monitor_help(cx.refs.get(callee), found, text) if at == 0 else []
         cx.mismatch(
             failure,
             parameter,
@@ -348,7 +356,9 @@ def check_argument(
             argument.span,
             f"argument {at + 1} has type {{found}}, expected {{expected}}",
             _parameter_label(cx, callee, at),
-            cx.suggestions(parameter, found, argument.span) or _heading(cx, callee, parameter),
+            helps
+            or cx.suggestions(parameter, found, argument.span)
+            or _heading(cx, callee, parameter),
             annotation=_annotate_parameters(cx, callee, at, argument.node, found),
         )
 

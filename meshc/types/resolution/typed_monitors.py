@@ -10,11 +10,11 @@ from typing import Final
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.solver import Context
+from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.environment.refs import LibraryRef, MethodRef, Ref
 from meshc.types.environment.scopes import Frame
 from meshc.types.resolution.process_callbacks import report_outside_actor
-from meshc.types.terms.term import Type
+from meshc.types.terms.term import TCon, TVar, Type, prune
 
 TYPED_MONITORS: Final = frozenset({"Process.monitor/2", "Node.monitor/2"})
 
@@ -28,14 +28,56 @@ def typed_monitor(ref: Ref | None) -> str | None:
 
 
 def check_typed_monitor(cx: Context, frame: Frame, callee: tree.Expr, message: Type) -> None:
-    """If `callee` is a typed monitor, set its parameter `message` to the caller's message type."""
+    """If `callee` is a typed monitor, set its parameter `message` to the caller's message type.
+
+    If that type is still unknown, `link_typed_monitor` does so after the arguments are checked.
+    """
     name = typed_monitor(cx.refs.get(callee))
     if name is None:
         return
     if frame.message is not None:
-        cx.unify(message, frame.message, callee.span)
+        if not isinstance(prune(frame.message), TVar):
+            cx.unify(message, frame.message, callee.span)
     elif not frame.receives:
         _report_no_mailbox(cx, frame, f"{name}(…, message)", callee.span)
+
+
+def link_typed_monitor(
+    cx: Context, frame: Frame, callee: tree.Expr, message: Type, span: Span
+) -> None:
+    """If `callee` is a typed monitor, unify its checked `message` with the caller's message type.
+
+    A message such as `:gone` waits for the `receive`, so that a wrong one is reported at `span` and
+    not at every arm. A value of a project's type selects among the variants in later patterns.
+    """
+    mailbox = frame.message
+    if mailbox is None or typed_monitor(cx.refs.get(callee)) is None:
+        return
+
+    def link(_: Type | None = None) -> None:
+        failure = cx.unify(mailbox, message, span)
+        if failure is not None:
+            label = "this message has type {found}, but the process receives {expected}"
+            cx.mismatch(failure, mailbox, message, span, label)
+
+    type_ = prune(message)
+    if isinstance(type_, TVar) or (isinstance(type_, TCon) and type_.module is not None):
+        link()
+    else:
+        cx.wait(Deferred(mailbox, (message,), link, link), cx.fresh(), span)
+
+
+def monitor_help(ref: Ref | None, argument: Type, text: str) -> list[str]:
+    """Return help if the argument `text` of `Node.monitor` is a pid instead of a node's name."""
+    type_ = prune(argument)
+    if (
+        isinstance(ref, LibraryRef)
+        and ref.function.name.partition("/")[0] == "Node.monitor"
+        and isinstance(type_, TCon)
+        and type_.built_in == "Pid"
+    ):
+        return [f"write `Node.of({text})` for the process's node, or use `Process.monitor`"]
+    return []
 
 
 def _report_no_mailbox(cx: Context, frame: Frame, call: str, span: Span) -> None:
