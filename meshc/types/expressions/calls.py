@@ -142,7 +142,10 @@ def _pipe(cx: Context, env: Env, node: tree.Pipe, hint: Type | None) -> Type:
         left = left.left
     type_ = infer(cx, env, left)
     for pipe in reversed(spine):
+        first_error = len(cx.diagnostics)
         type_ = _pipe_into(cx, env, pipe, Argument(pipe.left.span, pipe.left, type_))
+        if len(cx.diagnostics) > first_error and _explain_chain(cx, pipe.right, first_error):
+            type_ = ERROR
         cx.types[pipe] = type_
     return type_
 
@@ -196,6 +199,29 @@ def _explain_binding(cx: Context, right: tree.Binary, found: int) -> None:
     advice = f"`{right.op}` binds more tightly than `|>`: write `(… |> …) {right.op} …`"
     cx.diagnostics[found].helps[:] = [advice]
     del cx.diagnostics[found + 1 :]
+
+
+def _explain_chain(cx: Context, stage: tree.Expr, first_error: int) -> bool:
+    """Explain that `x |> f().g()` passes `x` to `g`, if `f` lacks exactly one argument.
+
+    The diagnostics from index `first_error` onwards belong to this pipe, and only the one for `f`
+    is kept. Return whether the explanation applies.
+    """
+    part, first_call = stage, None
+    while isinstance(part, tree.Call | tree.Field):
+        if isinstance(part, tree.Field) and isinstance(part.object, tree.Call):
+            first_call = part.object
+        part = part.callee if isinstance(part, tree.Call) else part.object
+    if first_call is None:
+        return False
+    for error in cx.diagnostics[first_error:]:
+        if error.span.end == first_call.callee.span.end and error.label == "1 argument missing":
+            call = cx.source.text[slice(*first_call.span)]
+            rest = cx.source.text[first_call.span.end : stage.span.end]
+            error.helps[:] = [f"`.` binds more tightly than `|>`: write `(… |> {call}){rest}`"]
+            cx.diagnostics[first_error:] = [error]
+            return True
+    return False
 
 
 def _slot_out_of_range(
