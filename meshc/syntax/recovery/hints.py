@@ -126,6 +126,10 @@ def _definition_hint(p: _ErrorContext) -> str | None:
         return _python_hint(p)
     if p.starts_with("import") and p.name in ("STR", "SSTART"):
         return "import a module by its dotted name, without quotes: `import Dir.File`"
+    if p.name == "<" and p.before == _C["impl"]:
+        return "write `impl Interface for Type do`; the type's own parameters are in scope there"
+    if p.found == _COMMA and p.starts_with("|") and p.expects("|"):
+        return "a handler has one state; destructure a tuple with parentheses: `|(a, b)|`"
     if p.starts_with("impl") and p.name == "do" and p.expects("for"):
         return "an impl names an interface and a type: `impl Interface for Type do`"
     if not p.line_has("FN struct type interface"):
@@ -302,7 +306,11 @@ def _expression_hint(p: _ErrorContext) -> str | None:
 
 
 def _rest_hint(p: _ErrorContext) -> str | None:
-    """Return a hint for `[a, ...rest]`, `[a, ..rest]` or `[a, *rest]`."""
+    """Return a hint for `[a, ...rest]`, `[a, ..rest]` or `[a, *rest]`, or for `Point { x, .. }`."""
+    if p.name == ".." and p.before in kind_set(", {") and p.expects("}") and not p.expects("INT"):
+        if p.kinds[p.at + 1] == _ID:
+            return "`%{value | field: …}` copies a struct with some fields replaced"
+        return "remove the `..`; a struct pattern ignores the fields that it does not list"
     if p.name not in ("..", "*") or p.before not in kind_set(", [") or not p.line_has("["):
         return None
     opening = p.kinds.rindex(_C["["], 0, p.at)
