@@ -258,7 +258,7 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
 
 
 def _deriving_help(cx: Context, info: StructInfo | SumInfo, trait: str) -> list[str]:
-    """Suggest the `deriving` clause that allows the impl of `trait` and the module's other impls."""
+    """Suggest the `deriving` clause that allows `trait` and the module's other impls."""
     implemented = {trait} | {
         written.key
         for item in cx.scope.tree.items
@@ -268,7 +268,7 @@ def _deriving_help(cx: Context, info: StructInfo | SumInfo, trait: str) -> list[
     kept = info.derives - implemented
     loses_order = "Eq" in implemented and "Ord" in kept
     clause = ", ".join(sorted(kept - {"Ord"} if loses_order else kept))
-    removed = " and ".join(sorted(implemented))
+    removed = ", ".join(sorted(implemented))
     helps = [f"declare the type with `deriving({clause})`, without {removed}"]
     if loses_order:
         helps.append("`Ord` can be derived only with `Eq`; to order the values, write `impl Ord`")

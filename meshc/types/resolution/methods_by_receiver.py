@@ -227,6 +227,9 @@ def _report_no_method(cx: Context, callee: tree.Field, known: Type) -> None:
     info = cx.world.type_of(known) if isinstance(known, TCon) else None
     library = trait_method(name)
     offering = [t for t in cx.world.traits.by_method.get(name, ()) if t.module is not None]
+    notes = hiding_notes(
+        known, *(type_ for type_ in LIBRARY_TYPES if name in library_module(type_))
+    )
     if library is not None and library[0] in DERIVABLE and info is not None:
         helps = [f"add `{library[0]}` to the `deriving(…)` clause of `{info.name}`"]
     elif isinstance(cx.refs.get(callee.object), ActorRef | SupervisorRef):
@@ -240,7 +243,7 @@ def _report_no_method(cx: Context, callee: tree.Field, known: Type) -> None:
         helps = [f"service functions take the pid as an argument: write `{call}`"]
     elif (call := _call_of_function(cx, callee)) is not None:
         helps = [f"`{name}` is a function: write `{call}`"]
-    else:
+    elif not notes:
         known_names = list(info.fields) if isinstance(info, StructInfo) else []
         if isinstance(known, TCon) and known.module is None:
             known_names += library_module(known.name)
@@ -262,7 +265,5 @@ def _report_no_method(cx: Context, callee: tree.Field, known: Type) -> None:
         callee.name_span,
         label="no such method",
         helps=helps,
-        notes=hiding_notes(
-            known, *(owner for owner in LIBRARY_TYPES if name in library_module(owner))
-        ),
+        notes=notes,
     )

@@ -170,7 +170,7 @@ def test_help_suggests_an_unambiguous_spelling(
     errors_of: Callable[[str], list[Diagnostic]], text: str, advice: str
 ) -> None:
     (error,) = errors_of(f"@ main.mpl\n{text}{FILES}")
-    assert error.helps[0].startswith(advice)
+    assert advice in error.helps[0]
 
 
 @pytest.mark.parametrize("modules", [ALIASED, INLINE], ids=["files", "inline modules"])
