@@ -324,7 +324,7 @@ def _initializer(module: ModuleContext) -> Statements:
     for node in typed.globals:
         before = py.at(node.span)
         let(f, node, DISCARD, out)
-        for name in bound_names(typed, node.pattern):
+        for name in bound_names(node.pattern, typed.refs):
             own = module.own.names[("let", name)]
             names.append(own)
             if own != name:

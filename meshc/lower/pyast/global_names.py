@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Container
 from dataclasses import dataclass
 
 from meshc.lower.pyast.names import Globals, mangle
@@ -148,7 +149,7 @@ def plan(module: TypedModule) -> Exports:
     for service in module.services:
         _plan_service(service, names, out)
     for let in module.globals:
-        for bound in bound_names(module, let.pattern):
+        for bound in bound_names(let.pattern, module.refs):
             out[("let", bound)] = names.claim(mangle(bound))
     _plan_methods(module, names, out)
     for struct in module.structs:
@@ -209,13 +210,16 @@ def _plan_service(service: Service, names: Globals, out: dict[Key, str]) -> None
         out[("client", name, client)] = names.claim(f"{own}_{client}")
 
 
-def bound_names(module: TypedModule, pattern: tree.Pattern) -> list[str]:
-    """Return the names that a top-level `let` pattern binds, in order."""
+def bound_names(pattern: tree.Pattern, variants: Container[tree.Node] = ()) -> list[str]:
+    """Return the names that a top-level `let` pattern binds, in order.
+
+    `variants` holds the nodes that name a variant, and therefore bind nothing.
+    """
     found: list[str] = []
     stack: list[tree.Node] = [pattern]
     while stack:
         at = stack.pop()
-        if isinstance(at, tree.PName | tree.PAs) and at not in module.refs:
+        if isinstance(at, tree.PName | tree.PAs) and at not in variants:
             found.append(at.name)
         stack.extend(reversed(list(children(at))))
     return found
