@@ -192,7 +192,9 @@ def _generalize(message: str) -> str:
 
 def _behaviour(run: Run) -> str:
     panics = re.findall(r"Mesh panic at .*", run.errors)
-    return "\n".join([run.output, *panics, f"exit status {run.status}"])
+    # The number in the name of a closure depends on which closures become lambdas.
+    output = re.sub(r"(?<=#Function<closure)_\d+", "", run.output)
+    return "\n".join([output, *panics, f"exit status {run.status}"])
 
 
 def _compare(reference: str, expected: str, actual: str) -> None:
