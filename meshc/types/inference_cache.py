@@ -27,6 +27,7 @@ from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import Dictionary
 from meshc.types.invalidation import Declared, changed_names, declared_types, type_names, words
 from meshc.types.terms.print import bound_kinds, show_result, show_scheme, show_signature
+from meshc.types.terms.subtypes import related_types
 from meshc.types.terms.term import GENERIC, Scheme, TVar, Type, free_variables
 from meshc.types.terms.term import children as parts
 
@@ -280,7 +281,11 @@ def _shown(subject: Subject) -> object:
         free = free_variables([type_.type if isinstance(type_, Scheme) else type_])
         if any(variable not in known and variable.level != GENERIC for variable in free):
             return object()
-        kinds = bound_kinds(type_)
+        related = related_types(type_.type if isinstance(type_, Scheme) else type_)
+        # A mix of Json and String holds spans, which move with the next edit.
+        if any(part.mixed_at for part in related):
+            return object()
+        kinds = bound_kinds(type_), [part.is_declared for part in related]
         shown = show_signature(type_), show_result(type_), show_scheme(type_, qualified=True)
         texts.append(f"{shown}{kinds}")
     dictionaries = len(subject.dictionaries) if isinstance(subject, Overload) else 0

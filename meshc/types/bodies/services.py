@@ -38,9 +38,11 @@ from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.expressions.unused_values import UNUSED
 from meshc.types.matching.exhaustiveness import check_state_pattern
 from meshc.types.resolution.sendable import holds_python_objects
+from meshc.types.terms.subtypes import with_json
 from meshc.types.terms.term import (
     ERROR,
     INT,
+    JSON,
     UNIT,
     Scheme,
     TCon,
@@ -181,6 +183,10 @@ class ServiceChecking:
         settle_exits(cx, frame)
 
     def _bind_state(self, cx: Context, env: Env, pattern: tree.Pattern | None) -> None:
+        state = self.state
+        if isinstance(state, TVar) and state.ref and self.service.init[0].result is None:
+            # Passing the state to a declared Json does not declare the state.
+            state.ref = with_json(state.ref, JSON)
         if pattern is None:
             return
         errors = cx.errors
@@ -227,7 +233,20 @@ class ServiceChecking:
         if self._init_frame is not None:
             check_type_parameters(cx, self._init_frame, self.service.init[0])
         for client in self.service.clients.values():
-            client.type = cx.generalise(client.type)  # type: ignore[arg-type]
+            client.type = cx.generalise(_without_inferred_declarations(client))
+
+
+def _without_inferred_declarations(client: ClientInfo) -> TFun:
+    """Return a client's type, in which only the annotated parameters convert a String to Json."""
+    assert isinstance(client.type, TFun)
+    if client.handler is None:
+        return TFun(client.type.params, with_json(client.type.result, JSON))
+    start = len(client.type.params) - len(client.handler.params)
+    params = [
+        type_ if param.annotation is not None else with_json(type_, JSON)
+        for param, type_ in zip(client.handler.params, client.type.params[start:], strict=True)
+    ]
+    return TFun((*client.type.params[:start], *params), client.type.result)
 
 
 def typed_service(service: ServiceInfo) -> Service:

@@ -3,7 +3,8 @@
 Where a value meets the type that its context requires, a typing rule calls `coerce` instead of
 `Context.unify`. A subtype (`meshc.types.terms.subtypes`) converts to its supertype at no cost. The
 opposite direction is checked at run time, and an HttpResponse converts to its body. Such a
-conversion is recorded in `TypedModule.coercions` as a plan for `meshrt.coercion`.
+conversion is recorded in `TypedModule.coercions` as a plan for `meshrt.coercion`. Run-time text
+converts only to a Json that is declared (`meshc.types.constraints.json_mixes`).
 
 Conversions extend to the components of a type according to their variance. A function is wrapped
 (R. Findler and M. Felleisen, "Contracts for Higher-Order Functions", ICFP 2002).
@@ -18,11 +19,23 @@ from collections.abc import Iterator, Sequence
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements
 from meshc.syntax.tree import Span
+from meshc.types.constraints.json_mixes import (
+    has_only_valid_json,
+    infer_as_text,
+    is_json_or_text,
+    is_valid_json,
+)
 from meshc.types.constraints.solver import Context, Pin
 from meshc.types.environment.declarations import StructInfo, SumInfo
-from meshc.types.environment.refs import LibraryRef, target_of
 from meshc.types.terms.service_pids import same_shape, widen
-from meshc.types.terms.subtypes import JSON_TEXT, are_related, is_subtype
+from meshc.types.terms.subtypes import (
+    are_related,
+    is_declared_json,
+    is_mixed,
+    is_subtype,
+    mixed_text,
+    related_types,
+)
 from meshc.types.terms.term import (
     JSON,
     STRING,
@@ -39,21 +52,14 @@ from meshc.types.terms.term import (
     resolve,
     substitute,
 )
-from meshc.types.terms.unify import Failure
+from meshc.types.terms.unify import Failure, reason
 from meshc.types.typed import Coercion
-from meshrt.json.validate import is_valid
 from meshrt.library_types import LIBRARY_TYPES
 
 COLLECTIONS = frozenset({"List", "Set", "Queue", "Map"})
 """The built-in types whose elements can be checked without consuming them."""
 
-NEUTRAL_TRAITS = frozenset({"Eq", "Ord", "Hash", "Display", "Debug"})
-"""The traits for which it makes no difference whether a value is a String or a Json."""
-
 _RESPONSE = TCon("HttpResponse")
-
-# The prefixes of the encoders' names. `JSON.encode` is missing, because it returns any text.
-_ENCODERS = ("Json.encode", "JSON.encode_", "Json.pretty", "JSON.pretty")
 
 # A type whose recursion changes its arguments has infinitely many distinct components.
 _MAX_DECLARATIONS = 100
@@ -67,8 +73,13 @@ def coerce(
     `node` is the expression or block that produces the value. Without it, no code can be inserted,
     so only the conversions that cost nothing apply.
     """
-    if node is not None and prune(expected) == JSON and _is_determined_elsewhere(cx, node, found):
-        infer_as_text(cx, found, span)
+    if node is not None and is_declared_json(expected):
+        if _is_determined_elsewhere(cx, node, found):
+            infer_as_text(cx, found, span)
+        if is_json_or_text(found):
+            found = STRING
+    elif _keeps_open(cx, expected, found, span, node):
+        return None
     failure = cx.unify(expected, found, span)
     if failure is None:
         return None
@@ -85,8 +96,9 @@ def coerce(
             if isinstance(last, tree.Return):
                 continue
             source = found if last is node else cx.types.get(last, found)
-            plan = _Planner(cx, span).plan_value(source, expected)
-            if plan is None or (plan == ("json",) and _is_valid_json(cx, last)):
+            planner = _Planner(cx, span, is_strict=not has_only_valid_json(cx, last))
+            plan = planner.plan_value(source, expected)
+            if plan is None or (plan == ("json",) and is_valid_json(cx, last)):
                 continue
             # A pending expression may have been converted for its use already.
             if cx.typed.coercions.setdefault(last, plan) != plan:
@@ -96,25 +108,19 @@ def coerce(
     return None
 
 
-def infer_as_text(cx: Context, type_: Type, span: Span) -> None:
-    """Infer the type of a value that is used as Json, where any text is acceptable.
-
-    An unknown type becomes `JSON_TEXT`. It becomes Json if the value is already encoded or passed
-    to an interface, because that code has no conversion.
-    """
-    variable = prune(type_)
-    if isinstance(variable, TVar):
-        traits = {getattr(bound, "trait", None) for bound in variable.bounds or ()} - {None}
-        is_text = traits <= NEUTRAL_TRAITS or "Concat" in traits
-        cx.unify(variable, JSON_TEXT if is_text else JSON, span)
-
-
-def _is_valid_json(cx: Context, node: tree.Node) -> bool:
-    """Return whether a String expression is a valid literal, or the output of an encoder."""
-    if isinstance(node, tree.Call | tree.Pipe):
-        ref = target_of(cx.refs.get(node.callee))
-        return isinstance(ref, LibraryRef) and ref.function.name.startswith(_ENCODERS)
-    return isinstance(node, tree.String) and is_valid(node.value)
+def _keeps_open(
+    cx: Context, expected: Type, found: Type, span: Span, node: tree.Node | None
+) -> bool:
+    """Return whether a value converts without deciding a type that may be Json or String."""
+    if is_json_or_text(found):
+        return prune(expected) == STRING
+    if not is_json_or_text(expected):
+        return False
+    if prune(found) == JSON or (prune(found) == STRING and has_only_valid_json(cx, node)):
+        if _is_parameter(cx, expected):
+            return True
+        cx.unify(expected, JSON, span)
+    return False
 
 
 def _is_determined_elsewhere(cx: Context, node: tree.Node, type_: Type) -> bool:
@@ -149,18 +155,32 @@ def coerce_operands(
             yield at, failure
 
 
-def join(cx: Context, first: Type, second: Type, span: Span) -> tuple[Failure | None, Type]:
+def join(
+    cx: Context,
+    first: Type,
+    second: Type,
+    span: Span,
+    node: tree.Node | None = None,
+    first_span: Span | None = None,
+) -> tuple[Failure | None, Type]:
     """Unify the types of two values that share a place, such as the branches of an `if`.
 
-    Return the failure or None, and a type to which both values convert at no cost. It may cover
-    the pids of different services.
+    `span` and `node` belong to the second value, and `first_span` to the first. Return the failure
+    or None, and a type to which both values convert. It may cover the pids of different services.
     """
-    _keep_parameter_open(cx, first, second, span)
+    if _keep_parameter_open(cx, first, second, span):
+        return None, second if prune(first) == JSON else first
+    if _keeps_open(cx, first, second, span, node):
+        return None, first
+    if is_json_or_text(first) and prune(second) == STRING:
+        first = JSON
     failure = cx.unify(first, second, span, mixes=True)
     if failure is not None:
         if not are_related(failure.left, failure.right):
             return failure, first
-        common = _common_type(first, second, is_upper=True)
+        if _stays_json(cx, failure, node) and coerce(cx, first, second, span, node) is None:
+            return None, first
+        common = _common_type(cx, first, second, first_span, span)
         try:
             if any(_Planner(cx, span, mixes=True).plan(part, common) for part in (first, second)):
                 return failure, first
@@ -170,33 +190,62 @@ def join(cx: Context, first: Type, second: Type, span: Span) -> tuple[Failure | 
     return None, widen(first, second) if cx.has_services else first
 
 
-def widen_variable(cx: Context, variable: TVar, found: Type, span: Span) -> None:
+def _stays_json(cx: Context, failure: Failure, node: tree.Node | None) -> bool:
+    return failure.left == JSON and has_only_valid_json(cx, node)
+
+
+def widen_variable(
+    cx: Context, variable: TVar, found: Type, span: Span, node: tree.Node | None
+) -> None:
     """Rebind `variable` to a supertype that covers `found`, if `found` would need a check.
 
-    The caller guarantees that no code has consumed a value of the variable's current type.
+    `node` produces the value of type `found`. The caller guarantees that no code has consumed a
+    value of the variable's current type.
     """
-    if variable.ref is not None:
-        _keep_parameter_open(cx, variable.ref, found, span)
-        common = _common_type(variable.ref, found, is_upper=True)
-        if common is not variable.ref and coerce(cx, common, variable.ref, span) is None:
-            variable.ref = common
+    if variable.ref is None:
+        return
+    if _keep_parameter_open(cx, variable.ref, found, span):
+        if prune(variable) == JSON:
+            variable.ref = found
+        return
+    common = _common_type(cx, variable.ref, found, reason(variable), span)
+    if common is variable.ref or (_has_json(variable) and has_only_valid_json(cx, node)):
+        return
+    if coerce(cx, common, variable.ref, span) is None:
+        variable.ref = common
 
 
-def _keep_parameter_open(cx: Context, first: Type, second: Type, span: Span) -> None:
-    """Let an unannotated parameter accept any text if it only shares a place with a Json value."""
-    function = cx.owner.type if cx.owner is not None else None
-    for unknown, other in ((prune(first), second), (prune(second), first)):
-        if (
-            isinstance(unknown, TVar)
-            and prune(other) == JSON
-            and isinstance(function, TFun)
-            and any(prune(parameter) is unknown for parameter in function.params)
-        ):
+def _has_json(type_: Type) -> bool:
+    return JSON in related_types(type_)
+
+
+def _keep_parameter_open(cx: Context, first: Type, second: Type, span: Span) -> bool:
+    """Let an unannotated parameter accept any text if it only shares a place with a Json value.
+
+    Return whether one of the types is that of such a parameter.
+    """
+    for unknown, other in ((first, second), (second, first)):
+        if prune(other) == JSON and _is_parameter(cx, unknown):
             infer_as_text(cx, unknown, span)
+            return True
+    return False
 
 
-def _common_type(first: Type, second: Type, *, is_upper: bool) -> Type:
-    """Return the only candidate for the least upper or greatest lower bound of two types.
+def _is_parameter(cx: Context, type_: Type) -> bool:
+    """Return whether `type_` is the unknown type of a parameter of the current function."""
+    variable = prune(type_)
+    function = cx.owner.type if cx.owner is not None else None
+    return (
+        isinstance(variable, TVar)
+        and isinstance(function, TFun)
+        and any(prune(parameter) is variable for parameter in function.params)
+    )
+
+
+def _common_type(
+    cx: Context, first: Type, second: Type, first_span: Span | None, span: Span
+) -> Type:
+    """Return the only candidate for the least upper bound of two types.
 
     The result is `first` itself if that needs no change. The caller must verify the candidate,
     because a declared type is not always covariant.
@@ -209,7 +258,9 @@ def _common_type(first: Type, second: Type, *, is_upper: bool) -> Type:
         if key not in done:
             common = part
             if is_subtype(part, other) if is_upper else is_subtype(other, part):
-                common = JSON_TEXT if other == STRING else other
+                common = other
+                if other == STRING and not is_mixed(other):
+                    common = mixed_text((cx.source, first_span or span), (cx.source, span))
             elif part is not other and same_shape(part, other):
                 inputs = len(part.params) if isinstance(part, TFun) else int(_is_pid(part))
                 pairs = enumerate(zip(children(part), children(other), strict=True))
@@ -218,7 +269,7 @@ def _common_type(first: Type, second: Type, *, is_upper: bool) -> Type:
             done[key] = common
         return written if done[key] is part else done[key]
 
-    return visit(first, second, is_upper)
+    return visit(first, second, True)
 
 
 def _is_pid(type_: Type) -> bool:
@@ -236,10 +287,14 @@ class _Planner:
     """The construction of one conversion plan. It unifies the components that need no conversion.
 
     A plan of None means that the value already has the target type. The methods raise
-    `_Inconvertible` if no plan exists.
+    `_Inconvertible` if no plan exists. If `is_strict` is true, a String converts only to a declared
+    Json.
     """
 
-    def __init__(self, cx: Context, span: Span, *, mixes: bool = False) -> None:
+    def __init__(
+        self, cx: Context, span: Span, *, mixes: bool = False, is_strict: bool = False
+    ) -> None:
+        self._is_strict = is_strict
         self._cx = cx
         self._span = span
         self._mixes = mixes
@@ -250,6 +305,8 @@ class _Planner:
         """Return the plan for the whole value of an expression."""
         if prune(source) == _RESPONSE and prune(target) == STRING:
             return ("body",)
+        if is_json_or_text(source):
+            source = STRING
         return self.plan(source, target)
 
     def plan(self, source: Type, target: Type, *, can_wrap: bool = True) -> Coercion | None:
@@ -259,12 +316,15 @@ class _Planner:
             return None
         if not are_related(failure.left, failure.right):
             raise _Inconvertible(failure)
+        because = reason(target)
         source, target = prune(source), prune(target)
         if is_subtype(source, target):
             return None
         if is_subtype(target, source):
             assert isinstance(target, TCon)
             if target == JSON:
+                if self._is_strict and not target.is_declared:
+                    raise _Inconvertible(Failure("undeclared", target, source, because))
                 return ("json",)
             return ("class", LIBRARY_TYPES[target.name].classes[0], target.name)
         plan = self._plan_components(source, target)

@@ -90,6 +90,18 @@ class Origins:
         path = self._path(span)
         return path[-1] if path and path[-1].span == span else None
 
+    def value_of(self, node: tree.Name) -> tree.Expr | None:
+        """Return the value of the unannotated `let` that binds only this name, or None."""
+        label = self._of_name(node, self._path(node.span))
+        if label is None:
+            return None
+        for outer in reversed(self._path(label.span)):
+            if isinstance(outer, tree.Let) and outer.value.span == label.span:
+                pattern = outer.pattern
+                is_binder = isinstance(pattern, tree.PName) and pattern.name == node.name
+                return outer.value if is_binder else None
+        return None
+
     def _path(self, span: Span) -> list[tree.Node]:
         """Return all nodes that contain `span`, outermost first."""
         items = self._module.items

@@ -17,7 +17,8 @@ from meshc.types.constraints.solver import Context
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.never import open_never
 from meshc.types.terms.service_pids import widen
-from meshc.types.terms.term import Type
+from meshc.types.terms.subtypes import is_declared_json
+from meshc.types.terms.term import JSON, Type
 
 Rule = Callable[[Context, Env, Any, Type | None], Type]
 R = TypeVar("R", bound=Rule)
@@ -40,6 +41,9 @@ def infer(cx: Context, env: Env, node: tree.Expr, hint: Type | None = None) -> T
     """Infer, record and return the type of an expression."""
     type_ = _RULES[node.__class__](cx, env, node, hint)
     cx.types[node] = type_
+    if is_declared_json(type_):
+        # An annotation applies to its own place, and not to those that the value moves on to.
+        return JSON
     if cx.has_never:
         type_ = open_never(type_, cx.level)
     if hint is not None and cx.has_services:

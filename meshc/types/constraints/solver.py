@@ -57,6 +57,12 @@ _CONVERSION_HELP = (
     "declare the same type on both sides, or annotate the value where it is used"
 )
 
+JSON_REMEDIES = (
+    "to quote the String, write `Json.encode(text)`",
+    "to validate the String and embed it, add an annotation: `let document :: Json = text`",
+)
+"""The help for E0068."""
+
 
 class Context:
     """Mutable state for type checking one module.
@@ -198,7 +204,7 @@ class Context:
         *,
         annotation: str | None = None,
     ) -> None:
-        """Report a unification failure as E0001, E0002, E0003 or E0066.
+        """Report a unification failure as E0001, E0002, E0003, E0066 or E0068.
 
         In `label`, `{expected}` and `{found}` are replaced by the printed types. `helps` overrides
         the default conversion suggestions. `annotation` is passed to `service_help`.
@@ -219,6 +225,13 @@ class Context:
             )
             return
         text = label.format(expected=wanted, found=got) if label else f"this has type {got}"
+        if failure.kind == "undeclared":
+            message = f"expected {wanted}, found {got}"
+            note = "this Json is only inferred, so a String does not convert to it"
+            self.error(
+                "E0068", message, span, label=text, labels=labels, notes=[note], helps=JSON_REMEDIES
+            )
+            return
         if failure.kind == "arity":
             left, right = prune(failure.left), prune(failure.right)
             assert isinstance(left, TFun) and isinstance(right, TFun)

@@ -18,6 +18,7 @@ from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.traits import TraitBound
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.name_priority import is_low_priority
+from meshc.types.terms.subtypes import DECLARED_JSON, with_json
 from meshc.types.terms.term import (
     GENERIC,
     KEY,
@@ -179,6 +180,9 @@ class _Signature:
 
     def parse(self) -> Scheme | Type:
         type_ = self._type()
+        if isinstance(type_, TFun) and "Json" in self._tokens:
+            params = tuple(with_json(parameter, DECLARED_JSON) for parameter in type_.params)
+            type_ = TFun(params, type_.result)
         bounds: list[tuple[TVar, Bound]] = []
         if self._accept("where"):
             bounds.append(self._bound())

@@ -19,6 +19,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import fits, impls_for, match_arguments, relate, trait_name
 from meshc.types.constraints.impl_selection import select_impl
 from meshc.types.constraints.json import JSON_TRAITS, json_help, json_parts
+from meshc.types.constraints.json_mixes import report_encoded_mix
 from meshc.types.constraints.late_checks import check_later, is_pending
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
@@ -26,6 +27,7 @@ from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumI
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.schemes import deeper
+from meshc.types.terms.subtypes import is_mixed
 from meshc.types.terms.term import (
     CONCRETE,
     KEY,
@@ -230,6 +232,9 @@ def require(
     if missing is None:
         return True
     lacking, key = prune(missing.type), missing.trait
+    if key == "ToJson" and isinstance(lacking, TCon) and is_mixed(lacking):
+        report_encoded_mix(cx, lacking, span, origin)
+        return False
     labels = [label for label in (origin, missing.reason) if label is not None]
     if missing.bypassed is not None:
         report_bypassed(cx, missing.bypassed, span, labels)
@@ -379,7 +384,7 @@ class _Search:
             if key in seen or key in cx.met_goals:
                 continue
             seen[key] = goal
-            if isinstance(part, TCon) and not part.args:
+            if isinstance(part, TCon) and not part.args and not part.mixed_at:
                 closed.append(key)
             if not self._reduce(goal, part):
                 return goal
@@ -544,7 +549,7 @@ class _Search:
 
 def _identity(type_: Type) -> tuple[Hashable, ...]:
     """Return a key that is equal for applications of one constructor to the same objects."""
-    if isinstance(type_, TCon):
+    if isinstance(type_, TCon) and not type_.mixed_at:
         return (type_.module, type_.name, *(id(prune(arg)) for arg in type_.args))
     return (id(type_),)
 
@@ -577,7 +582,7 @@ def _find_missing_json(
         if isinstance(part, TVar):
             if span is not None:
                 TraitBound(wanted, span, origin).attach(cx, part, span)
-        elif isinstance(part, TFun):
+        elif isinstance(part, TFun) or (wanted == "ToJson" and is_mixed(part)):
             return part, trait
         elif not (isinstance(part, TCon) and fits_anything(part)):
             parts = json_parts(cx, part, wanted)

@@ -25,6 +25,7 @@ from meshc.types.environment.declarations import (
     SumInfo,
     TypeInfo,
 )
+from meshc.types.terms.subtypes import DECLARED_JSON
 from meshc.types.terms.term import (
     ERROR,
     GENERIC,
@@ -47,7 +48,7 @@ from meshrt.library_types import LIBRARY_TYPES
 
 _NAMED: dict[str, TCon] = {
     name: TCon(name) for name, type_ in LIBRARY_TYPES.items() if not type_.parameters
-} | {UNINHABITED.name: UNINHABITED}
+} | {UNINHABITED.name: UNINHABITED, DECLARED_JSON.name: DECLARED_JSON}
 
 
 def type_params(names: Iterable[str]) -> dict[str, TVar]:

@@ -29,10 +29,12 @@ from meshc.types.resolution.process_callbacks import report_outside_actor
 from meshc.types.resolution.sendable import note_captured, note_sent
 from meshc.types.terms.print import show
 from meshc.types.terms.schemes import deeper, is_only_printed
+from meshc.types.terms.subtypes import with_json
 from meshc.types.terms.term import (
     ANYTHING,
     ERROR,
     GENERIC,
+    JSON,
     NEVER,
     PID,
     UNIT,
@@ -97,7 +99,7 @@ def _self_pid(cx: Context, env: Env, node: tree.SelfPid, hint: Type | None) -> T
             help_ = "`self()` is available in `init` only if the service has a `receive`"
         report_outside_actor(cx, "E0015", "self()", node.span, help_)
         return PID
-    return PID if frame.message is None else pid_of(frame.message)
+    return PID if frame.message is None else pid_of(with_json(frame.message, JSON))
 
 
 @rule(tree.Link)
@@ -158,6 +160,9 @@ def _send(cx: Context, env: Env, node: tree.Send, hint: Type | None) -> Type:
     failure = coerce(cx, accepted, found, message.span, message)
     if failure is not None:
         labels = [Label(target.span, f"this Pid accepts {show(accepted)}")]
+        if failure.kind == "undeclared":
+            cx.mismatch(failure, accepted, found, message.span, labels=labels)
+            return UNIT
         written = cx.source.text[message.span.start : message.span.end]
         cx.error(
             "E0014",

@@ -6,6 +6,7 @@ from typing import Literal
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
+from meshc.syntax.tail_calls import tail_callees
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce, widen_variable
 from meshc.types.constraints.errors import Origin, labelled, pid_annotation
@@ -31,6 +32,7 @@ from meshc.types.expressions.unused_values import (
     drop_lists,
     ends_in_loops,
 )
+from meshc.types.terms.subtypes import has_related_type
 from meshc.types.terms.term import (
     ERROR,
     NEVER,
@@ -239,8 +241,8 @@ def unify_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
         return
     if prune(frame.result) == UNIT and drop_lists(cx, end.node):
         found = UNIT
-    widen_result(cx, frame, found, span)
     value = end.node.value if isinstance(end.node, tree.Return) else end.node
+    widen_result(cx, frame, found, span, value)
     failure = coerce(cx, frame.result, found, span, value)
     if failure is None:
         if frame.returned is None and not is_never(found):
@@ -254,13 +256,24 @@ def unify_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
     cx.mismatch(failure, frame.result, found, span, label, labels, annotation=annotation)
 
 
-def widen_result(cx: Context, frame: Frame, found: Type, span: Span) -> None:
+def widen_result(
+    cx: Context, frame: Frame, found: Type, span: Span, node: tree.Node | None = None
+) -> None:
     """Widen an inferred result type to cover `found`, unless a recursive call has relied on it."""
     result = frame.result
     if not (frame.owns_result and isinstance(result, TVar) and result.ref is not None):
         return
-    if frame.kind == "closure" or not cx.group_uses:
-        widen_variable(cx, result, found, span)
+    if frame.kind == "closure" or not cx.group_uses or _only_returns_recursion(cx, result):
+        widen_variable(cx, result, found, span, node)
+
+
+def _only_returns_recursion(cx: Context, result: Type) -> bool:
+    """Return whether each recursive use so far is a tail call from the function to itself."""
+    function = cx.owner
+    if function is None or not has_related_type(result):
+        return False
+    tails = {callee for clause in function.clauses for callee in tail_callees(clause.clause.body)}
+    return all(used is function and node in tails for node, used, _ in cx.group_uses)
 
 
 def is_wrapped_unit(result: Type) -> bool:

@@ -95,9 +95,9 @@ class _Join:
             return
         if prune(type_) == UNIT and drop_lists(self._cx, self._first):
             self.type = UNIT
-        failure, self.type = join(self._cx, self.type, type_, span)
+        first = tail_span(self._first)
+        failure, self.type = join(self._cx, self.type, type_, span, block, first)
         if failure is not None:
-            first = tail_span(self._first)
             self._cx.mismatch(
                 failure,
                 self.type,

@@ -29,7 +29,8 @@ from meshc.types.expressions.try_operator import settle_exits
 from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.expressions.unused_values import RETURNED, UNUSED
 from meshc.types.matching.exhaustiveness import check_clauses
-from meshc.types.terms.term import ERROR, TFun, TVar, Type, pid_of, prune
+from meshc.types.terms.subtypes import with_json
+from meshc.types.terms.term import ERROR, JSON, TFun, TVar, Type, pid_of, prune
 
 
 def parameter_types(
@@ -231,4 +232,7 @@ class FunctionState:
         if isinstance(self.subject, Overload):
             check_type_parameters(cx, self.frame, self.subject.clauses[0])
             self.subject.because = reasons(self.type)
+        else:
+            # The message type is inferred, even if a message goes on to a declared Json.
+            self.type = TFun(self.type.params, with_json(self.type.result, JSON))
         self.subject.type = cx.generalise(self.type)

@@ -15,7 +15,6 @@ from meshc.types.resolution.duplicate_keys import check_keys
 from meshc.types.resolution.names import value_of_name
 from meshc.types.terms.never import as_component
 from meshc.types.terms.print import show
-from meshc.types.terms.subtypes import as_encoded
 from meshc.types.terms.term import (
     ATOM,
     BOOL,
@@ -82,12 +81,7 @@ def _json(cx: Context, env: Env, node: tree.Json, hint: Type | None) -> Type:
     check_keys(cx, ((field.name, field.name_span) for field in node.fields))
     for field in node.fields:
         value = field.value
-        type_ = infer(cx, env, value)
-        encoded = as_encoded(type_)
-        if encoded is not type_ and coerce(cx, encoded, type_, value.span, value) is None:
-            # The type of the node selects its encoder.
-            type_ = cx.types[value] = encoded
-        require(cx, type_, "ToJson", value.span)
+        require(cx, infer(cx, env, value), "ToJson", value.span)
     return JSON
 
 
@@ -168,7 +162,7 @@ def _unify_items(cx: Context, items: list[tuple[tree.Expr, Type]], what: str) ->
     first, type_ = items[0]
     type_ = as_component(type_, cx.level)
     for item, found in items[1:]:
-        failure, type_ = join(cx, type_, found, item.span)
+        failure, type_ = join(cx, type_, found, item.span, item, first.span)
         if failure is not None:
             cx.mismatch(
                 failure,

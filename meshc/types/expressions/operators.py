@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from meshc.diagnostics.suggest import change
 from meshc.syntax import tree
-from meshc.types.constraints.coercions import coerce, infer_as_text, join
+from meshc.types.constraints.coercions import coerce, join
 from meshc.types.constraints.errors import READ_DECIMAL, UNWRAP, labelled, number_help
+from meshc.types.constraints.json_mixes import infer_as_text, is_json_or_text
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import ARITHMETIC, require
@@ -97,10 +98,14 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
         left, right = right, left
     if op == "<>" and _concatenates_text(cx, node, left, right):
         return STRING
-    if JSON in (prune(left), prune(right)) and op not in _SAME_TYPE:
+    if op not in _SAME_TYPE and any(prune(t) == JSON or is_json_or_text(t) for t in (left, right)):
         for operand in (left, right):
             infer_as_text(cx, operand, node.right.span)
-    failure, left = join(cx, left, right, node.right.span)
+        # A comparison reads both operands as text, so it does not decide their types.
+        left, right = (STRING if is_json_or_text(type_) else type_ for type_ in (left, right))
+    # The result of a comparison has no use for a conversion.
+    second = node.right if op in _SAME_TYPE else None
+    failure, left = join(cx, left, right, node.right.span, second, node.left.span)
     if failure is not None:
         cx.mismatch(
             failure,
@@ -124,7 +129,7 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
 
 def _concatenates_text(cx: Context, node: tree.Binary, left: Type, right: Type) -> bool:
     """Convert both operands of `<>` to String if one is text. Return whether that succeeds."""
-    if not any(prune(type_) in (STRING, JSON) for type_ in (left, right)):
+    if not any(prune(type_) in (STRING, JSON) or is_json_or_text(type_) for type_ in (left, right)):
         return False
     span = node.right.span
     return not (
@@ -134,7 +139,8 @@ def _concatenates_text(cx: Context, node: tree.Binary, left: Type, right: Type) 
 
 def _prepended(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     """Return the type of `x :: xs`, which prepends `x` to a list."""
-    failure, wanted = join(cx, list_of(as_component(left, cx.level)), right, node.right.span)
+    head = list_of(as_component(left, cx.level))
+    failure, wanted = join(cx, head, right, node.right.span, node.right, node.left.span)
     if failure is None:
         return wanted
     first, rest = (cx.source.text[n.span.start : n.span.end] for n in (node.left, node.right))

@@ -107,7 +107,8 @@ def _keyword_map(
     first = as_component(_keyword_value(cx, env, keywords[0].value, wanted), cx.level)
     for keyword in keywords[1:]:
         found = _keyword_value(cx, env, keyword.value, wanted)
-        failure, first = join(cx, first, found, keyword.value.span)
+        value = keyword.value
+        failure, first = join(cx, first, found, value.span, value, keywords[0].value.span)
         if failure is not None:
             cx.mismatch(
                 failure,
@@ -344,7 +345,7 @@ def check_argument(
     found = infer_argument(cx, env, argument, parameter)
     if type_arguments is not None:
         found = type_arguments.accept(parameter, found, argument.span)
-    accepted = accepted_type(cx, callee, parameter, found, argument.span)
+    accepted = accepted_type(cx, callee, parameter, found, argument.span, argument.node)
     failure = coerce(cx, accepted, found, argument.span, argument.node)
     if failure is not None and not _is_process_number(cx, callee, found):
         text = cx.source.text[slice(*argument.span)]

@@ -1,80 +1,100 @@
 """Arguments of type String or Json, where the parameter does not declare one of these types.
 
 Unification would give a type argument the type of the first value that it meets. The rules here
-choose between String and Json instead, so that text is validated only if it can become part of a
-document.
+choose between String and Json instead, so that a call that mixes them compiles as long as its
+result is used as text.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.coercions import (
-    COLLECTIONS,
-    NEUTRAL_TRAITS,
-    infer_as_text,
-    widen_variable,
-)
+from meshc.types.constraints.coercions import COLLECTIONS, widen_variable
+from meshc.types.constraints.json_mixes import JsonOrText, infer_as_text
 from meshc.types.constraints.solver import Context
-from meshc.types.constraints.traits import ZERO, TraitBound
+from meshc.types.constraints.traits import ZERO, has_bound
 from meshc.types.environment.refs import LibraryRef, target_of
 from meshc.types.terms.service_pids import same_shape
-from meshc.types.terms.subtypes import JSON_TEXT, as_encoded
-from meshc.types.terms.term import JSON, STRING, TCon, TFun, TVar, Type, children, prune
+from meshc.types.terms.subtypes import has_related_type, is_declared_json, mixed_text, related_types
+from meshc.types.terms.term import (
+    JSON,
+    KEY,
+    STRING,
+    TEXT,
+    TCon,
+    TFun,
+    TTuple,
+    TVar,
+    Type,
+    children,
+    prune,
+)
 
 _CONTAINERS = COLLECTIONS | {"Option", "Result"}
 
+# The traits for which it makes no difference whether a value is a String or a Json.
+_NEUTRAL_TRAITS = frozenset({"Eq", "Ord", "Hash", "Display", "Debug", KEY, TEXT, ZERO})
 
-def accepted_type(cx: Context, callee: tree.Expr, parameter: Type, found: Type, span: Span) -> Type:
-    """Prepare `parameter` for an argument of type `found`, and return the type to convert it to."""
+
+def accepted_type(
+    cx: Context, callee: tree.Expr, parameter: Type, found: Type, span: Span, node: tree.Expr | None
+) -> Type:
+    """Prepare `parameter` for the argument `node`, and return the type to convert it to."""
     if parameter == JSON and isinstance(target_of(cx.refs.get(callee)), LibraryRef):
         # A library function parses the text itself, and defines its result for invalid text.
         infer_as_text(cx, found, span)
         return STRING
-    variables = cx.type_arguments.get(callee)
-    if variables:
-        if any(isinstance(variable, TVar) and variable.bounds for variable in variables):
-            _choose_by_bounds(cx, parameter, found, span)
-        if isinstance(parameter, TVar) and _can_widen(cx, callee, parameter):
-            widen_variable(cx, parameter, found, span)
+    if not cx.type_arguments.get(callee):
+        return parameter
+    for variable, actual in _type_arguments(parameter, found):
+        unknown = prune(variable)
+        if isinstance(unknown, TVar) and prune(actual) == JSON:
+            if has_bound(unknown, "Concat") or has_bound(unknown, "Default"):
+                # The callee makes new text of this type, which need not be JSON.
+                mix = mixed_text((cx.source, span), (cx.source, callee.span))
+                cx.unify(unknown, STRING if has_bound(unknown, "ToJson") else mix, span)
+            elif isinstance(parameter, TFun) and parameter.result is variable is unknown:
+                # A callback's annotation does not declare the collection of its results.
+                cx.unify(variable, JSON, span)
+        if (
+            variable.ref is not None
+            and (has_related_type(variable) or has_related_type(actual))
+            and _can_widen(cx, callee, variable)
+        ):
+            widen_variable(cx, variable, actual, span, node)
     return parameter
 
 
-def _choose_by_bounds(cx: Context, parameter: Type, found: Type, span: Span) -> None:
-    """Bind each unknown part of `parameter` whose bounds need the other one of String and Json."""
-    stack = [(parameter, found)]
-    seen: set[tuple[int, int]] = set()
-    while stack:
-        declared, actual = map(prune, stack.pop())
-        if isinstance(declared, TVar):
-            traits = [b.trait for b in declared.bounds or () if isinstance(b, TraitBound)]
-            if actual == JSON and ("Concat" in traits or "Default" in traits):
-                cx.unify(declared, JSON_TEXT, span)
-            elif "ToJson" in traits and "Concat" not in traits:
-                encoded = as_encoded(actual)
-                if encoded is not actual:
-                    cx.unify(declared, encoded, span)
-        elif same_shape(declared, actual) and (id(declared), id(actual)) not in seen:
-            seen.add((id(declared), id(actual)))
-            stack += zip(children(declared), children(actual), strict=True)
+def _type_arguments(parameter: Type, found: Type) -> Iterator[tuple[TVar, Type]]:
+    """Yield each variable that is written in `parameter`, with the matching part of `found`."""
+    if isinstance(parameter, TVar):
+        yield parameter, found
+    elif same_shape(parameter, actual := prune(found)):
+        for pair in zip(children(parameter), children(actual), strict=True):
+            yield from _type_arguments(*pair)
 
 
 def _can_widen(cx: Context, callee: tree.Expr, variable: TVar) -> bool:
     """Return whether a type argument can change from Json to String in the middle of a call.
 
-    No argument may consume values of that type. The result may not be a container of them, because
-    a list of documents that receives another element should remain a list of documents.
+    No argument may consume values of that type. A declared `List<Json>` that receives another
+    element remains a `List<Json>`.
     """
     function = cx.types.get(callee)
     return (
-        variable.ref is not None
-        and variable in cx.type_arguments[callee]
+        variable in cx.type_arguments[callee]
         and isinstance(function, TFun)
         and all(
-            isinstance(bound, TraitBound) and bound.trait in {*NEUTRAL_TRAITS, ZERO}
+            isinstance(bound, JsonOrText) or getattr(bound, "trait", None) in _NEUTRAL_TRAITS
             for bound in variable.bounds or ()
         )
-        and (function.result is variable or not _mentions(function.result, variable))
+        and (
+            function.result is variable
+            or not _mentions(function.result, variable)
+            or not any(map(is_declared_json, related_types(variable)))
+        )
         and all(_only_provides(parameter, variable) for parameter in function.params)
         and not any(
             _mentions(type_, variable)
@@ -92,7 +112,9 @@ def _mentions(type_: Type, variable: TVar) -> bool:
 
 
 def _only_provides(type_: Type, variable: TVar) -> bool:
-    """Return whether `variable` is written in `type_` only as itself or as an element type."""
-    if isinstance(type_, TCon) and type_.built_in in _CONTAINERS:
-        return all(_only_provides(part, variable) for part in type_.args)
+    """Return whether `variable` is written in `type_` only as itself, an element or a result."""
+    if isinstance(type_, TFun) and not _mentions(TTuple(type_.params), variable):
+        return _only_provides(type_.result, variable)
+    if isinstance(type_, TTuple) or (isinstance(type_, TCon) and type_.built_in in _CONTAINERS):
+        return all(_only_provides(part, variable) for part in children(type_))
     return type_ is variable or not _mentions(type_, variable)

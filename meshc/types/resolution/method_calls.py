@@ -21,6 +21,7 @@ from meshc.types.constraints.dynamic_dispatch import (
 )
 from meshc.types.constraints.fields import FieldBound, function_fields, is_field
 from meshc.types.constraints.impl_lookup import has_other_output
+from meshc.types.constraints.json_mixes import is_json_or_text
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import library_function, library_module, trait_method
@@ -44,8 +45,10 @@ from meshc.types.resolution.trait_methods import (
     among_bounds,
     bound_trait,
     method_by_class,
+    methods_of,
 )
-from meshc.types.terms.term import ERROR, TCon, TFun, TVar, Type, prune, tuple_of
+from meshc.types.terms.subtypes import mixed_text
+from meshc.types.terms.term import ERROR, JSON, TCon, TFun, TVar, Type, prune, tuple_of
 from meshrt.library_types import LIBRARY_TYPES
 
 
@@ -73,6 +76,13 @@ def call_method(
     if function is not None:
         require(cx, known, function[0], callee.name_span)
         return call_library(cx, env, callee, known, function[1], arguments)
+    if is_json_or_text(known):
+        if methods_of(cx, JSON, callee.name) or callee.name.startswith("encode"):
+            cx.unify(known, JSON, callee.span)
+            return call_on(cx, env, callee, JSON, arguments)
+        # The other methods read the value as text, so its type can stay open.
+        place = cx.source, callee.object.span
+        return call_on(cx, env, callee, mixed_text(place, place), arguments)
     return _Undecided(cx, env, span, callee, arguments, receiver).wait()
 
 

@@ -41,7 +41,7 @@ from meshc.types.resolution.trait_methods import (
     methods_of,
 )
 from meshc.types.terms.print import show
-from meshc.types.terms.subtypes import is_json_text
+from meshc.types.terms.subtypes import is_mixed
 from meshc.types.terms.term import (
     ERROR,
     JSON,
@@ -69,7 +69,7 @@ def call_on(
     if field is not None:
         cx.types[callee] = field
         return check_arguments(cx, env, callee, field, arguments)
-    impls = (is_json_text(known) and methods_of(cx, JSON, name)) or methods_of(cx, known, name)
+    impls = (is_mixed(known) and methods_of(cx, JSON, name)) or methods_of(cx, known, name)
     if is_ambiguous(cx, callee, known, impls):
         infer_all(cx, env, arguments)
         return ERROR
@@ -81,7 +81,7 @@ def call_on(
         return _call_tuple_function(cx, env, callee, known, arguments)
     if isinstance(known, TCon) and known.module is None:
         # Json is a subtype of String, so it also has the String methods.
-        for owner in ("Json", "String") if is_json_text(known) or known == JSON else (known.name,):
+        for owner in ("Json", "String") if is_mixed(known) or known == JSON else (known.name,):
             function = library_function(f"{owner}.{name}", len(arguments) + 1)
             if function is not None and takes(function, TCon(owner, known.args)):
                 return call_library(cx, env, callee, known, function, arguments)
@@ -146,8 +146,9 @@ def _apply(
     if not isinstance(known, TFun) or not known.params:
         infer_all(cx, env, arguments)
         return ERROR
-    accepted = accepted_type(cx, callee, known.params[0], receiver, callee.object.span)
-    failure = coerce(cx, accepted, receiver, callee.object.span, callee.object)
+    node = callee.object
+    accepted = accepted_type(cx, callee, known.params[0], receiver, node.span, node)
+    failure = coerce(cx, accepted, receiver, node.span, node)
     if failure is not None:
         cx.mismatch(failure, known.params[0], receiver, callee.object.span)
     return check_arguments(cx, env, callee, TFun(known.params[1:], known.result), arguments)

@@ -6,22 +6,35 @@ types apart. `meshc.types.constraints.coercions` converts between them.
 
 from __future__ import annotations
 
-from meshc.types.terms.term import JSON, TCon, Type, children, prune, rebuilt
+from meshc.source import Source
+from meshc.syntax.tree import Span
+from meshc.types.terms.term import JSON, TCon, TVar, Type, children, prune, rebuilt
+from meshc.types.terms.unify import reason
 
-JSON_TEXT = TCon("String", is_json_text=True)
-"""A String that inference has widened from Json, as in `if ok do json {} else text end`.
-
-It equals `STRING`, and differs only where the value is used as a document. Quoting would encode the
-Json branch twice, so encoding converts the value to Json instead.
-"""
+DECLARED_JSON = TCon("Json", is_declared=True)
+"""The type `Json` as an annotation writes it. It equals `JSON`, but only it accepts a String."""
 
 _SUPERTYPES = {"Json": "String", **dict.fromkeys(("Iter", "Query", "Expr", "Changeset"), "Ptr")}
 _RELATED = frozenset({*_SUPERTYPES, *_SUPERTYPES.values()})
 
 
-def is_json_text(type_: Type) -> bool:
-    """Return whether a pruned type is `JSON_TEXT`, or a copy of it from a cache."""
-    return isinstance(type_, TCon) and type_.is_json_text
+def mixed_text(json_at: tuple[Source, Span], text_at: tuple[Source, Span]) -> TCon:
+    """Return the type of a value that is a Json or a String, as `if ok do json {} else text end`.
+
+    It equals `STRING`, but cannot be encoded. The arguments locate the two alternatives.
+    """
+    return TCon("String", mixed_at=(json_at, text_at))
+
+
+def is_mixed(type_: Type) -> bool:
+    """Return whether a pruned type is a `mixed_text`."""
+    return isinstance(type_, TCon) and bool(type_.mixed_at)
+
+
+def is_declared_json(type_: Type) -> bool:
+    """Return whether a type is `DECLARED_JSON`, or a copy of it from a cache."""
+    part = prune(type_)
+    return isinstance(part, TCon) and part.is_declared
 
 
 def is_subtype(lower: Type, upper: Type) -> bool:
@@ -41,27 +54,39 @@ def are_related(left: Type, right: Type) -> bool:
 
 def has_related_type(type_: Type) -> bool:
     """Return whether a component of `type_` has a subtype or a supertype."""
+    return bool(related_types(type_))
+
+
+def related_types(type_: Type) -> list[TCon]:
+    """Return the components of `type_` that have a subtype or a supertype."""
+    related: list[TCon] = []
     seen: set[int] = set()
     stack = [type_]
     while stack:
         part = prune(stack.pop())
         if isinstance(part, TCon) and part.built_in in _RELATED:
-            return True
-        if id(part) not in seen:
+            related.append(part)
+        elif id(part) not in seen:
             seen.add(id(part))
             stack.extend(children(part))
-    return False
+    return related
 
 
-def as_encoded(type_: Type) -> Type:
-    """Return `type_` with Json in place of each `JSON_TEXT`, or `type_` itself if it has none."""
+def with_json(type_: Type, json: TCon) -> Type:
+    """Return `type_` with `json` in place of each Json, to add or remove `is_declared`."""
     done: dict[int, Type] = {}
 
     def visit(written: Type) -> Type:
         part = prune(written)
+        if part == JSON:
+            if not isinstance(written, TVar):
+                return json
+            # Diagnostics show the span that bound the variable.
+            copy = TVar(written.level)
+            copy.ref, copy.why = json, reason(written)
+            return copy
         if id(part) not in done:
-            parts = tuple(map(visit, children(part)))
-            done[id(part)] = JSON if is_json_text(part) else rebuilt(part, parts)
+            done[id(part)] = rebuilt(part, tuple(map(visit, children(part))))
         return written if done[id(part)] is part else done[id(part)]
 
     return visit(type_)

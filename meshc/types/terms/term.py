@@ -64,7 +64,8 @@ class TCon:
     `pid` is set on a service that is used as a type argument, as in `Name<Counter>`. It is the type
     of the service's pid. No value has such a type.
 
-    `is_json_text` is set on the String `meshc.types.terms.subtypes.JSON_TEXT`.
+    `is_declared` is set on a Json that a program or a library signature spells out. `mixed_at` is
+    set on a String that may also be a Json. See `meshc.types.terms.subtypes` for both.
     """
 
     name: str
@@ -73,7 +74,8 @@ class TCon:
     qualified: bool = field(default=False, compare=False)
     services: frozenset[TCon] = field(default=frozenset(), compare=False)
     pid: TCon | None = field(default=None, compare=False)
-    is_json_text: bool = field(default=False, compare=False)
+    is_declared: bool = field(default=False, compare=False)
+    mixed_at: tuple[tuple[Source, Span], ...] = field(default=(), compare=False)
 
     @property
     def built_in(self) -> str:

@@ -44,10 +44,11 @@ class Failure:
     """A unification failure.
 
     `left` and `right` are the innermost conflicting subterms. `expected_because` and
-    `found_because` are the spans where they were inferred, if they started as variables.
+    `found_because` are the spans where they were inferred, if they started as variables. The kind
+    `undeclared` is that of a String for a Json that is only inferred.
     """
 
-    kind: Literal["mismatch", "infinite", "arity"]
+    kind: Literal["mismatch", "infinite", "arity", "undeclared"]
     left: Type
     right: Type
     expected_because: Span | None = None

@@ -83,8 +83,44 @@ fn root(tree :: Tree<String>) = case tree do
   Branch(text, _) -> text
 end
 
+fn early(is_found, fallback) do
+  if is_found do
+    return json {}
+  end
+  fallback
+end
+
+fn countdown(n :: Int, text :: String) do
+  if n == 0 do
+    return json {}
+  end
+  if n > 1 do
+    return countdown(n - 1, text)
+  end
+  text
+end
+
+fn read_and_embedded(document) do
+  let items = [json {}, document]
+  println("${shout(document)} ${document.length()} ${document == "x"}")
+  Json.encode(items)
+end
+
+fn mixes(text :: String) do
+  println("${%{"a" => json {}}.put("b", text)} ${List.concat([json {}], [text])}")
+  println("${early(false, text)} ${countdown(3, text)} ${Json.encode([text, json {}])}")
+  let parsed = Json.parse(text)
+  let quoted = Json.encode(text)
+  println(json { literal: parsed.unwrap_or("{}"), quoted: parsed.unwrap_or(quoted) })
+  println(Json.encode([Some(json {}), Some("[]"), None]))
+  println(Json.encode(%{"a" => json {}}.put("b", "1")))
+  println(json { a: or_name(false, json {}), b: or_default(text, "[]"), c: early(false, json {}) })
+  println(read_and_embedded(json { id: 1 }))
+end
+
 fn main() do
-  println("${branch(false)} ${json { data: branch(true) }} ${clause(1)} ${local(1)} ${errors()}")
+  mixes("not JSON")
+  println("${branch(false)} ${branch(true)} ${clause(1)} ${local(1)} ${errors()}")
   println(Json.parse("x").unwrap_or("fallback"))
   println("${List.contains([json {}], "x")} ${json {} == "x"} ${is_empty("x")}")
   println("${Json.parse("{}") == Ok("{}")} ${%{json {} => 1}["x"]} ${[json {}, "x"]}")

@@ -75,7 +75,7 @@ else
   ping(n - 1, text)
 end
 
-fn recursive(n :: Int, text :: String) do
+fn recursive(n :: Int, text :: String) -> Json do
   if n == 0 do
     return json {}
   end
@@ -86,7 +86,7 @@ fn recursive(n :: Int, text :: String) do
 end
 
 fn recursive_local(text :: String) do
-  fn step(0) = json {}
+  fn step(0) -> Json = json {}
   fn step(2) = envelope(step(1))
   fn step(_) = text
   step(2)
@@ -103,6 +103,8 @@ fn first_of(texts) = envelope(texts[0])
 fn envelopes(texts) = for text in texts do
   envelope(text)
 end
+
+fn documents(items :: List<Json>) = items
 
 fn members(fields :: Map<String, Json>) = Json.encode(fields)
 
@@ -137,8 +139,8 @@ fn main() do
   check("final let", final_let)
   check("tail call", fn text -> countdown(3, text) end)
   check("mutual recursion", fn text -> ping(2, text) end)
-  check("inferred result", fn text -> recursive(2, text) end)
-  check("inferred local result", recursive_local)
+  check("recursive result", fn text -> recursive(2, text) end)
+  check("local result", recursive_local)
   check("error", fn text -> "${propagated(text)}" end)
   check("field", fn text -> Event { detail: text }.detail end)
   check("update", fn text -> %{Event {} | detail: text}.detail end)
@@ -156,18 +158,17 @@ fn main() do
   check("callback", fn text -> Json.encode(List.map([text], envelope)) end)
   check("closure", fn text -> Json.encode(List.map([text], fn (data :: Json) -> data end)) end)
   check("callback result", fn text -> applied(String.trim, text) end)
-  check("type argument", fn text -> Json.encode(List.append([json {}], text)) end)
-  check("unwrap_or", fn text -> json { data: Json.parse(text).unwrap_or(text) } end)
+  check("type argument", fn text -> Json.encode(List.append(documents([json {}]), text)) end)
+  check("unwrap_or", fn text -> envelope(Json.parse(text).unwrap_or(text)) end)
   check("branch", fn text ->
-    json {
-      data: if text == "" do
-        json {}
-      else
-        text
-      end
-    }
+    let data :: Json = if text == "" do
+      json {}
+    else
+      text
+    end
+    json { data: data }
   end)
-  check("element", fn text -> Json.encode([json {}, text]) end)
+  check("element", fn text -> Json.encode(documents([json {}, text])) end)
   check("generic <>", fn text -> Json.encode(concatenated(json {}, text).slice(2, 5)) end)
   check("quoted", fn text -> envelope(Json.encode(text)) end)
   check("identity encoder", fn text -> envelope(JSON.encode(text)) end)

@@ -9,7 +9,7 @@ import pytest
 from meshc.types.constraints.traits import TraitBound
 from meshc.types.terms.print import show, show_pair, show_scheme, show_signature
 from meshc.types.terms.schemes import generalise, instantiate
-from meshc.types.terms.subtypes import JSON_TEXT, as_encoded
+from meshc.types.terms.subtypes import DECLARED_JSON, is_declared_json
 from meshc.types.terms.term import (
     BOOL,
     ERROR,
@@ -185,6 +185,6 @@ def test_signatures_are_printed_in_canonical_form() -> None:
     assert show_signature(Scheme((a, b), TFun((b, a, b), UNIT))) == "(A, B, A)"
 
 
-def test_text_widened_from_json_is_encoded_as_json_after_serialization() -> None:
-    assert as_encoded(pickle.loads(pickle.dumps(list_of(JSON_TEXT)))) == list_of(JSON)
-    assert as_encoded(list_of(STRING)) == list_of(STRING)
+def test_declared_json_stays_declared_after_serialization() -> None:
+    assert is_declared_json(pickle.loads(pickle.dumps(DECLARED_JSON)))
+    assert not is_declared_json(pickle.loads(pickle.dumps(JSON)))
