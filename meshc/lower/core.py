@@ -137,6 +137,8 @@ class ModuleContext:
     """The Python names of the functions that have been inlined into loops."""
     discarded_results: dict[tree.Node, Ending] = field(default_factory=dict)
     """Closures that run as processes or tests, whose results are therefore discarded."""
+    server_callbacks: set[tree.Node | ast.expr] = field(default_factory=set)
+    """Callbacks that run in the process of a connection. An actor among them is not spawned."""
     portable: list[ast.AST] = field(default_factory=list)
     """The generated functions and lambdas that can run in another OS process."""
     entries: dict[Span, int] = field(default_factory=dict)

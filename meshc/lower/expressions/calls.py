@@ -192,6 +192,8 @@ def _move(f: Lowerer, values: list[ast.expr], out: Statements) -> None:
 
 # Functions that run a closure as a test or as part of a test.
 _TEST_RUNNERS = ("Test.run", "Test.attempt")
+# Functions whose callbacks have a process of their own, and never return a pid to the program.
+_SERVERS = ("HTTP.", "Http.", "Ws.")
 
 
 def _arguments(
@@ -231,6 +233,8 @@ def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statem
     if callee in f.module.typed.timed_calls:
         assert isinstance(ref, ClientRef)
         return _call_with_timeout(f, ref, args, keywords[0].value, out)
+    if isinstance(ref, LibraryRef) and ref.function.name.startswith(_SERVERS):
+        f.module.server_callbacks.update(args)
     if isinstance(ref, LibraryRef) and ref.function.name in _TEST_RUNNERS:
         f.module.discarded_results |= {
             arg: TEST_ENDING for arg in args if isinstance(arg, tree.Closure)
