@@ -9,6 +9,7 @@ from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.builtin_traits import KNOWN, RESERVED_KEYS
 from meshc.types.environment.traits import OMITTED_ARGUMENT, ImplInfo, TraitInfo, head_of
+from meshc.types.terms.schemes import instantiate_mapped
 from meshc.types.terms.subtypes import are_related
 from meshc.types.terms.term import (
     INT,
@@ -151,6 +152,36 @@ def instance(cx: Context, impl: ImplInfo, type_: Type, span: Span) -> dict[TVar,
     return mapping
 
 
+def default_instance(
+    cx: Context, impl: ImplInfo, name: str, target: Type, span: Span
+) -> Type | None:
+    """Return the type of the inherited method `name` for `target`, or None for another method.
+
+    Instantiating a default method checks the methods that it calls, which can call it again. All
+    of these lookups share one instance of each method, because following every path through a cycle
+    takes factorial time. A method with type variables of its own cannot be shared.
+    """
+    overload = impl.trait.defaults.get(name)
+    if overload is None or overload is not impl.method(name) or overload.of is None:
+        return None
+    if impl.trait.methods[name].variables:
+        return None
+    instances = cx.default_instances
+    key = (impl, name, *(id(prune(part)) for part in children(prune(target))))
+    if key in instances:
+        return instances[key][0]
+    is_outermost = not instances
+    signature, mapping = instantiate_mapped(overload.type, cx.level)
+    # The entry keeps the target alive, so that no id is reused.
+    instances[key] = signature, target
+    try:
+        cx.unify(substitute(overload.of, mapping or {}), target, span)
+    finally:
+        if is_outermost:
+            instances.clear()
+    return signature
+
+
 def associated_type(
     cx: Context, impl: ImplInfo, mapping: dict[TVar, Type], name: str
 ) -> Type | None:
@@ -165,12 +196,14 @@ def associated_type(
     # Avoid infinite recursion between unannotated default methods that call each other.
     if overload is None or (impl, name) in cx.relating:
         return None
-    type_ = prune(cx.instance(overload.type))
+    target = substitute(impl.target, mapping)
+    shared = default_instance(cx, impl, method, target, impl.header)
+    type_ = prune(shared or cx.instance(overload.type))
     if not isinstance(type_, TFun):
         return None
-    if impl.has_self(method) and type_.params:
+    if shared is None and impl.has_self(method) and type_.params:
         cx.relating.add((impl, name))
-        cx.unify(type_.params[0], substitute(impl.target, mapping), impl.header)
+        cx.unify(type_.params[0], target, impl.header)
         cx.relating.discard((impl, name))
     if place.startswith(OMITTED_ARGUMENT):
         declared = impl.trait.methods[method].type

@@ -13,6 +13,7 @@ from functools import partial
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
+from meshc.types.constraints.impl_lookup import default_instance
 from meshc.types.constraints.impl_selection import matching_impls, when_decided
 from meshc.types.constraints.late_checks import check_later
 from meshc.types.constraints.solver import Context, Obligation
@@ -77,18 +78,24 @@ class SignatureBound(Obligation):
             return
         use = TTuple((type_, self.use))
         if overload in cx.pending_methods:
-            check_later(cx, impl, use, at, lambda copy: self._check(cx, overload, copy, at))
+            check_later(cx, impl, use, at, lambda copy: self._check(cx, impl, overload, copy, at))
         else:
-            self._check(cx, overload, use, at)
+            self._check(cx, impl, overload, use, at)
 
-    def _check(self, cx: Context, overload: Overload, use: Type, span: Span) -> None:
+    def _check(
+        self, cx: Context, impl: ImplInfo, overload: Overload, use: Type, span: Span
+    ) -> None:
         """Unify the implementing type and the signature of `overload` with the pair `use`."""
         # Default methods can call each other in a cycle.
         key = overload, id(prune(children(use)[0]))
         if key in cx.checked_signatures or overload.of is None:
             return
-        signature, mapping = instantiate_mapped(overload.type, cx.level)
-        method = TTuple((substitute(overload.of, mapping or {}), signature))
+        target = children(use)[0]
+        signature = default_instance(cx, impl, self.name, target, span)
+        if signature is None:
+            signature, mapping = instantiate_mapped(overload.type, cx.level)
+            target = substitute(overload.of, mapping or {})
+        method = TTuple((target, signature))
         cx.checked_signatures.add(key)
         failure = cx.unify(method, use, span)
         if failure is not None and coerce(cx, use, method, span) is None:

@@ -89,6 +89,7 @@ class Context:
         group: The binding group that is inferred together with `owner`.
         group_uses: Uses of group members within the group (`meshc.types.dictionaries.passing`).
         relating: The implied associated types whose lookup is in progress.
+        default_instances: The default methods that the outermost such lookup has instantiated.
         pending_methods: The methods whose types are not inferred yet.
         checked_signatures: The methods and impls whose check against a type is in progress.
         has_early_use: Whether generic code has used an impl before its bounds were inferred, and
@@ -134,6 +135,7 @@ class Context:
         # Blocks and statements with an unused value, which are checked once their types are known.
         self.discarded: list[tree.Node] = []
         self.relating: set[tuple[ImplInfo, str]] = set()
+        self.default_instances: dict[Hashable, tuple[Type, Type]] = {}
         self.selections: list[tuple[tuple[str, str], ImplInfo | None, Span]] = []
         self.owner: Overload | None = None
         self.local_functions: dict[int, tuple[Scheme | Type, Overload]] = {}
