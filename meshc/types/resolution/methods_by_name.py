@@ -53,13 +53,17 @@ def free_method(
     traits: Sequence[TraitInfo],
     arity: int,
     of: Type | None = None,
+    *,
+    is_called: bool = False,
 ) -> Type:
     """Return the type of a method from one of `traits`, used as a function with `arity`
     parameters.
 
-    `of` is the implementing type, if the source specifies it.
+    `of` is the implementing type, if the source specifies it. `is_called` is true for a callee,
+    which can choose among several traits at run time.
     """
     use = _Use(cx, node, traits, arity)
+    use.is_called = is_called
     if of is not None:
         cx.unify(use.subject, of, use.span)
     use.wait()
@@ -125,6 +129,7 @@ class _Use:
         self.span = name_span(node)
         self.traits = traits
         self.owner = cx.owner
+        self.is_called = False
         self.static = not any(trait.methods[node.name].has_self for trait in traits)
         self.type = TFun(tuple(cx.fresh() for _ in range(arity)), cx.fresh())
         self.subject = self.type.result if self.static or not arity else self.type.params[0]
@@ -212,6 +217,8 @@ class _Use:
         """Return a dynamic dispatch reference if several traits have the method, or else None."""
         variable = prune(self.subject)
         if self.static or len(self.traits) < 2 or not isinstance(variable, TVar):
+            return None
+        if not self.is_called:
             return None
         return method_by_class(self.cx, self.node.name, len(self.type.params), self.traits)
 

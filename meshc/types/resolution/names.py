@@ -137,11 +137,12 @@ def _bare_method(
     traits = cx.world.traits.by_method.get(node.name)
     if not traits:
         return None
+    is_called = arity is not None
     if arity is None:
         arity = _expected_arity(hint)
     if arity is None:
         arity = len(traits[0].methods[node.name].type.params)
-    return free_method(cx, node, traits, arity)
+    return free_method(cx, node, traits, arity, is_called=is_called)
 
 
 def global_value(cx: Context, name: str) -> Value | None:
