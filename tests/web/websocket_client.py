@@ -41,7 +41,11 @@ class Peer(Client):
 
     def receive_text(self) -> str:
         kind, payload = self.frame()
-        assert kind == 1
+        # On a slow machine, a test can last until the server's first ping.
+        while kind == 9:
+            self.send(client_frame(10, payload))
+            kind, payload = self.frame()
+        assert kind == 1, (kind, payload)
         return payload.decode()
 
     def wait_for_close(self) -> bytes:
