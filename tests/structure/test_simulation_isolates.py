@@ -31,6 +31,7 @@ STATE = {
     "meshrt.values.preemption_marks.PREEMPTIBLE_IN_CALLBACK": "code objects",
     "meshrt.values.preemption_marks.PREEMPTIBLE_PASSTHROUGH": "code objects",
     "meshrt.values.slots.CLASS_HOOKS": "callbacks for each new class",
+    "meshrt.values.structural.CUSTOM_EQUALITY": "keyed by class",
     "meshrt.values.structural.OWN_EQUALITY": "keyed by class",
 }
 """The mutable globals of shared modules, each with the reason why machines can share it."""

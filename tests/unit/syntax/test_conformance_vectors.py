@@ -71,6 +71,7 @@ ACCEPTED = [
     '"\\#{a}"',
     "~r/a\\/b/ims",
     "#= a #= b =# c =# x",
+    "case x do M.Lid.Shut -> 0 end",
 ]
 
 REJECTED = [
