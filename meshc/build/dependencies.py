@@ -138,7 +138,7 @@ class Recorder:
         return self._keys.get(key) if isinstance(key, tree.Node) else key
 
     def require_iterable(self, keys: Iterable[object]) -> None:
-        """Raise Uncacheable if `keys` stand for nodes of the module, which a pass cannot use."""
+        """Raise Uncacheable if `keys` represent nodes of the module, which a pass cannot use."""
         if self._keys and not frozenset(self._keys.values()).isdisjoint(keys):
             raise Uncacheable("a pass iterates over facts about AST nodes")
 

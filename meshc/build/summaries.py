@@ -205,7 +205,7 @@ class Reader(pickle.Unpickler):
 
 
 def _link(kind: str, key: object) -> NoReturn:
-    """Stand for a linked object in serialized data. `Reader` substitutes its own function."""
+    """Represent a linked object in serialized data. `Reader` substitutes its own function."""
     raise Uncacheable(f"only a Reader can resolve the {kind} link {key}")
 
 

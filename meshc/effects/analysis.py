@@ -49,7 +49,7 @@ class Effects:
         value_arities: The arities of the function values that may suspend.
         uses_processes: Whether the program needs the scheduler, and therefore Trio.
         uses_system_messages: Whether a process of the program can be sent a system message.
-        uses_typed_monitors: Whether such a message can stand for a message of the program's own.
+        uses_typed_monitors: Whether such a message can represent a message of the program's own.
         modules: The typed modules of the program, by name.
         dispatched: The (trait, method) pairs that are dispatched dynamically by class.
         selected: The impls that dispatch tables hold where several share a class

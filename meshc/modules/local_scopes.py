@@ -58,7 +58,7 @@ class LocalScope:
 
     `prefix` qualifies their names, and is empty for a file. `modules` holds the nested inline
     modules by name. `qualifiers` holds the names under which this scope imports other files.
-    `rivals` holds the full names of the modules that each ambiguous name in `modules` stands for.
+    `rivals` holds the full names of the modules that each ambiguous name in `modules` represents.
     """
 
     prefix: str

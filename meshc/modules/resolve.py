@@ -181,7 +181,7 @@ def _bind_qualifier(
 def _note_clash(name: str, module: str, scope: ModuleScope) -> None:
     """Record that `name` is imported from `module`, if it already is from another project module.
 
-    A later import shadows a standard library function, so that is no clash.
+    A later import shadows a standard library function, so that is not a conflict.
     """
     earlier, _ = scope.names.get(name, (module, ""))
     if (earlier != module or name in scope.shared_names) and not scope.is_repl_input:

@@ -144,7 +144,7 @@ class Assertions:
 
     def _conforms(self, whole: Any, type_: int) -> bool:
         pending: list[tuple[Any, int, _Arguments]] = [(whole, type_, {})]
-        # A type variable stands for any type, but for the same type in all parts of a value.
+        # A type variable represents any type, but for the same type in all parts of a value.
         instances: dict[int, object] = {}
         for value, index, arguments in islice(pending, _MAX_PARTS):
             while index in arguments:

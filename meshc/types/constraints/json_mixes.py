@@ -132,7 +132,7 @@ def _parts(cx: Context, node: tree.Node) -> Sequence[tree.Node] | None:
         if isinstance(cx.refs.get(node), VariantRef) and not is_function:
             return []
         value = cx.origins.value_of(node)
-        # A variable that holds a literal stands for any text, but an encoder's result is JSON.
+        # A variable that holds a literal represents any text, but an encoder's result is JSON.
         return [] if isinstance(value, tree.Call | tree.Pipe) and is_valid_json(cx, value) else None
     return None
 

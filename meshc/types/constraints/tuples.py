@@ -3,7 +3,7 @@
 The result has the type of the selected component, even if the tuple is a parameter of the enclosing
 function or the library function is used as a value. In those cases the tuple's type variable gets a
 `ComponentBound`, as with field access. The annotation `Tuple` is a type variable with such a bound,
-so it stands for one inferred tuple type.
+so it represents one inferred tuple type.
 """
 
 from __future__ import annotations

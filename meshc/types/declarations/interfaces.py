@@ -78,7 +78,7 @@ def unique_key(cx: Context, name: str) -> str:
 def _merge_with_built_in(cx: Context, trait: TraitInfo) -> None:
     """Treat an interface as the built-in trait of its name, if it has that trait's signatures.
 
-    It may add methods, unless an earlier module has done so. An omitted annotation stands for the
+    It may add methods, unless an earlier module has done so. An omitted annotation represents the
     type in the built-in trait.
     """
     built_in = KNOWN.get(trait.name)

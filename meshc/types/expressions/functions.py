@@ -233,6 +233,6 @@ class FunctionState:
             check_type_parameters(cx, self.frame, self.subject.clauses[0])
             self.subject.because = reasons(self.type)
         else:
-            # The message type is inferred, even if a message goes on to a declared Json.
+            # The message type is inferred, even if a message is passed to a declared Json.
             self.type = TFun(self.type.params, with_json(self.type.result, JSON))
         self.subject.type = cx.generalise(self.type)

@@ -120,7 +120,7 @@ class Bound:
 
     @property
     def is_solved(self) -> bool:
-        """Whether the bound stands for a decision that has been made, and so has no effect."""
+        """Whether the bound represents a decision that has been made, and so has no effect."""
         return False
 
     def types(self) -> tuple[Type, ...]:

@@ -28,7 +28,7 @@ EXCLUDED = {("List.repeat", 1), ("Range.new", 1), ("Tuple.nth", 1)}
 
 
 def argument_of(type_: Type, number: int, *, succeeds: bool) -> str:
-    """Return an expression whose Ints are all `number`. Type variables stand for Int."""
+    """Return an expression whose Ints are all `number`. Type variables represent Int."""
 
     def part(inner: Type) -> str:
         return argument_of(inner, number, succeeds=succeeds)

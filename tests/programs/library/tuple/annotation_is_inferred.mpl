@@ -1,4 +1,4 @@
-# The annotation Tuple stands for one inferred tuple type, wherever it is written.
+# The annotation Tuple represents one inferred tuple type, wherever it is written.
 type AnyTuple = Tuple
 
 struct Holder do
