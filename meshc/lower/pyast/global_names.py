@@ -149,7 +149,8 @@ def plan(module: TypedModule) -> Exports:
     for service in module.services:
         _plan_service(service, names, out)
     for let in module.globals:
-        for bound in bound_names(let.pattern, module.refs):
+        # A cached summary has no references, so a constant variant gets an unused name too.
+        for bound in bound_names(let.pattern):
             out[("let", bound)] = names.claim(mangle(bound))
     _plan_methods(module, names, out)
     for struct in module.structs:
