@@ -12,6 +12,7 @@ signatures                  checks a generic method call against the method that
 late_checks                 checks the uses of a method that precede its inference
 simplification              merges the bounds that a scheme inherits from its callees
 coercions                   implicit conversions, such as String to Json
+json_mixes                  values that mix Json and String where neither is declared
 fields, iteration, tuples   the types of fields, items and tuple components
 type_arguments              widens type arguments that receive the pids of different services
 value_restriction           the type variables that a `let` of a computed value cannot generalize
