@@ -17,7 +17,7 @@ meshrt.std.load()
 
 # The other examples run in `main`.
 IN_HANDLER = ["Entity.cancel", "Entity.delete", "Entity.key"]
-IN_TEST = ["Entity.advance", "Entity.restart"]
+IN_TEST = ["Entity.advance", "Entity.restart", "Node.monitor/2", "Process.monitor/2"]
 
 # Definitions that the process, HTTP and database examples use.
 PRELUDE = """
