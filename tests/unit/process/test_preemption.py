@@ -176,6 +176,8 @@ def test_each_turn_has_a_grace_period_of_cpu_time(
     """A signal at the start of a turn must not separate `spawn` from `Process.monitor`."""
     used = [0.0]
     monkeypatch.setattr(preemption, "thread_time", lambda: used[0])
+    # The stress tests set the period to zero for the rest of their OS process.
+    monkeypatch.setattr(preemption, "GRACE", 0.001)
     monkeypatch.setattr(signal, "setitimer", lambda *_: None)
     ran = program(
         """
