@@ -112,7 +112,7 @@ def run_persistent(port: int, connections: int, seconds: float, task: str) -> li
         open_[stream.fileno()] = [stream, 0, perf_counter()]
         poll.register(stream, select.EPOLLIN)
         stream.send(request(task))
-    while (now := perf_counter()) < end:
+    while (now := perf_counter()) < end or not times:
         for number, _event in poll.poll(1):
             state = open_[number]
             stream = state[0]
@@ -141,7 +141,8 @@ def run_reconnecting(port: int, seconds: float) -> list[float]:
     for _ in range(16):
         begin()
     end = perf_counter() + seconds
-    while perf_counter() < end:
+    # On a busy machine, a short run can end before the first response.
+    while perf_counter() < end or not times:
         for number, event in poll.poll(1):
             stream, since = open_[number]
             if event & select.EPOLLOUT:
