@@ -90,7 +90,8 @@ def test_check_reports_code_that_python_cannot_compile(
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / ".cache"))
     for name in modules:
         (tmp_path / f"{name}.mpl").write_text("pub fn one() = 1\n")
-    loops = "for n in 0..2 do\n" * 21 + "inc(n)\n" + "end\n" * 21
+    # Python allows about 20 nested blocks, and newer versions up to 40.
+    loops = "for n in 0..2 do\n" * 45 + "inc(n)\n" + "end\n" * 45
     (tmp_path / "main.mpl").write_text(_main(loops + "()"))
     for _ in ("cold", "cached"):
         assert check(discover(str(tmp_path)), Reporter(no_color=True)) == 1
