@@ -40,6 +40,7 @@ class Call:
     ended: float | None = None
     count: int | None = None
     error: str | None = None
+    details: str = ""
 
     @property
     def may_have_written(self) -> bool:
@@ -108,13 +109,13 @@ class History:
                 case ["start", name, kind, key]:
                     call = self.calls[name] = Call(name, client, kind == "write", key, float(time))
                     self._events.append((call, False))
-                case ["end", name, result, *_]:
+                case ["end", name, result, *details]:
                     call = self.calls[name]
                     call.ended = float(time)
                     if result.isdigit():
                         call.count = int(result)
                     else:
-                        call.error = result
+                        call.error, call.details = result, " ".join(details)
                     self._events.append((call, True))
                 case ["published", name, count]:
                     self._published.append((self.calls[name], int(count)))
