@@ -356,7 +356,7 @@ class Driver:
         reason = process.exit_reason
         assert reason is not None
         if not turn.has_value and turn.status == protocol.OK:
-            if reason is PROGRAM_END:
+            if reason is PROGRAM_END or (reason is KILLED and scheduler.ending):
                 turn.fail("", protocol.REDIRECTED)
             else:
                 turn.fail(reason.text)

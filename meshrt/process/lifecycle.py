@@ -198,11 +198,12 @@ class _Program:
     async def end_processes(self) -> None:
         """Stop the remaining processes, and kill those whose terminate clauses time out."""
         for reason, seconds in ((PROGRAM_END, TERMINATE_SECONDS + 1), (KILLED, 1.0)):
+            self.empty = trio.Event()
             _interrupt_all(reason)
             with trio.move_on_after(seconds):
                 if PROCESSES:
                     await self.empty.wait()
-            if not PROCESSES:
+                # A process that has started since then has not missed any deadline.
                 return
 
     async def flush(self) -> None:

@@ -16,7 +16,7 @@ from typing import Any, Final
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import begin_work, end_work, is_quiescent, when_quiescent
-from meshrt.process.core.reason import KILLED, Reason
+from meshrt.process.core.reason import KILLED, PROGRAM_END, ExitSignal, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
@@ -77,6 +77,9 @@ def start(owner: Process, function: Callable[..., Any], *arguments: Any) -> Proc
     """Start a job that calls a function value on behalf of `owner`, and return its pid."""
     job = Job(owner)
     process = job.process = spawn(_run, job, function, arguments)
+    if scheduler.ending:
+        # An owner that still runs, such as a terminate clause, needs the result.
+        process.pending = owner.pending
     process.role = job
     process.at_exit(job.ended)
     begin_work(owner)
@@ -110,7 +113,8 @@ def wait(me: Process, pid: Pid, ms: int | None = None) -> Generator[Any, Any, An
     """Wait for the job `pid` and return `Ok(value)` or `Err(reason)`.
 
     The outcome can be retrieved only once. Returns `Err("timeout")` after `ms` milliseconds, unless
-    `ms` is None.
+    `ms` is None. If the program's shutdown has stopped the job, `me` stops too, unless it has a
+    terminate clause.
     """
     job = pid.role if isinstance(pid, Process) else None
     if not isinstance(job, Job):
@@ -132,6 +136,9 @@ def wait(me: Process, pid: Pid, ms: int | None = None) -> Generator[Any, Any, An
             return Err("timeout")
     assert isinstance(pid, Process)
     pid.role = None
+    if pid.exit_reason is PROGRAM_END and me.on_terminate is None:
+        # The shutdown is not a failure of the job, so the owner must not act on an `Err`.
+        raise ExitSignal(PROGRAM_END)
     return job.outcome
 
 

@@ -2,23 +2,28 @@
 
 from __future__ import annotations
 
+import time
+from collections.abc import Callable
 from typing import Any
 
 import pytest
 import trio
 
-from meshrt.entities import definition, runtime
+from meshrt.entities import definition, protocol, runtime
 from meshrt.entities.checksums import MISMATCH
+from meshrt.entities.client import Call
 from meshrt.entities.definition import EntityType
-from meshrt.entities.serialization import UnreadableState
-from meshrt.entities.store.interface import StoreUnavailable
+from meshrt.entities.serialization import UnreadableState, encode_term
+from meshrt.entities.store.interface import StoreUnavailable, encode_key
 from meshrt.entities.turn import Turn, defer_effect
 from meshrt.process import Process, run, spawn
 from meshrt.process.behaviours import job
+from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.core.process import NULL_PID
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
 from meshrt.std import entity
-from meshrt.values import Panic, entity_error
+from meshrt.values import Ok, Panic, entity_error
 from tests.unit.entities.driving import Steps, failure_of, increment, result_of
 
 
@@ -240,3 +245,70 @@ def test_cast_that_stops_the_program_counts_as_a_crash(
     start = counter.call("start", send)
     assert run(main) == 2
     assert outcomes == [(b"the handler stopped the program", 1)]
+
+
+def outcome_during_shutdown(
+    counter: EntityType, monkeypatch: pytest.MonkeyPatch, handler: Callable[..., Steps]
+) -> tuple[int, Any]:
+    """Return the status and value of a turn that begins while the last process is exiting."""
+
+    def request() -> None:
+        # Like a call of another node, this one has no local process.
+        fields = (counter.name, encode_key(1), "late", "", encode_term(()), None, None)
+        driver = runtime.current_driver()
+        driver.host.call(Call(fields, (), time.monotonic() + 30, NULL_PID), time.monotonic())
+        driver.synchronize()
+
+    def last(me: Process) -> Steps:
+        me.at_exit(lambda _process: request())
+        yield from me.receive()
+
+    def main(me: Process) -> Steps:
+        yield from add(me, 1)
+        driver = runtime.current_driver()
+        finish = driver.host.owner.finish
+
+        def record(turn: Turn, now: float) -> None:
+            outcomes.append((turn.status, turn.value))
+            finish(turn, now)
+            driver.stop()
+
+        monkeypatch.setattr(driver.host.owner, "finish", record)
+        spawn(last)
+
+    outcomes: list[tuple[int, Any]] = []
+    add = counter.call("add", increment)
+    counter.call("late", handler, suspends=True)
+    assert run(main) == 0
+    return outcomes[0]
+
+
+def test_turn_that_the_shutdown_kills_is_redirected(
+    counter: EntityType, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def wait(me: Process, _count: int) -> Steps:
+        yield from me.receive()
+
+    monkeypatch.setattr("meshrt.process.lifecycle.TERMINATE_SECONDS", -0.99)
+    assert outcome_during_shutdown(counter, monkeypatch, wait) == (protocol.REDIRECTED, None)
+
+
+def test_turn_can_await_a_job_during_the_shutdown(
+    counter: EntityType, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def delegate(me: Process, count: int) -> Steps:
+        return count, (yield from job.wait(me, job.start(me, lambda: 7)))
+
+    assert outcome_during_shutdown(counter, monkeypatch, delegate) == (protocol.OK, Ok(7))
+
+
+def test_turn_whose_job_needs_a_stopped_service_is_redirected(
+    counter: EntityType, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def call_service() -> None:
+        raise CallFailed("noproc: noproc")
+
+    def delegate(me: Process, count: int) -> Steps:
+        return count, (yield from job.wait(me, job.start(me, call_service)))
+
+    assert outcome_during_shutdown(counter, monkeypatch, delegate) == (protocol.REDIRECTED, None)

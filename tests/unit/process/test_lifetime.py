@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 
+from meshrt.values import Ok
 from tests.unit.process.process_states import STATES
 
 Program = Callable[..., Any]
@@ -301,6 +302,41 @@ def main(me):
     spawn(stubborn)
 """)
         assert (ran.status, ran.log) == (0, ["shutdown", "killed"])
+
+    def test_process_that_starts_after_the_last_exit_is_not_killed(self, program: Program) -> None:
+        ran = program("""
+def late(me):
+    yield from receive(me)
+
+def start_late():
+    # The runtime does this for a request of another node.
+    process = spawn(late)
+    process.pending = None
+    process.at_exit(lambda process: log.append(process.exit_reason.text))
+
+def last(me):
+    me.at_exit(lambda _: scheduler.post(start_late))
+    yield from receive(me)
+
+def main(me):
+    spawn(last)
+""")
+        assert (ran.status, ran.log) == (0, ["shutdown"])
+
+    def test_terminate_clause_can_await_a_job(self, program: Program) -> None:
+        ran = program("""
+from meshrt.process.behaviours import job
+
+def saves(me):
+    def save():
+        log.append((yield from job.wait(me, job.start(me, lambda: "saved"))))
+    me.on_terminate = save
+    yield from receive(me)
+
+def main(me):
+    spawn(saves)
+""")
+        assert (ran.status, ran.log) == (0, [Ok("saved")])
 
     def test_shutdown_hooks_run_after_all_processes_exit(self, program: Program) -> None:
         ran = program("""
