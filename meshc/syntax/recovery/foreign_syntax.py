@@ -17,7 +17,7 @@ _C = CODE
 _ID, _NL, _COLON, _EQ = (_C[n] for n in ("ID", "NL", ":", "="))
 _FN, _DEF, _DO = (_C[n] for n in ("fn", "def", "do"))
 _IF, _PUB, _ARROW, _ELSE, _END, _BRACE = (_C[n] for n in ("if", "pub", "->", "else", "end", "{"))
-_COMMA = _C[","]
+_COMMA, _OPEN, _CLOSE = (_C[n] for n in ",()")
 _OPENING_BRACES, _CLOSING_BRACES = kind_set("{ %{ IOPEN"), kind_set("} ICLOSE")
 _BRACES = "blocks are written `do … end`, not with braces"
 # In a line that starts with one of these tokens, a brace may be meant to open a block.
@@ -169,5 +169,7 @@ def _opens_block(kinds: list[str], at: int) -> bool:
     if start == at or (start and kinds[start - 1] == _EQ):
         return False
     if kinds[start] in (_FN, _DEF):
-        return kinds[start + 1] == _ID
+        # A brace in the parameter list opens a struct pattern.
+        header = kinds[start:at]
+        return kinds[start + 1] == _ID and header.count(_OPEN) <= header.count(_CLOSE)
     return kinds[at + 1] == _NL and kinds[start] in _HEADERS
