@@ -30,6 +30,7 @@ from meshc.types.environment.declarations import (
 from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import ImplInfo, TraitInfo, TraitMethod
+from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, GENERIC, TCon, TFun, TVar, Type, substitute, tuple_of
 from meshrt.library_types import LIBRARY_TYPES
 
@@ -134,6 +135,14 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
             target = substitute(target, dict(zip(variables, params.values(), strict=False)))
             assert isinstance(target, TCon)
             return target
+        cx.error(
+            "E0045",
+            f"cannot implement an interface for `{name}`, which is {show(target)}",
+            span,
+            label="not a valid impl target",
+            helps=["wrap the value in a struct, and implement the interface for that"],
+        )
+        return None
     elif info is not None:
         if isinstance(info, StructInfo):
             names = parameter_names(info.definition)
