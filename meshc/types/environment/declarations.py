@@ -307,6 +307,8 @@ class Interface:
         dispatched: The (trait key, method name) pairs that the module dispatches dynamically.
         selected: The impls that dispatch tables must hold for this module, as (module, title).
             The key is (trait key, class name). See `meshc.types.dictionaries.shared_classes`.
+        process_callbacks: The functions that may use a mailbox because they run only as callbacks
+            (`meshc.types.resolution.process_callbacks`).
         mentions_never: Whether the word `Never` occurs in the module's source.
         lost: The names in source text that was skipped because of a syntax error.
     """
@@ -323,6 +325,7 @@ class Interface:
     dispatched: set[tuple[str, str]] = field(default_factory=set)
     selected: dict[tuple[str, str], tuple[str, str]] = field(default_factory=dict)
     clustered_routes: list[ClusteredRoute] = field(default_factory=list)
+    process_callbacks: set[str] = field(default_factory=set)
     mentions_never: bool = False
     lost: frozenset[str] = frozenset()
 

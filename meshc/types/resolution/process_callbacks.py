@@ -2,7 +2,8 @@
 
 Such a function has that process's untyped mailbox, so it may use `receive` and `self()`. A closure
 in the argument list always qualifies. A named function or a closure that is bound with `let`
-qualifies if the module uses it only as such an argument, apart from its own recursive calls.
+qualifies if the module uses it only as such an argument, apart from its own recursive calls. Other
+modules must use the function in the same way.
 
 The uses of a function are known only after inference. E0015 and E0017 are therefore provisional
 until `settle_mailbox_uses` runs.
@@ -11,6 +12,7 @@ until `settle_mailbox_uses` runs.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from typing import Final
 
 from meshc.syntax import tree
@@ -34,20 +36,71 @@ def runs_callbacks_in_process(cx: Context, callee: tree.Expr) -> bool:
 
 def report_outside_actor(cx: Context, code: str, what: str, span: Span, help_: str) -> None:
     """Report a use of `receive` or `self()` that is an error unless it is in a process callback."""
+    with _provisional(cx):
+        message = f"`{what}` used outside actor"
+        cx.error(code, message, span, label="not inside an actor", helps=[help_])
+
+
+@contextmanager
+def _provisional(cx: Context) -> Iterator[None]:
+    """Make the errors that the block reports provisional."""
     reported, errors = len(cx.diagnostics), cx.errors
-    cx.error(code, f"`{what}` used outside actor", span, label="not inside an actor", helps=[help_])
+    yield
     cx.errors = errors
     cx.mailbox_uses += cx.diagnostics[reported:]
 
 
 def settle_mailbox_uses(cx: Context) -> None:
     """Withdraw the provisional errors inside process callbacks, and count the others."""
+    _report_imported_callbacks(cx)
     if not cx.mailbox_uses:
         return
     callbacks = [*_callbacks(cx)]
+    cx.world.own.process_callbacks = {
+        item.name
+        for item in cx.scope.tree.items
+        if isinstance(item, tree.FunctionDef)
+        and item in callbacks
+        and _uses_own_mailbox(cx, item, callbacks)
+    }
     allowed = {id(found) for found in cx.mailbox_uses if _is_within(found.span, callbacks)}
     cx.diagnostics = [found for found in cx.diagnostics if id(found) not in allowed]
     cx.errors += len(cx.mailbox_uses) - len(allowed)
+
+
+def _uses_own_mailbox(cx: Context, function: tree.Node, callbacks: Sequence[tree.Node]) -> bool:
+    """Return whether `function` uses a mailbox outside of the callbacks that it contains."""
+    inner = [
+        node for node in callbacks if node is not function and _is_within(node.span, [function])
+    ]
+    spans = (found.span for found in cx.mailbox_uses)
+    return any(_is_within(span, [function]) and not _is_within(span, inner) for span in spans)
+
+
+def _report_imported_callbacks(cx: Context) -> None:
+    """Report each use of another module's process callback, unless it is passed as a callback."""
+    imported = {
+        (module, name)
+        for module in cx.scope.visible
+        for name in cx.world.others[module].process_callbacks
+    }
+    if not imported:
+        return
+    nodes = [*descendants(cx.scope.tree)]
+    passed = {argument for node in nodes for argument in _passed(cx, node)}
+    for node in nodes:
+        if not isinstance(node, tree.Name | tree.Field) or node in passed:
+            continue
+        target = cx.typed.target(node)
+        if isinstance(target, FunctionRef) and (target.module, target.name) in imported:
+            with _provisional(cx):
+                cx.error(
+                    "E0017",
+                    f"`{node.name}` uses the mailbox of the process that calls it",
+                    node.span,
+                    label="this function can run only as the callback of a job or a connection",
+                    helps=[f"pass it to `Job.async`, or make `{node.name}` an actor"],
+                )
 
 
 def _callbacks(cx: Context) -> Iterator[tree.Node]:

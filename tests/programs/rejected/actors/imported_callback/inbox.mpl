@@ -1,0 +1,7 @@
+pub fn next() -> Int do
+  receive do
+    number -> number
+  end
+end
+
+pub fn start() = Job.async(next)
