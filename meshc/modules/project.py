@@ -59,7 +59,7 @@ class Project:
     """The parsed modules of a program.
 
     Attributes:
-        modules: The modules in dependency order, with ties broken alphabetically. Only an import
+        modules: The modules in dependency order, as `dependency_order` sorts them. Only an import
             that closes a cycle refers to a later module or to its own module.
         diagnostics: The syntax errors of all files.
         by_name: The modules, keyed by `path_name`. `ImportPaths` resolves an import.
@@ -223,7 +223,10 @@ def imported_modules(
 def dependency_order(
     modules: list[ProjectModule], by_name: dict[str, ProjectModule]
 ) -> list[ProjectModule]:
-    """Sort modules topologically, and break ties alphabetically.
+    """Sort modules topologically, and break ties alphabetically, with dependencies first.
+
+    A module sees the interfaces and impls of all earlier ones, and those of the project must not
+    change the meaning of a dependency.
 
     This is Kahn's algorithm (A. B. Kahn, Topological Sorting of Large Networks, 1962). It ignores
     one import of each cycle, which `meshc.modules.resolve` then reports.
@@ -239,7 +242,8 @@ def dependency_order(
     for importer, needed in waiting.items():
         for name in needed:
             importers[name].append(importer)
-    ready = [name for name, needed in waiting.items() if not needed]
+    ranks = {name: (by_name[name].package is None, name) for name in waiting}
+    ready = [ranks[name] for name, needed in waiting.items() if not needed]
     heapify(ready)
     order: list[ProjectModule] = []
 
@@ -247,13 +251,13 @@ def dependency_order(
         if name in waiting.get(importer, ()):
             waiting[importer].remove(name)
             if not waiting[importer]:
-                heappush(ready, importer)
+                heappush(ready, ranks[importer])
 
     while waiting:
         if not ready:
             release(*_closing_import(waiting))
             continue
-        name = heappop(ready)
+        _, name = heappop(ready)
         del waiting[name]
         order.append(by_name[name])
         for importer in importers[name]:

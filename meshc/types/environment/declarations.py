@@ -309,6 +309,7 @@ class Interface:
             The key is (trait key, class name). See `meshc.types.dictionaries.shared_classes`.
         process_callbacks: The functions that may use a mailbox because they run only as callbacks
             (`meshc.types.resolution.process_callbacks`).
+        imports: The modules that the module imports.
         mentions_never: Whether the word `Never` occurs in the module's source.
         lost: The names in source text that was skipped because of a syntax error.
     """
@@ -326,6 +327,7 @@ class Interface:
     selected: dict[tuple[str, str], tuple[str, str]] = field(default_factory=dict)
     clustered_routes: list[ClusteredRoute] = field(default_factory=list)
     process_callbacks: set[str] = field(default_factory=set)
+    imports: tuple[str, ...] = ()
     mentions_never: bool = False
     lost: frozenset[str] = frozenset()
 

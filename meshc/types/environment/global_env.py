@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import cached_property
 
 from meshc.types.environment.builtin_traits import KNOWN
 from meshc.types.environment.declarations import (
@@ -38,6 +39,18 @@ class GlobalEnv:
                 self.traits.add_trait(trait)
             for impl in interface.impls:
                 self.traits.add_impl(impl)
+
+    @cached_property
+    def imported(self) -> set[str]:
+        """The module itself, and those that it imports directly or indirectly."""
+        names = {self.own.name}
+        pending = [*self.own.imports]
+        while pending:
+            name = pending.pop()
+            if name not in names and name in self.others:
+                names.add(name)
+                pending += self.others[name].imports
+        return names
 
     def service(self, ref: ClientRef) -> ServiceInfo:
         """Return the service that a client function belongs to."""

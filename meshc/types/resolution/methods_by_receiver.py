@@ -70,6 +70,7 @@ def call_on(
         cx.types[callee] = field
         return check_arguments(cx, env, callee, field, arguments)
     impls = (is_mixed(known) and methods_of(cx, JSON, name)) or methods_of(cx, known, name)
+    impls = _in_scope(cx, impls, known, name, len(arguments) + 1)
     if is_ambiguous(cx, callee, known, impls):
         infer_all(cx, env, arguments)
         return ERROR
@@ -79,20 +80,47 @@ def call_on(
         return call_conversion(cx, callee, known)
     if head_of(known) == (None, "Tuple") and f"Tuple.{name}" in TUPLE_FUNCTIONS:
         return _call_tuple_function(cx, env, callee, known, arguments)
-    if isinstance(known, TCon) and known.module is None:
-        # Json is a subtype of String, so it also has the String methods.
-        for owner in ("Json", "String") if is_mixed(known) or known == JSON else (known.name,):
-            function = library_function(f"{owner}.{name}", len(arguments) + 1)
-            if function is not None and takes(function, TCon(owner, known.args)):
-                return call_library(cx, env, callee, known, function, arguments)
-    trait = library_trait(cx, known, name)
-    if trait is not None:
-        return call_library(cx, env, callee, known, trait[1], arguments)
+    function = _library_method(cx, known, name, len(arguments) + 1)
+    if function is not None:
+        return call_library(cx, env, callee, known, function, arguments)
     infer_all(cx, env, arguments)
     if name not in cx.scope.unresolved:
         _report_no_method(cx, callee, known)
     cx.types[callee] = ERROR
     return ERROR
+
+
+def _library_method(cx: Context, known: Type, name: str, arity: int) -> LibraryInfo | None:
+    """Return the function of a library type or of a built-in trait for a method call, or None."""
+    if isinstance(known, TCon) and known.module is None:
+        # Json is a subtype of String, so it also has the String methods.
+        for owner in ("Json", "String") if is_mixed(known) or known == JSON else (known.name,):
+            function = library_function(f"{owner}.{name}", arity)
+            if function is not None and takes(function, TCon(owner, known.args)):
+                return function
+    trait = library_trait(cx, known, name)
+    return None if trait is None else trait[1]
+
+
+def _in_scope(
+    cx: Context, impls: list[ImplInfo], known: Type, name: str, arity: int
+) -> list[ImplInfo]:
+    """Drop the impls of interfaces that the module does not import, if another method matches.
+
+    The module sees such an interface only if its file happens to be checked first.
+    """
+    if cx.scope.is_repl_input:
+        return impls
+    imported = [
+        impl
+        for impl in impls
+        if impl.trait.module in (None, cx.scope.name, *cx.scope.visible)
+        or not cx.world.imported.isdisjoint((impl.module, impl.trait.module))
+    ]
+    if imported or not impls:
+        return imported
+    function = _library_method(cx, known, name, arity)
+    return [] if function is not None and len(parameters_of(function)) == arity else impls
 
 
 def _call_impl(

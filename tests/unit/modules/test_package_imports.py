@@ -74,6 +74,26 @@ def test_each_package_has_its_own_modules_and_types(result_of: Callable[[str], o
     assert TYPES["Utils.Note"] is not TYPES["tax.Utils.Note"] is not TYPES["pricing.Utils.Note"]
 
 
+def test_interface_of_the_project_does_not_change_a_dependency(
+    result_of: Callable[[str], object],
+) -> None:
+    files = """
+@ main.mpl
+import Text
+pub fn result() = Text.size("abc")
+@ a.mpl
+interface Sized do
+  fn length(self) -> Int
+end
+impl Sized for String do
+  fn length(self) = 99
+end
+@ text/text.mpl
+pub fn size(value) = value.length()
+"""
+    assert result_of(files + manifest("", text="text") + manifest("text")) == 3
+
+
 @pytest.mark.parametrize(
     ("files", "code", "advice"),
     [

@@ -1,0 +1,9 @@
+interface Show do
+  fn show(self) -> String
+end
+
+impl Show for String do
+  fn show(self) = "B"
+end
+
+pub fn describe() = "${"abc".length()} ${"abc".show()} ${"abc".shout()}"

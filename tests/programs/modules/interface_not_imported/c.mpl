@@ -1,0 +1,3 @@
+import A
+
+pub fn length() = "abc".length()

@@ -1,0 +1,8 @@
+# A is checked first, but its methods replace others only in the modules that import it.
+import B
+import C
+
+fn main() do
+  println(B.describe())
+  println("${C.length()} ${"abc".length()}")
+end
