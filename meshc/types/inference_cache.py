@@ -179,15 +179,10 @@ class InferenceCache:
         if group is not None and group.roots == roots and group.needs == needs:
             self._restore(cx, group, subjects)
         else:
-            # The cache restores neither diagnostics nor selections.
-            reported = cx.errors, len(cx.diagnostics), len(cx.selections)
+            reported = _reported(cx)
             infer()
             group = _cache_entry(roots, needs, subjects)
-            if group is not None and reported == (
-                cx.errors,
-                len(cx.diagnostics),
-                len(cx.selections),
-            ):
+            if group is not None and reported == _reported(cx):
                 self._pending.append(group)
         if group is None:
             shown: list[object] = [_shown(subject) for subject in subjects]
@@ -356,3 +351,9 @@ def _decided(types: Sequence[Scheme | Type]) -> list[TVar]:
         else:
             stack.extend(parts(type_))
     return list(found)
+
+
+def _reported(cx: Context) -> tuple[int, ...]:
+    """Return the sizes of the results that the cache does not restore."""
+    evidence = len(cx.missing_evidence), len(cx.pending_evidence)
+    return cx.errors, len(cx.diagnostics), len(cx.selections), *evidence

@@ -19,6 +19,7 @@ value_restriction           the type variables that a `let` of a computed value 
 preload_columns             the column types of `Repo.preload` rows
 callback_arity              callbacks of variable arity
 dynamic_dispatch            methods that are dispatched on the run-time class
+default_evidence            the type arguments for which such a method would need type evidence
 stdlib_signatures           the types of standard library functions
 bytes_like                  the "String or Bytes" constraint
 """

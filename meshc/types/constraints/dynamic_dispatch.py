@@ -14,6 +14,7 @@ from functools import cache
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
+from meshc.types.constraints.default_evidence import note_dynamic_use, note_method_instance
 from meshc.types.constraints.fields import field_type, function_fields, is_field
 from meshc.types.constraints.impl_lookup import has_other_output, impls_for, trait_name
 from meshc.types.constraints.impl_selection import note_no_impl, note_selection
@@ -264,12 +265,13 @@ class MethodBound(Obligation):
                 note_no_impl(cx, candidate.trait, type_, at)
         if impls:
             note_selection(cx, impls[0], at)
+            note_dynamic_use(cx, impls[0], type_, at)
             overload = impls[0].method(name, self.ref.arity)
-            return (
-                self._without_receiver(cx, overload.type, type_, at)
-                if overload is not None
-                else None
-            )
+            if overload is None:
+                return None
+            signature = cx.instance(overload.type)
+            note_method_instance(cx, overload, signature, at)
+            return self._without_receiver(cx, signature, type_, at)
         owner = "Tuple" if isinstance(type_, TTuple) else ""
         if isinstance(type_, TCon) and type_.module is None:
             owner = type_.name

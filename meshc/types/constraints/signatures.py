@@ -13,6 +13,7 @@ from functools import partial
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
+from meshc.types.constraints.default_evidence import note_method_instance
 from meshc.types.constraints.impl_lookup import default_instance
 from meshc.types.constraints.impl_selection import matching_impls, when_decided
 from meshc.types.constraints.late_checks import check_later
@@ -101,6 +102,7 @@ class SignatureBound(Obligation):
         if failure is not None and coerce(cx, use, method, span) is None:
             failure = None
         cx.checked_signatures.remove(key)
+        note_method_instance(cx, overload, signature, span)
         # The `TraitBound` has already reported a conflict in a single implied type.
         if failure is not None and all(error.span != span for error in cx.diagnostics[-1:]):
             label = f"method `{self.name}` has type {{expected}}, but is used as {{found}}"

@@ -84,6 +84,9 @@ class Context:
         deferred: Checks to run after all types in the module are known.
         selections: The impl, or None, that generic code needs for a (trait key, class name) for
             which other code may need a different one.
+        pending_evidence: The checks of dynamic uses of impls whose bodies are not inferred yet.
+        missing_evidence: Provisional errors, as (trait key, message, help, span). See
+            `meshc.types.constraints.default_evidence`.
         owner: The function being checked: a top-level function, a method or a local function.
         local_functions: Functions defined in a block or `let`, keyed by the `id` of their type.
         group: The binding group that is inferred together with `owner`.
@@ -137,6 +140,8 @@ class Context:
         self.relating: set[tuple[ImplInfo, str]] = set()
         self.default_instances: dict[Hashable, tuple[Type, Type]] = {}
         self.selections: list[tuple[tuple[str, str], ImplInfo | None, Span]] = []
+        self.pending_evidence: list[tuple[ImplInfo, Callable[[], None]]] = []
+        self.missing_evidence: list[tuple[str | None, str, str, Span]] = []
         self.owner: Overload | None = None
         self.local_functions: dict[int, tuple[Scheme | Type, Overload]] = {}
         self.group: frozenset[Overload | ActorInfo | GlobalInfo] = frozenset()

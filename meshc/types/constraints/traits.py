@@ -16,6 +16,7 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.source import Source
 from meshc.syntax.tree import Span
+from meshc.types.constraints.default_evidence import note_dynamic_use
 from meshc.types.constraints.impl_lookup import fits, impls_for, match_arguments, relate, trait_name
 from meshc.types.constraints.impl_selection import select_impl
 from meshc.types.constraints.json import JSON_TRAITS, json_help, json_parts
@@ -32,6 +33,7 @@ from meshc.types.terms.term import (
     CONCRETE,
     KEY,
     TEXT,
+    ZERO,
     Bound,
     Scheme,
     TCon,
@@ -61,12 +63,6 @@ BUILT_IN = frozenset().union(*(type_.traits for type_ in LIBRARY_TYPES.values())
 }
 
 
-ZERO = "<zero>"
-"""Pseudo-trait on the result type of `Map.get` and `Iter.sum`.
-
-Every type satisfies it. It only signals to the callers of a generic function that the function may
-need the zero value of Int, Float or Bool.
-"""
 ZEROS: dict[str, int | float | bool] = {"Int": 0, "Float": 0.0, "Bool": False}
 SUMMED = frozenset({*ZEROS, "Decimal"})
 """The types that have a zero value. Decimal's is used only for sums, never for a missing key."""
@@ -494,7 +490,9 @@ class _Search:
         if goal.is_generic and impl.trait.key in RUNTIME_TRAITS and not impl.is_registered:
             goal.bypassed = impl
             return False
-        if impl.trait.key == "Ord" and impl.is_registered and impl.method("compare") is None:
+        if goal.is_generic and self.span is not None and len(impls) == 1:
+            note_dynamic_use(self.cx, impl, con, self.span)
+        if goal.is_generic and impl.trait.key == "Ord" and impl.method("compare") is None:
             # The runtime tells equal values from greater ones with `==`.
             self.stack.append(_Goal(con, KEY))
         if impl.may_share_class and not impl.is_registered and not impl.args:

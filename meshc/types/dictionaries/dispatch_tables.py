@@ -17,8 +17,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import impl_with, trait_name
 from meshc.types.constraints.solver import Context
 from meshc.types.dictionaries.built_in_defaults import built_in_default
-from meshc.types.dictionaries.passing import receiver_evidence, receiver_mapping
-from meshc.types.dictionaries.type_evidence import evidence_parameters
+from meshc.types.dictionaries.passing import receiver_mapping
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import (
     Dictionary,
@@ -26,11 +25,10 @@ from meshc.types.environment.refs import (
     PartialRef,
     Passed,
     TraitRef,
-    TypeEvidence,
     target_of,
 )
 from meshc.types.environment.traits import ImplInfo
-from meshc.types.terms.term import TCon, TVar, Type, children, prune, substitute
+from meshc.types.terms.term import TVar, Type, prune, substitute
 
 
 def passed_by_class(cx: Context, impl: ImplInfo) -> dict[str, list[Passed | None]]:
@@ -115,11 +113,6 @@ def settle_tables(cx: Context) -> None:
             overload = impl.method(name)
             if (impl.trait.key, name) in earlier and overload is not None:
                 _report(cx, impl, name, overload, _place(impl, name, overload))
-    for key, name in sorted({*uses, *earlier, ("Display", "to_string"), ("Debug", "inspect")}):
-        for impl in cx.world.traits.impls_of(key):
-            overload = impl.method(name)
-            if overload is not None and evidence_parameters(overload.type):
-                _check_encoded_instants(cx, impl, name, overload)
 
 
 def _dispatching(passed: Iterable[Passed | None]) -> Iterator[TraitRef]:
@@ -129,42 +122,6 @@ def _dispatching(passed: Iterable[Passed | None]) -> Iterator[TraitRef]:
             yield argument
         elif isinstance(argument, PartialRef):
             yield from _dispatching(argument.passed)
-
-
-def _check_encoded_instants(cx: Context, impl: ImplInfo, name: str, overload: Overload) -> None:
-    """Report the first value for which a method would encode a DateTime as an Int.
-
-    A method that is dispatched by class gets no encoder, and the two types share a class.
-    """
-    for node, type_ in cx.types.items():
-        for part in _named_parts(type_):
-            if impl_with(cx, impl.trait.key, part, ()) is impl and any(
-                inner.built_in == "DateTime"
-                for evidence in receiver_evidence(overload, part)
-                if isinstance(evidence, TypeEvidence) and evidence.trait == "ToJson"
-                for inner in _named_parts(evidence.type)
-            ):
-                cx.error(
-                    "E0030",
-                    f"method `{name}` of {impl.target_name} cannot encode a DateTime as JSON",
-                    node.span,
-                    label=f"`{name}` can be called without knowing the type of this value",
-                    helps=[
-                        "wrap the DateTime in a struct that derives Json, or encode it in a "
-                        "function instead of a method"
-                    ],
-                )
-                return
-
-
-def _named_parts(type_: Type) -> Iterator[TCon]:
-    """Yield the named types in `type_`, including itself."""
-    stack = [type_]
-    while stack:
-        part = prune(stack.pop())
-        if isinstance(part, TCon):
-            yield part
-        stack.extend(children(part))
 
 
 def _place(impl: ImplInfo, name: str, overload: Overload) -> Span:

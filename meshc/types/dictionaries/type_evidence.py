@@ -12,10 +12,20 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from meshc.types.constraints.traits import SUMMED, ZERO, TraitBound
+from meshc.types.constraints.traits import SUMMED, TraitBound
 from meshc.types.environment.refs import Dictionary
 from meshc.types.terms.schemes import deeper
-from meshc.types.terms.term import CONCRETE, Scheme, TCon, TVar, Type, children, prune
+from meshc.types.terms.term import (
+    CONCRETE,
+    SHARED_ENCODINGS,
+    ZERO,
+    Scheme,
+    TCon,
+    TVar,
+    Type,
+    children,
+    prune,
+)
 from meshc.types.terms.unify import lower_level
 
 _TRAITS = ("FromJson", "ToJson", ZERO, CONCRETE)
@@ -44,7 +54,7 @@ def decides(type_: Type, trait: str, matters: Callable[[TVar], bool]) -> bool:
     """
     if trait in WITHOUT_DEFAULT:
         return True
-    decisive = ("Json", "DateTime") if trait == "ToJson" else SUMMED
+    decisive = SHARED_ENCODINGS if trait == "ToJson" else SUMMED
     stack = [type_]
     while stack:
         part = prune(stack.pop())

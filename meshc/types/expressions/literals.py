@@ -8,7 +8,7 @@ from meshc.types.constraints.errors import labelled
 from meshc.types.constraints.preload_columns import column_type
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context, Deferred
-from meshc.types.constraints.traits import ZERO, require
+from meshc.types.constraints.traits import require
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.reserved_names import is_bound_constant
 from meshc.types.resolution.duplicate_keys import check_keys
@@ -25,6 +25,7 @@ from meshc.types.terms.term import (
     KEY,
     STRING,
     UNIT,
+    ZERO,
     TCon,
     TTuple,
     TVar,

@@ -14,7 +14,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import COLLECTIONS, widen_variable
 from meshc.types.constraints.json_mixes import JsonOrText, infer_as_text
 from meshc.types.constraints.solver import Context
-from meshc.types.constraints.traits import ZERO, has_bound
+from meshc.types.constraints.traits import has_bound
 from meshc.types.environment.refs import LibraryRef, target_of
 from meshc.types.terms.service_pids import same_shape
 from meshc.types.terms.subtypes import has_related_type, is_declared_json, mixed_text, related_types
@@ -23,6 +23,7 @@ from meshc.types.terms.term import (
     KEY,
     STRING,
     TEXT,
+    ZERO,
     TCon,
     TFun,
     TTuple,

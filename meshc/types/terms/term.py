@@ -183,6 +183,16 @@ it calls on the way.
 CONCRETE = "Concrete"
 """The pseudo-trait of a type whose printed form is needed at run time. Every type satisfies it."""
 
+ZERO = "<zero>"
+"""Pseudo-trait on the result type of `Map.get` and `Iter.sum`.
+
+Every type satisfies it. It only signals to the callers of a generic function that the function may
+need the zero value of Int, Float or Bool.
+"""
+
+SHARED_ENCODINGS = ("Json", "DateTime")
+"""The types that share a class with String or Int, but have another encoding in JSON."""
+
 
 def fits_anything(con: TCon) -> bool:
     """Return whether `con` unifies with every type, and satisfies every bound."""

@@ -1,0 +1,186 @@
+"""Constraint that the default type evidence is correct for a type.
+
+Some generic code gets no type evidence (`meshc.types.dictionaries.type_evidence`): a method that is
+dispatched on the receiver's class, and a service whose types a later module determines. It then
+starts a sum at the Int 0, encodes each value according to its class, and can neither decode a value
+nor name a type. This bound finds the type arguments for which that would be wrong (E0030).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable
+from typing import Final, NamedTuple
+
+from meshc.diagnostics.diagnostic import Label
+from meshc.source import Source
+from meshc.syntax.tree import Span
+from meshc.types.constraints.impl_lookup import match_arguments
+from meshc.types.constraints.late_checks import is_pending
+from meshc.types.constraints.solver import Context, Obligation
+from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
+from meshc.types.environment.functions import Overload
+from meshc.types.environment.traits import ImplInfo
+from meshc.types.terms.print import show
+from meshc.types.terms.term import (
+    CONCRETE,
+    GENERIC,
+    SHARED_ENCODINGS,
+    ZERO,
+    Scheme,
+    TCon,
+    TVar,
+    Type,
+    children,
+    free_variables,
+    prune,
+)
+
+_ACTIONS: Final = {
+    ZERO: "sum values of type {}",
+    "ToJson": "encode a {} as JSON",
+    "FromJson": "decode a value of type {}",
+    CONCRETE: "create a name or group for {}",
+}
+
+
+class _GenericCode(NamedTuple):
+    """Code that gets no type evidence.
+
+    Attributes:
+        name: The description for an error message, such as "service `Log`".
+        advice: The help text.
+        trait: The key of an interface if the code lacks evidence only in a program that dispatches
+            a method of that interface by class. Otherwise None.
+    """
+
+    name: str
+    advice: str
+    trait: str | None = None
+
+
+def note_dynamic_use(cx: Context, impl: ImplInfo, receiver: Type, span: Span) -> None:
+    """Record that generic code may select `impl` by the class of a value of type `receiver`."""
+    if not impl.variables:
+        return
+    key = impl.trait.key
+    code = _GenericCode(
+        f"`impl {impl.title}`",
+        "call the method directly on a value of known type, or use a type without type parameters",
+        None if key in RUNTIME_TRAITS else key,
+    )
+
+    def require() -> None:
+        for parameter, argument in match_arguments([(impl.target, receiver)]).items():
+            _require(cx, code, parameter, argument, span)
+
+    if is_pending(cx, impl):
+        cx.pending_evidence.append((impl, require))
+    else:
+        require()
+
+
+def settle_dynamic_uses(cx: Context) -> None:
+    """Check the uses of impls that preceded their bodies. Call this before each generalization."""
+    uses, cx.pending_evidence = cx.pending_evidence, []
+    for impl, require in uses:
+        require()
+        if is_pending(cx, impl):
+            cx.pending_evidence.append((impl, require))
+
+
+def note_method_instance(cx: Context, method: Overload, use: Type, span: Span) -> None:
+    """Record that generic code calls `method` at the type `use`.
+
+    Such a call passes no evidence for the type parameters that are the method's own.
+    """
+    if not isinstance(method.type, Scheme) or not method.type.bounds or method.of is None:
+        return
+    code = _GenericCode(
+        f"method `{method.clauses[0].name}`", "call it where the type of the receiver is known"
+    )
+    of_receiver = free_variables([method.of, *method.trait_args])
+    for parameter, argument in match_arguments([(method.type.type, use)]).items():
+        if parameter not in of_receiver:
+            _require(cx, code, parameter, argument, span)
+
+
+def restrict_open_types(cx: Context) -> None:
+    """Restrict the types that only later modules can determine for this module's processes."""
+    own = cx.world.own
+    types = [
+        (f"service `{name}`", client.type)
+        for name, service in own.services.items()
+        for client in service.clients.values()
+    ]
+    types += [(f"supervisor `{name}`", info.type) for name, info in own.supervisors.items()]
+    for name, type_ in types:
+        code = _GenericCode(name, f"annotate its parameters in the module {own.name}")
+        for variable in free_variables([type_.type if isinstance(type_, Scheme) else type_]):
+            if variable.level != GENERIC:
+                _require(cx, code, variable, variable, None)
+
+
+def _require(
+    cx: Context, code: _GenericCode, parameter: TVar, argument: Type, span: Span | None
+) -> None:
+    """Require that `code` works without evidence if its type `parameter` is `argument`."""
+    traits = {getattr(bound, "trait", None) for bound in parameter.bounds or ()}
+    if "Number" not in traits:
+        # `Map.get` also needs a zero, but without one it panics instead of giving a wrong result.
+        traits.discard(ZERO)
+    for evidence in _ACTIONS:
+        if evidence in traits:
+            cx.bound(argument, DefaultEvidence(code, evidence, span), span or Span(0, 0))
+
+
+class DefaultEvidence(Obligation):
+    """Constraint that `code` does not need the evidence of the bound `evidence` for a type."""
+
+    __slots__ = ("code", "evidence")
+
+    def __init__(self, code: _GenericCode, evidence: str, span: Span | None) -> None:
+        super().__init__(span)
+        self.code = code
+        self.evidence = evidence
+
+    @property
+    def is_weak(self) -> bool:
+        return True
+
+    def shown(self, source: Source | None) -> Label | None:
+        return None
+
+    def subject(self) -> Hashable:
+        return self.code, self.evidence
+
+    def replaced(self, change: Callable[[Type], Type]) -> DefaultEvidence:
+        return DefaultEvidence(self.code, self.evidence, None)
+
+    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
+        known = (bound for bound in variable.bounds or () if isinstance(bound, DefaultEvidence))
+        if all(bound.subject() != self.subject() for bound in known):
+            super().attach(cx, variable, span)
+
+    def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
+        at = self.span or span or Span(0, 0)
+        name = type_.built_in if isinstance(type_, TCon) else None
+        if self.evidence == ZERO and name not in ("Float", "Decimal"):
+            return
+        if self.evidence == "ToJson" and name not in SHARED_ENCODINGS:
+            for part in map(prune, children(type_)):
+                cx.bound(part, self, at)
+            return
+        message = f"{self.code.name} cannot {_ACTIONS[self.evidence].format(show(type_))}"
+        cx.missing_evidence.append((self.code.trait, message, self.code.advice, at))
+
+
+def report_missing_evidence(cx: Context) -> None:
+    """Report the violations. All functions must have been inferred, and `dispatched` be set."""
+    settle_dynamic_uses(cx)
+    if not cx.missing_evidence:
+        return
+    dispatched = {key for module in cx.world.modules.values() for key, _ in module.dispatched}
+    for trait, message, advice, span in cx.missing_evidence:
+        if trait is None or trait in dispatched:
+            label = "generic code can run it without knowing this type"
+            cx.error("E0030", message, span, label=label, helps=[advice])

@@ -1,0 +1,18 @@
+# An earlier module dispatches by class, and its services are compiled without this module's types.
+import Lib
+
+struct Topic<T> do
+  sample :: T
+end
+
+fn name_for<T>(sample :: T) -> Name<T> = Name.of("topic")
+
+impl Named for Topic do
+  fn name(self) = name_for(self.sample)
+end
+
+fn main() do
+  println("${Name.whereis(Lib.name_of(Topic { sample: 1 }))}")
+  println("${Total.get(Total.start([1.5]))}")
+  println(Log.dump(Log.start(json { a: 1 })))
+end
