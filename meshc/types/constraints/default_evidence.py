@@ -21,11 +21,12 @@ from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
+from meshc.types.terms.schemes import deeper
 from meshc.types.terms.term import (
     CONCRETE,
     GENERIC,
     SHARED_ENCODINGS,
-    ZERO,
+    SUM,
     Scheme,
     TCon,
     TVar,
@@ -35,8 +36,9 @@ from meshc.types.terms.term import (
     prune,
 )
 
+# `Map.get` also needs a zero, but without one it panics instead of giving a wrong result.
 _ACTIONS: Final = {
-    ZERO: "sum values of type {}",
+    SUM: "sum values of type {}",
     "ToJson": "encode a {} as JSON",
     "FromJson": "decode a value of type {}",
     CONCRETE: "create a name or group for {}",
@@ -88,10 +90,29 @@ def settle_dynamic_uses(cx: Context) -> None:
             cx.pending_evidence.append((impl, require))
 
 
-def note_method_instance(cx: Context, method: Overload, use: Type, span: Span) -> None:
-    """Record that generic code calls `method` at the type `use`.
+def note_impl_instance(cx: Context, impl: ImplInfo, mapping: dict[TVar, Type], span: Span) -> None:
+    """Record that an operator, an interpolation or a bound instantiates `impl` with `mapping`.
 
-    Such a call passes no evidence for the type parameters that are the method's own.
+    These uses pass evidence at most for the receiver's type arguments, and not for the variables
+    that occur only in their bounds, such as the result of `self.items.sum()` for `items :: T`.
+    """
+    code = _GenericCode(
+        f"`impl {impl.title}`",
+        "make that type an argument of the impl's type, as in a field `List<T>` instead of `T`",
+    )
+    of_receiver = free_variables([impl.target])
+    for parameter, argument in mapping.items():
+        if parameter not in of_receiver:
+            _require(cx, code, parameter, argument, span)
+
+
+def note_method_instance(
+    cx: Context, impl: ImplInfo, method: Overload, use: Type, span: Span
+) -> None:
+    """Record that generic code calls a method of `impl` at the type `use`.
+
+    Such a call passes no evidence for the type parameters that are the method's own. If it is
+    dispatched by class, it passes none for the `Self` of a default method either.
     """
     if not isinstance(method.type, Scheme) or not method.type.bounds or method.of is None:
         return
@@ -102,6 +123,8 @@ def note_method_instance(cx: Context, method: Overload, use: Type, span: Span) -
     for parameter, argument in match_arguments([(method.type.type, use)]).items():
         if parameter not in of_receiver:
             _require(cx, code, parameter, argument, span)
+        elif parameter is prune(method.of):
+            _require(cx, code._replace(trait=impl.trait.key), parameter, argument, span)
 
 
 def restrict_open_types(cx: Context) -> None:
@@ -115,9 +138,14 @@ def restrict_open_types(cx: Context) -> None:
     types += [(f"supervisor `{name}`", info.type) for name, info in own.supervisors.items()]
     for name, type_ in types:
         code = _GenericCode(name, f"annotate its parameters in the module {own.name}")
-        for variable in free_variables([type_.type if isinstance(type_, Scheme) else type_]):
+        for variable in deeper(type_.type if isinstance(type_, Scheme) else type_, -1):
             if variable.level != GENERIC:
                 _require(cx, code, variable, variable, None)
+                # The spans of this file mean nothing in the module that will report an error.
+                variable.bounds = [
+                    bound.general(cx.source) if isinstance(bound, Obligation) else bound
+                    for bound in variable.bounds or ()
+                ] or None
 
 
 def _require(
@@ -125,9 +153,6 @@ def _require(
 ) -> None:
     """Require that `code` works without evidence if its type `parameter` is `argument`."""
     traits = {getattr(bound, "trait", None) for bound in parameter.bounds or ()}
-    if "Number" not in traits:
-        # `Map.get` also needs a zero, but without one it panics instead of giving a wrong result.
-        traits.discard(ZERO)
     for evidence in _ACTIONS:
         if evidence in traits:
             cx.bound(argument, DefaultEvidence(code, evidence, span), span or Span(0, 0))
@@ -164,7 +189,7 @@ class DefaultEvidence(Obligation):
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
         at = self.span or span or Span(0, 0)
         name = type_.built_in if isinstance(type_, TCon) else None
-        if self.evidence == ZERO and name not in ("Float", "Decimal"):
+        if self.evidence == SUM and name not in ("Float", "Decimal"):
             return
         if self.evidence == "ToJson" and name not in SHARED_ENCODINGS:
             for part in map(prune, children(type_)):

@@ -20,7 +20,7 @@ from meshc.types.constraints.impl_lookup import has_other_output, impls_for, tra
 from meshc.types.constraints.impl_selection import note_no_impl, note_selection
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.constraints.stdlib_signatures import library_function, trait_method
-from meshc.types.constraints.traits import TraitBound
+from meshc.types.constraints.traits import TraitBound, require_bounds_of
 from meshc.types.constraints.tuples import TUPLE_FUNCTIONS, tuple_function
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.name_priority import is_low_priority
@@ -266,11 +266,12 @@ class MethodBound(Obligation):
         if impls:
             note_selection(cx, impls[0], at)
             note_dynamic_use(cx, impls[0], type_, at)
+            require_bounds_of(cx, impls[0], type_, at, self.origin)
             overload = impls[0].method(name, self.ref.arity)
             if overload is None:
                 return None
             signature = cx.instance(overload.type)
-            note_method_instance(cx, overload, signature, at)
+            note_method_instance(cx, impls[0], overload, signature, at)
             return self._without_receiver(cx, signature, type_, at)
         owner = "Tuple" if isinstance(type_, TTuple) else ""
         if isinstance(type_, TCon) and type_.module is None:

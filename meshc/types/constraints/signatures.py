@@ -102,7 +102,7 @@ class SignatureBound(Obligation):
         if failure is not None and coerce(cx, use, method, span) is None:
             failure = None
         cx.checked_signatures.remove(key)
-        note_method_instance(cx, overload, signature, span)
+        note_method_instance(cx, impl, overload, signature, span)
         # The `TraitBound` has already reported a conflict in a single implied type.
         if failure is not None and all(error.span != span for error in cx.diagnostics[-1:]):
             label = f"method `{self.name}` has type {{expected}}, but is used as {{found}}"

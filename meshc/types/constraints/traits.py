@@ -16,7 +16,7 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.source import Source
 from meshc.syntax.tree import Span
-from meshc.types.constraints.default_evidence import note_dynamic_use
+from meshc.types.constraints.default_evidence import note_dynamic_use, note_impl_instance
 from meshc.types.constraints.impl_lookup import fits, impls_for, match_arguments, relate, trait_name
 from meshc.types.constraints.impl_selection import select_impl
 from meshc.types.constraints.json import JSON_TRAITS, json_help, json_parts
@@ -27,11 +27,12 @@ from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
 from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumInfo
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
-from meshc.types.terms.schemes import deeper
+from meshc.types.terms.schemes import deeper, instantiate_mapped
 from meshc.types.terms.subtypes import is_mixed
 from meshc.types.terms.term import (
     CONCRETE,
     KEY,
+    SUM,
     TEXT,
     ZERO,
     Bound,
@@ -67,7 +68,7 @@ ZEROS: dict[str, int | float | bool] = {"Int": 0, "Float": 0.0, "Bool": False}
 SUMMED = frozenset({*ZEROS, "Decimal"})
 """The types that have a zero value. Decimal's is used only for sums, never for a missing key."""
 
-_WEAK = frozenset({ZERO, TEXT, KEY})
+_WEAK = frozenset({ZERO, SUM, TEXT, KEY})
 _CALLED_FOR = {TEXT: ("Display", "Debug"), KEY: ("Eq", "Hash")}
 _OF_PARTS = {"Display": TEXT, "Debug": TEXT, **{name: name for name in (*_STRUCTURAL, TEXT, KEY)}}
 """The trait that a built-in or derived implementation requires of the components."""
@@ -294,6 +295,8 @@ def note_zero(cx: Context, name: str, function: Type, span: Span) -> None:
     known = prune(function)
     if name in RETURNS_ZERO and isinstance(known, TFun):
         require(cx, known.result, ZERO, span)
+        if name != "Map.get":
+            require(cx, known.result, SUM, span)
 
 
 def declare_bound(cx: Context, type_: Type, trait: str, span: Span) -> None:
@@ -406,7 +409,7 @@ class _Search:
         elif trait in _CALLED_FOR and not any(map(cx.world.traits.impls_of, _CALLED_FOR[trait])):
             self.stack.extend(_Goal(variable, trait) for variable in free_variables([part]))
         elif isinstance(part, TCon):
-            return trait == ZERO or fits_anything(part) or self._reduce_named(goal, part)
+            return trait in (ZERO, SUM) or fits_anything(part) or self._reduce_named(goal, part)
         elif isinstance(part, TTuple) and trait in _OF_PARTS:
             keys = ("Display",) if trait == TEXT else _CALLED_FOR.get(trait, (trait,))
             impls = [impl for key in keys for impl in impls_for(cx, key, part)]
@@ -537,7 +540,8 @@ class _Search:
         key = (impl, *_identity(con))
         if (others or impl.is_partial) and key not in cx.checked_signatures:
             scheme = Scheme(tuple(deeper(impl.target, 0)), impl.target, tuple(others))
-            target = cx.instance(scheme)
+            target, mapping = instantiate_mapped(scheme, cx.level)
+            note_impl_instance(cx, impl, mapping or {}, span)
             cx.checked_signatures.add(key)
             failure = cx.unify(target, con, span)
             cx.checked_signatures.remove(key)

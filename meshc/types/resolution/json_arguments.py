@@ -22,6 +22,7 @@ from meshc.types.terms.term import (
     JSON,
     KEY,
     STRING,
+    SUM,
     TEXT,
     ZERO,
     TCon,
@@ -36,7 +37,7 @@ from meshc.types.terms.term import (
 _CONTAINERS = COLLECTIONS | {"Option", "Result"}
 
 # The traits for which it makes no difference whether a value is a String or a Json.
-_NEUTRAL_TRAITS = frozenset({"Eq", "Ord", "Hash", "Display", "Debug", KEY, TEXT, ZERO})
+_NEUTRAL_TRAITS = frozenset({"Eq", "Ord", "Hash", "Display", "Debug", KEY, SUM, TEXT, ZERO})
 
 
 def accepted_type(

@@ -190,6 +190,9 @@ Every type satisfies it. It only signals to the callers of a generic function th
 need the zero value of Int, Float or Bool.
 """
 
+SUM = "<sum>"
+"""Pseudo-trait on the result type of a sum, in addition to `ZERO`. Every type satisfies it."""
+
 SHARED_ENCODINGS = ("Json", "DateTime")
 """The types that share a class with String or Int, but have another encoding in JSON."""
 
