@@ -111,6 +111,7 @@ def _in_scope(
     """
     if cx.scope.is_repl_input:
         return impls
+    # Testing the direct imports first keeps the imports of other modules out of the cache key.
     imported = [
         impl
         for impl in impls

@@ -12,7 +12,6 @@ until `settle_mailbox_uses` runs.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
 from typing import Final
 
 from meshc.syntax import tree
@@ -36,16 +35,8 @@ def runs_callbacks_in_process(cx: Context, callee: tree.Expr) -> bool:
 
 def report_outside_actor(cx: Context, code: str, what: str, span: Span, help_: str) -> None:
     """Report a use of `receive` or `self()` that is an error unless it is in a process callback."""
-    with _provisional(cx):
-        message = f"`{what}` used outside actor"
-        cx.error(code, message, span, label="not inside an actor", helps=[help_])
-
-
-@contextmanager
-def _provisional(cx: Context) -> Iterator[None]:
-    """Make the errors that the block reports provisional."""
     reported, errors = len(cx.diagnostics), cx.errors
-    yield
+    cx.error(code, f"`{what}` used outside actor", span, label="not inside an actor", helps=[help_])
     cx.errors = errors
     cx.mailbox_uses += cx.diagnostics[reported:]
 
@@ -93,14 +84,13 @@ def _report_imported_callbacks(cx: Context) -> None:
             continue
         target = cx.typed.target(node)
         if isinstance(target, FunctionRef) and (target.module, target.name) in imported:
-            with _provisional(cx):
-                cx.error(
-                    "E0017",
-                    f"`{node.name}` uses the mailbox of the process that calls it",
-                    node.span,
-                    label="this function can run only as the callback of a job or a connection",
-                    helps=[f"pass it to `Job.async`, or make `{node.name}` an actor"],
-                )
+            cx.error(
+                "E0017",
+                f"`{node.name}` uses the mailbox of the process that calls it",
+                node.span,
+                label="this function can run only as the callback of a job or a connection",
+                helps=[f"pass it to `Job.async`, or make `{node.name}` an actor"],
+            )
 
 
 def _callbacks(cx: Context) -> Iterator[tree.Node]:

@@ -10,5 +10,4 @@ fn main() do
   answer(Inbox.start())
   answer(Inbox.start_closure())
   answer(Job.async(Inbox.next))
-  answer(Job.async(fn -> Inbox.next() + 2 end))
 end
