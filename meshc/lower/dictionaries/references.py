@@ -80,7 +80,7 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
     colour = suspends(f, ref) or isinstance(ref, ActorRef)
     if given:
         value = _with_dictionaries(f, node, value, given, colour)
-    if isinstance(ref, ActorRef) and node not in f.module.server_callbacks:
+    if isinstance(ref, ActorRef | SupervisorRef) and node not in f.module.server_callbacks:
         value = f.py.call(f.runtime("meshrt.process.core.spawning", "ActorStarter"), [value])
     return suspending(f, value) if colour else value
 
