@@ -107,7 +107,7 @@ def postgres_server(tmp_path_factory: pytest.TempPathFactory) -> tuple[Any, str]
     """Return a connection to the PostgreSQL server that all test workers share, and its URL."""
     assert tiers.ALL, "a test that needs PostgreSQL must be marked `external`"
     pytest.importorskip("psycopg")
-    from tests.postgres.databases import Unavailable, connect, server
+    from tests.support.postgres.databases import Unavailable, connect, server
 
     shared, owner = tmp_path_factory.getbasetemp(), os.getpid()
     if "PYTEST_XDIST_WORKER" in os.environ:
@@ -122,7 +122,7 @@ def postgres_server(tmp_path_factory: pytest.TempPathFactory) -> tuple[Any, str]
 @pytest.fixture
 def postgres(postgres_server: tuple[Any, str]) -> Iterator[str]:
     """Create an empty database for the test and yield its URL."""
-    from tests.postgres.databases import database
+    from tests.support.postgres.databases import database
 
     with database(*postgres_server) as url:
         yield url

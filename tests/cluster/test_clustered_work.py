@@ -13,9 +13,9 @@ from time import monotonic, sleep
 import pytest
 
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, describe_all, killing_programs
-from tests.postgres.server import temporary_server
 from tests.support import forking
 from tests.support.conda_forge import Missing
+from tests.support.postgres.server import temporary_server
 from tests.support.tiers import slow
 from tests.web.http_client import Client, port_of, request
 from tests.web.websocket_client import Peer

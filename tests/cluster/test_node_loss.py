@@ -1,6 +1,6 @@
 """Failure detection for nodes that are killed, suspended, restarted or busy.
 
-These tests need real signals. tests/sim/test_cluster.py checks the timeouts in virtual time.
+These tests need real signals. tests/simulator/test_cluster.py checks the timeouts in virtual time.
 """
 
 from __future__ import annotations

@@ -15,9 +15,9 @@ from pathlib import Path
 import pytest
 
 from tests.docs.test_readme import BLOCKS, DOCUMENTS, TIMEOUT
-from tests.other_languages.programs import LANGUAGES
 from tests.support import forking
 from tests.support.conda_forge import Missing
+from tests.support.other_languages.programs import LANGUAGES
 
 GUIDE = [document for document in DOCUMENTS if document.parent.name == "guide"]
 COMPARISON_TABLES = [

@@ -21,9 +21,9 @@ from pathlib import Path
 
 from tests.entities import faults, message_faults, scenarios, store_faults
 from tests.entities.cluster import Cluster, Store, running_cluster
-from tests.postgres.replication import replicated_pair
-from tests.postgres.server import temporary_server
 from tests.support.conda_forge import Missing
+from tests.support.postgres.replication import replicated_pair
+from tests.support.postgres.server import temporary_server
 
 _LEASE = 5.0
 

@@ -26,10 +26,10 @@ from tests.cluster.mesh_programs import (
     killing_programs,
 )
 from tests.entities.history import Account, Export, History, export_violations
-from tests.postgres import databases
-from tests.postgres.replication import ReplicatedPair
-from tests.postgres.server import Server
 from tests.support.free_ports import reserved_ports
+from tests.support.postgres import databases
+from tests.support.postgres.replication import ReplicatedPair
+from tests.support.postgres.server import Server
 from tests.support.proxy import Proxy
 
 T = TypeVar("T")

@@ -8,9 +8,9 @@ from contextlib import ExitStack
 import pytest
 
 from tests.entities.cluster import Cluster, Store, running_cluster
-from tests.postgres.replication import replicated_pair
-from tests.postgres.server import temporary_server
 from tests.support.conda_forge import Missing
+from tests.support.postgres.replication import replicated_pair
+from tests.support.postgres.server import temporary_server
 
 LEASE = 1.5
 """The lease in seconds. It outlasts a stall of one second, so that evictions stay rare."""

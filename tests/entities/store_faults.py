@@ -10,8 +10,8 @@ from contextlib import ExitStack
 from meshrt.entities.store.interface import encode_key
 from tests.entities.cluster import ACCOUNTS, Cluster, Node, wait_until
 from tests.entities.faults import Harm, busiest_node, drain, write_all
-from tests.postgres import databases
-from tests.postgres.gate import Gate
+from tests.support.postgres import databases
+from tests.support.postgres.gate import Gate
 
 _CANCEL_WAITS = "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
 

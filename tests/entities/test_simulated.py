@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.sim.running import outcomes
+from tests.simulator.running import outcomes
 
 _PROGRAMS = Path(__file__).with_name("simulated")
 

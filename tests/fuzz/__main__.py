@@ -16,8 +16,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from tests.differential import compare
 from tests.fuzz import decoders, programs, states
+from tests.fuzz.differential import compare
 from tests.fuzz.soundness import campaign
 from tests.fuzz.workers import Progress, in_parallel
 from tests.support.command_arguments import positive

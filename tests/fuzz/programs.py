@@ -7,8 +7,8 @@ import io
 import random
 
 from meshrt.process import run
-from tests.unit.lower.random_programs import random_program
-from tests.unit.lower.random_state import random_state
+from tests.fuzz.generators.random_programs import random_program
+from tests.fuzz.generators.random_state import random_state
 from tests.unit.lower.test_emitted_code import emitted_module
 
 

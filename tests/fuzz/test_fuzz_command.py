@@ -66,8 +66,8 @@ def test_command_fuzzes_random_programs() -> None:
 
 
 def test_wrong_program_output_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("tests.unit.lower.random_meaning.wrap", lambda number: number + 1)
-    monkeypatch.setattr("tests.unit.lower.random_expressions.wrap", lambda number: number + 1)
+    monkeypatch.setattr("tests.fuzz.generators.random_meaning.wrap", lambda number: number + 1)
+    monkeypatch.setattr("tests.fuzz.generators.random_expressions.wrap", lambda number: number + 1)
     with pytest.raises(programs.Differs, match="instead of"):
         for seed in range(50):
             programs.programs(random.Random(seed))

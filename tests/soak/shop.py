@@ -27,13 +27,13 @@ from pathlib import Path
 from typing import Any
 
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, killing_programs
-from tests.postgres import databases
-from tests.postgres.server import temporary_server
 from tests.soak.growth import judge
 from tests.soak.ledger import Items, Ledger, store_levels_off
 from tests.soak.members import Failed
 from tests.support.conda_forge import Missing
 from tests.support.free_ports import free_ports
+from tests.support.postgres import databases
+from tests.support.postgres.server import temporary_server
 from tests.web.http_client import port_of
 
 SAMPLE = Path(__file__).parents[2] / "samples" / "shop"

@@ -25,8 +25,8 @@ from urllib.parse import quote
 import pytest
 
 from tests.cluster.mesh_programs import Program, killing_programs
-from tests.postgres.psql import psql
 from tests.support import forking
+from tests.support.postgres.psql import psql
 from tests.web.curl import Api, routes
 from tests.web.http_client import TIMEOUT, Client
 from tests.web.websocket_client import Peer

@@ -23,7 +23,7 @@ from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.remote.mesh import main as run_program
 from scripts.benchmarks.remote.sides import Failed, run_for_json
-from tests.postgres import databases
+from tests.support.postgres import databases
 
 PROGRAM = Path(__file__).with_name("data.mpl")
 SIZE = 20_000

@@ -34,9 +34,9 @@ from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.remote.mesh import main as run_program
 from scripts.benchmarks.remote.sides import Failed
-from tests.postgres import databases
-from tests.postgres.server import temporary_server
 from tests.support.conda_forge import Missing
+from tests.support.postgres import databases
+from tests.support.postgres.server import temporary_server
 
 PROGRAM = Path(__file__).with_name("entities.mpl")
 SECONDS = 2.0

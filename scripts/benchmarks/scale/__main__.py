@@ -30,9 +30,9 @@ from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.remote.sides import Failed
 from tests.cluster.mesh_programs import Program
 from tests.entities.cluster import wait_until
-from tests.postgres import databases
-from tests.postgres.server import Server, temporary_server
 from tests.support.conda_forge import Missing
+from tests.support.postgres import databases
+from tests.support.postgres.server import Server, temporary_server
 
 PROGRAM = Path(__file__).with_name("scale.mpl")
 ENTITY = "Main.Counter"

@@ -8,12 +8,12 @@ from functools import cache
 from pathlib import Path
 from random import Random
 
-from tests.differential.generator import generate_program, indent
+from tests.fuzz.differential.generator import generate_program, indent
+from tests.fuzz.generators.random_recursion import random_recursion
+from tests.fuzz.generators.random_state import random_state
 from tests.fuzz.soundness.layout import BOUNDARY
 from tests.fuzz.soundness.mutations import mutate
 from tests.fuzz.soundness.processes import ProcessGenerator
-from tests.unit.lower.random_recursion import random_recursion
-from tests.unit.lower.random_state import random_state
 
 CORPUS_MUTANT = "corpus mutant"
 """The origin of a mutant of a test program."""

@@ -6,8 +6,8 @@ import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from tests.differential.model import BOOL, FLOAT, INT, STRING, Scope, Type, Variable, of
-from tests.differential.operations import A, B, K, Operation, producing
+from tests.fuzz.differential.model import BOOL, FLOAT, INT, STRING, Scope, Type, Variable, of
+from tests.fuzz.differential.operations import A, B, K, Operation, producing
 from tests.fuzz.soundness.values import ValueGenerator
 
 _SELF, _ARGUMENT, _ANY = Type("Self"), Type("E"), Type("U")

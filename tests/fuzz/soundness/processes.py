@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from tests.differential.model import INT, Scope, Type, Variable, of
+from tests.fuzz.differential.model import INT, Scope, Type, Variable, of
 from tests.fuzz.soundness.generics import GenericsGenerator
 
 _SYSTEM_PATTERNS = ["(:down, _, _, reason)", "(:exit, _, reason)"]

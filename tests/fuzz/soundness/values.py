@@ -6,8 +6,8 @@ import random
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from tests.differential.generator import ProgramGenerator
-from tests.differential.model import BOOL, FLOAT, INT, STRING, Scope, T, Type, Variable, of
+from tests.fuzz.differential.generator import ProgramGenerator
+from tests.fuzz.differential.model import BOOL, FLOAT, INT, STRING, Scope, T, Type, Variable, of
 
 JSON, ATOM = Type("Json"), Type("Atom")
 

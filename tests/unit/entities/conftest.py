@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 import pytest
 
-from meshrt.entities import runtime
+from meshrt.entities import placement, runtime
 from meshrt.entities.definition import EntityType
 from meshrt.process.core.entity_hooks import entity_hooks
+from tests.unit.entities.entity_box import BOX, HANDLERS
+from tests.unit.entities.entity_cluster import Cluster, Node, behaviour
 
 
 @pytest.fixture
@@ -15,3 +19,41 @@ def counter(monkeypatch: pytest.MonkeyPatch) -> EntityType:
     monkeypatch.setattr(entity_hooks, "is_testing", True)
     monkeypatch.setattr(runtime, "TYPES", {})
     return EntityType("Main.Counter", lambda _me, _key: 0, key_type="Int", state_type="Int")
+
+
+@pytest.fixture
+def few_shards(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    """Give each entity type 8 shards, which makes a simulated cluster several times faster."""
+
+    def clear_caches() -> None:
+        placement.shards_of.cache_clear()
+        placement._homes.cache_clear()
+
+    monkeypatch.setattr(placement, "SHARDS", 8)
+    clear_caches()
+    yield
+    clear_caches()
+
+
+@pytest.fixture
+def cluster(few_shards: None) -> Iterator[Cluster]:
+    """Return a cluster of entity hosts with the type `Box`, and without nodes."""
+    simulated = Cluster(behaviour("Box", (), **HANDLERS))
+    yield simulated
+    simulated.close()
+
+
+@pytest.fixture
+def node(cluster: Cluster) -> Node:
+    """Return the only node of `cluster`."""
+    cluster.start("n1")
+    return cluster.owner_of(BOX)
+
+
+@pytest.fixture
+def pair(cluster: Cluster) -> tuple[Node, Node]:
+    """Return the owner of `BOX` and another node, after rebalancing."""
+    nodes = [cluster.start("n1"), cluster.start("n2")]
+    cluster.run(1.0)
+    host = cluster.owner_of(BOX)
+    return host, nodes[nodes[0] is host]

@@ -35,8 +35,8 @@ from meshrt.entities.store.opening import memory_store
 from meshrt.entities.store.postgres import PostgresStore
 from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
 from meshrt.entities.store.tables import SqlStore
-from tests.postgres import databases
-from tests.postgres.pooler import pgbouncer
+from tests.support.postgres import databases
+from tests.support.postgres.pooler import pgbouncer
 from tests.unit.entities_store.rows import (
     OTHER_SHARD,
     SHARD,

@@ -15,7 +15,7 @@ from meshrt.entities.store.opening import memory_store
 from meshrt.entities.store.postgres import PostgresStore
 from meshrt.entities.store.sqlite import SqliteStore
 from meshrt.entities.store.tables import SqlStore
-from tests.postgres.pooler import pgbouncer
+from tests.support.postgres.pooler import pgbouncer
 from tests.unit.entities_store.rows import (
     OTHER_SHARD,
     SHARD,

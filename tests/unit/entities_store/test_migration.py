@@ -38,10 +38,10 @@ from meshrt.entities.store.opening import existing_store
 from meshrt.entities.store.postgres import PostgresStore
 from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
 from meshrt.entities.store.tables import SqlStore
-from tests.postgres import databases
-from tests.postgres.pooler import pgbouncer
-from tests.postgres.replication import wait_for
 from tests.support import forking
+from tests.support.postgres import databases
+from tests.support.postgres.pooler import pgbouncer
+from tests.support.postgres.replication import wait_for
 from tests.unit.entities_store.rows import Node, together
 
 FIXTURES = Path(__file__).with_name("schema_1")

@@ -21,12 +21,12 @@ from meshrt.entities.store.interface import (
     StoreUnavailable,
 )
 from meshrt.entities.store.postgres import PostgresStore
-from tests.postgres import databases
-from tests.postgres.databases import run
-from tests.postgres.gate import Gate
-from tests.postgres.pooler import pgbouncer
-from tests.postgres.replication import wait_for
 from tests.support.free_ports import free_ports
+from tests.support.postgres import databases
+from tests.support.postgres.databases import run
+from tests.support.postgres.gate import Gate
+from tests.support.postgres.pooler import pgbouncer
+from tests.support.postgres.replication import wait_for
 from tests.unit.entities_store.rows import Node, message, references, request, state
 
 pytestmark = pytest.mark.external

@@ -13,10 +13,10 @@ import trio
 
 from meshrt.entities.store.interface import Member, StoreUnavailable
 from meshrt.entities.store.postgres import PostgresStore
-from tests.postgres import databases
-from tests.postgres.pooler import pgbouncer
-from tests.postgres.replication import ReplicatedPair, replicated_pair, wait_for
 from tests.support.conda_forge import Missing
+from tests.support.postgres import databases
+from tests.support.postgres.pooler import pgbouncer
+from tests.support.postgres.replication import ReplicatedPair, replicated_pair, wait_for
 from tests.unit.entities_store.rows import SHARD, Node, state
 
 pytestmark = pytest.mark.external

@@ -20,9 +20,9 @@ from meshc.syntax.lexer import scan
 from meshc.syntax.token_kinds import kind_set
 from meshc.tools.formatter import Style, formatted
 from meshc.tools.formatter.equivalence import same
+from tests.fuzz.generators.random_programs import random_program
 from tests.support.tiers import examples, sampled
 from tests.unit.formatter.contents import contents
-from tests.unit.lower.random_programs import random_program
 from tests.unit.syntax.tree_dump import dumped
 
 ROOT = Path(__file__).parents[3]

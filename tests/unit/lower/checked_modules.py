@@ -8,7 +8,7 @@ import pytest
 
 from meshc.optimize.pipeline import CHECKED_BUILD
 from meshrt.testing import assertions
-from tests.differential.compare import compile_typed, type_check
+from tests.fuzz.differential.compare import compile_typed, type_check
 
 
 class Violation(BaseException):

@@ -27,7 +27,7 @@ from meshrt.testing.assertions import STATUS
 from meshrt.values import Err, List, Some
 from meshrt.values.collections.map import Map
 from meshrt.values.panic import Panic
-from tests.differential.compare import type_check
+from tests.fuzz.differential.compare import type_check
 from tests.support import forking
 from tests.unit.lower.checked_modules import Violation, load_checked, raise_violations
 

@@ -11,9 +11,9 @@ from random import Random
 
 import pytest
 
+from tests.fuzz.generators.random_programs import random_program
 from tests.fuzz.programs import mixed_program
 from tests.support.tiers import sampled
-from tests.unit.lower.random_programs import random_program
 
 SEEDS = range(150)
 

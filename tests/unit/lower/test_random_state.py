@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 
+from tests.fuzz.generators.random_state import random_state
+from tests.fuzz.generators.state_model import LIBRARY, output
 from tests.fuzz.programs import check
 from tests.support.tiers import sampled
-from tests.unit.lower.random_state import random_state
-from tests.unit.lower.state_model import LIBRARY, output
 
 SEEDS = range(*map(int, os.environ.get("MESH_SEEDS", "0:150").split(":")))
 

@@ -19,7 +19,7 @@ from meshc.ranges.stdlib_summaries import (
 from meshc.types.constraints.stdlib_signatures import library_signature
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type
 from meshrt.values.panic import Panic
-from tests.differential.compare import compile_typed, type_check
+from tests.fuzz.differential.compare import compile_typed, type_check
 
 SUMMARIZED = sorted({*PARAMETRIC, *MONOMORPHIC_SOURCES, *CALLBACKS, *TRANSFER_FUNCTIONS})
 

@@ -15,7 +15,7 @@ from meshc.ranges.intervals import FULL
 from meshc.syntax import tree
 from meshc.syntax.walk import descendants
 from meshrt.values import divide, wrap
-from tests.differential.compare import type_check
+from tests.fuzz.differential.compare import type_check
 
 
 def emitted(text: str) -> str:

@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 
 from meshrt.testing import assertions
+from tests.fuzz.generators.random_recursion import random_recursion
 from tests.support.tiers import sampled
 from tests.unit.lower.checked_modules import Violation, load_checked, raise_violations
-from tests.unit.lower.random_recursion import random_recursion
 
 MAX_CHECKS = 3_000
 

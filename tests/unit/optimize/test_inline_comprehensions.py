@@ -11,8 +11,8 @@ import pytest
 
 from meshc.optimize import inline_comprehensions
 from meshc.optimize.pipeline import ALL_PASSES
+from tests.fuzz.generators.random_steps import random_steps
 from tests.support.tiers import sampled
-from tests.unit.lower.random_steps import random_steps
 from tests.unit.lower.test_emitted_code import emitted_module
 from tests.unit.optimize.test_unboxing import SEEDS, outcome
 

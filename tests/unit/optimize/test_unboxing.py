@@ -17,8 +17,8 @@ import pytest
 from meshc.optimize.pipeline import ALL_PASSES
 from meshrt.crash_report import message_of
 from meshrt.values import Panic
+from tests.fuzz.generators.random_collections import random_collections
 from tests.support.tiers import sampled
-from tests.unit.lower.random_collections import random_collections
 from tests.unit.lower.test_emitted_code import emitted_module
 
 SEEDS = range(*map(int, os.environ.get("MESH_SEEDS", "0:200").split(":")))

@@ -125,8 +125,8 @@ PREEMPTED = {
     "test_preemption",
     "test_process_model",
     "test_recursion",
-    "test_services_under_fire",
-    "test_shared_values_under_fire",
+    "test_services_under_preemption",
+    "test_shared_values_under_preemption",
     "test_turns",
 }
 """The modules that test programs under preemption."""

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from meshrt.process import run
-from tests.postgres.databases import connect
+from tests.support.postgres.databases import connect
 
 
 @pytest.fixture(autouse=True)

@@ -19,8 +19,8 @@ from meshrt.sql.handle import Handle
 from meshrt.sql.pool import Pool, open_pool
 from meshrt.std import migration, pg, repo
 from meshrt.values import Err, Map, Ok, display
-from tests.postgres.gate import Gate
 from tests.support import forking
+from tests.support.postgres.gate import Gate
 
 InProcess = Callable[[Callable[..., Any]], Any]
 

@@ -22,8 +22,8 @@ from meshrt.sql.postgres import session as sessions
 from meshrt.sql.postgres.lazy_open import open_session
 from meshrt.sql.postgres.session import PostgresSession
 from meshrt.values import Err, Ok, Panic, display
-from tests.postgres.databases import connect, run
 from tests.support import forking
+from tests.support.postgres.databases import connect, run
 
 pytestmark = pytest.mark.external
 

@@ -18,7 +18,7 @@ from meshrt.process import spawn
 from meshrt.sql.pool import open_pool
 from meshrt.sql.postgres import connecting
 from meshrt.values import Ok
-from tests.postgres.databases import run
+from tests.support.postgres.databases import run
 from tests.unit.sql.test_postgres import InProcess, outcome
 
 pytestmark = pytest.mark.external

@@ -14,7 +14,7 @@ from meshrt.process.core.reason import KILLED
 from meshrt.sql.postgres.session import PostgresSession
 from meshrt.std import pg
 from meshrt.values import Err, List, Ok, Panic
-from tests.postgres.databases import run
+from tests.support.postgres.databases import run
 from tests.unit.sql.test_postgres import InProcess
 from tests.unit.sql.test_programs_with_databases import printed
 

@@ -13,8 +13,8 @@ from meshrt.process import Suspending
 from meshrt.sql import migrations
 from meshrt.std import pg
 from meshrt.values import Err, List, Ok, display
-from tests.postgres.databases import run
-from tests.postgres.pooler import pgbouncer
+from tests.support.postgres.databases import run
+from tests.support.postgres.pooler import pgbouncer
 from tests.unit.sql.test_postgres import InProcess, opened
 from tests.unit.sql.test_programs_with_databases import PROGRAMS, printed
 

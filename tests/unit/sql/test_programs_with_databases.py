@@ -6,8 +6,8 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from tests.postgres.databases import run
 from tests.support import forking
+from tests.support.postgres.databases import run
 
 PROGRAMS = Path(__file__).parent / "programs"
 

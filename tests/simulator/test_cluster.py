@@ -1,0 +1,108 @@
+"""Timeouts, partitions and failover of the cluster runtime, in virtual time.
+
+The assertions are in `programs/cluster`. This module adds those about log lines, which a simulated
+program cannot read. `tests/cluster` covers TLS, real sockets and real signals.
+"""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from tests.simulator.running import PROGRAMS, outcomes
+
+MEMBERSHIP = "cluster/membership.test.mpl"
+JOINING = "cluster/joining.test.mpl"
+WORK = "cluster/work.test.mpl"
+
+# Every node of a program with an entity type joins the store, and dials the store's other members.
+ENTITIES = """
+@entity service Counter do
+  fn init(_key :: Int) -> Int = 0
+
+  call Next() :: Int do |n|
+    (n + 1, n + 1)
+  end
+end
+
+fn count(machine :: String) -> List<Int> = on(machine, fn -> (0..8).to_list().map(Counter.next) end)
+
+test("nodes meet through the store, and calls resume after a partial partition") do
+  Sim.run(fn ->
+    let machines = ["a", "b", "c"]
+    for machine in machines do
+      start(machine, %{"MESH_NET_TICKTIME_MS" => "2000", "MESH_LEASE_MS" => "5000"})
+    end
+    Sim.eventually("all meet", 5000, fn -> machines.all(fn m -> peers(m).length() == 2 end) end)
+    assert(count("a").all(fn n -> n == 1 end))
+    Sim.cut("b", "c")
+    Sim.eventually("c is dropped", 15000, fn -> peers("c").is_empty() end)
+    for _ in 0..4 do
+      Timer.sleep(500)
+      assert_eq(machines.map(peers), [[node("b")], [node("a")], []])
+    end
+    Sim.heal()
+    Sim.eventually("c returns", 15000, fn -> peers("c").length() == 2 end)
+    assert(count("c").all(fn n -> n == 2 end))
+  end)
+end
+"""
+
+
+def traces(file: str, *options: str, **environment: str) -> dict[str, str]:
+    """Assert that all tests of a file pass, and return their output by test name."""
+    # The limit only stops a run that hangs, also on a slow machine.
+    found = outcomes(file, "-j", "1", "--sim-limit", "100", *options, **environment)
+    assert found
+    failures = [f"{name}: {each.failure}" for name, each in found.items() if each.failure]
+    assert not failures, "\n".join(failures)
+    return {name: each.output for name, each in found.items()}
+
+
+def test_nodes_detect_failures_and_recover() -> None:
+    trace = traces(MEMBERSHIP, "--sim-seed", "0")
+    assert (
+        "lost b@b:4370: heartbeat timeout: no data received for 60 s"
+        in trace["an unresponsive node is lost after the tick time and reconnects"]
+    )
+    assert (
+        "lost b@b:4370: unresponsive, and replaced by a restarted node"
+        in trace["a duplicate replaces an unresponsive original before the heartbeat timeout"]
+    )
+
+
+def test_typed_monitors_work_across_nodes() -> None:
+    traces("cluster/monitors.test.mpl", "--sim-seed", "0")
+
+
+def test_starting_node_waits_for_its_peers() -> None:
+    trace = traces(JOINING, "--sim-seed", "0")
+    line = "start: continuing without 10.0.0.1 after 15 s (MESH_JOIN_TIMEOUT_MS)"
+    assert {name: text.count(line) for name, text in trace.items() if "continuing" in text} == {
+        "a node continues without a peer that never starts": 1
+    }
+
+
+@pytest.mark.slow
+def test_cold_start_has_one_leader_under_other_schedules() -> None:
+    traces(JOINING, "-k", "cold start", "--sim-seeds", "10")
+
+
+@pytest.mark.slow
+def test_nodes_recover_under_priority_scheduling() -> None:
+    traces(MEMBERSHIP, "--sim-seed", "1")
+
+
+@pytest.mark.parametrize("tests", ["the store", pytest.param("", marks=pytest.mark.slow, id="all")])
+def test_nodes_recover_with_entities(tests: str, tmp_path: Path) -> None:
+    shutil.copy(PROGRAMS / "cluster/nodes.mpl", tmp_path)
+    file = tmp_path / "membership.test.mpl"
+    file.write_text((PROGRAMS / MEMBERSHIP).read_text() + ENTITIES)
+    traces(str(file), "-k", tests, "--sim-seed", "0", ENTITIES="1")
+
+
+@pytest.mark.slow
+def test_clustered_work_fails_over() -> None:
+    traces(WORK, "--sim-seeds", "2")
