@@ -13,7 +13,7 @@ from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.dialling import Listener, TransportConfig, bind, dial
 from meshrt.node.wire.handshake import Identity, Rejection
-from meshrt.node.wire.messages import Message, SendMany
+from meshrt.node.wire.messages import Message, Ping, SendMany
 from meshrt.node.wire.names import NodeName, parse
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.self_signed import make_credentials
@@ -133,3 +133,24 @@ async def connect(a: Node, b: Node, nursery: trio.Nursery) -> TlsConnection:
     a.connections.append(connection)
     nursery.start_soon(connection.run, a.owner)
     return connection
+
+
+async def raw_tcp(node: Node) -> trio.SocketStream:
+    return await trio.open_tcp_stream("127.0.0.1", node.name.port)
+
+
+async def read_to_end(stream: Any) -> bytes:
+    received = b""
+    try:
+        while data := await stream.receive_some(65536):
+            received += data
+    except trio.BrokenResourceError:
+        pass
+    return received
+
+
+async def assert_still_accepts(node: Node, a: Node, nursery: trio.Nursery) -> None:
+    connection = await connect(a, node, nursery)
+    seen = len(node.owner.messages)
+    connection.send(Ping(77))
+    await node.owner.until(lambda: len(node.owner.messages) == seen + 1)

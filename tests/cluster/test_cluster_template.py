@@ -15,7 +15,7 @@ import yaml
 
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, killing_programs
 from tests.support.free_ports import reserved_ports
-from tests.unit.cli.test_init_command import run_commands
+from tests.unit.cli.commands import run_commands
 
 
 def new_project(directory: Path, name: str) -> Path:

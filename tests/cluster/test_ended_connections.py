@@ -22,7 +22,7 @@ from meshrt.node.wire.handshake import Rejection
 from meshrt.node.wire.messages import Ping
 from meshrt.node.wire.names import parse
 from meshrt.node.wire.transport import TlsConnection
-from tests.cluster.test_transport import TWO, Node, connect, nodes, raw_tcp, read_to_end, run
+from tests.cluster.connected_nodes import TWO, Node, connect, nodes, raw_tcp, read_to_end, run
 
 CONNECTIONS = 20
 

@@ -18,8 +18,15 @@ from meshrt.node.wire.admission import MAX_PENDING_HANDSHAKES
 from meshrt.node.wire.dialling import Listener
 from meshrt.node.wire.handshake import Identity, Initiator
 from meshrt.node.wire.self_signed import client_context
-from tests.cluster.connected_nodes import run_with_mock_clock
-from tests.cluster.test_transport import TWO, assert_still_accepts, nodes, raw_tcp, read_to_end, run
+from tests.cluster.connected_nodes import (
+    TWO,
+    assert_still_accepts,
+    nodes,
+    raw_tcp,
+    read_to_end,
+    run,
+    run_with_mock_clock,
+)
 
 CONNECTIONS = 5
 

@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-import json
 import signal
-import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 import pytest
 
 from meshc.cli.commands.observe import fitted, overview_lines
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
-from tests.support import forking
+from tests.cluster.observe_command import command, observe, observed
 from tests.support.free_ports import reserved_ports
 from tests.support.terminal import Terminal
 
@@ -97,20 +93,6 @@ def run_shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Program
         program = Program(path, MESH_REPL="allow")
         program.expect("up 6")
         yield program, f"shop@127.0.0.1:{port}"
-
-
-def command(*arguments: str) -> list[str]:
-    return [sys.executable, "-m", "meshc", "observe", "--cookie", COOKIE, *arguments]
-
-
-def observe(*arguments: str) -> subprocess.CompletedProcess[str]:
-    return forking.run(command(*arguments), capture_output=True, text=True, timeout=60, check=False)
-
-
-def observed(*arguments: str) -> Any:
-    done = observe("--json", *arguments)
-    assert (done.stderr, done.returncode) == ("", 0)
-    return json.loads(done.stdout)
 
 
 def test_processes_are_sorted_by_mailbox_cpu_time_or_restarts(shop: tuple[Program, str]) -> None:

@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 import pytest
 
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
-from tests.cluster.test_observe import command, observe, observed
+from tests.cluster.observe_command import command, observe, observed
 from tests.support import forking
 from tests.support.free_ports import reserved_ports
 

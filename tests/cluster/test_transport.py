@@ -41,7 +41,17 @@ from meshrt.node.wire.transport import (
 )
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Some
-from tests.cluster.connected_nodes import TWO, Node, connect, nodes, run, run_with_mock_clock
+from tests.cluster.connected_nodes import (
+    TWO,
+    Node,
+    assert_still_accepts,
+    connect,
+    nodes,
+    raw_tcp,
+    read_to_end,
+    run,
+    run_with_mock_clock,
+)
 
 
 def test_handshake_exchanges_peer_info() -> None:
@@ -578,27 +588,6 @@ def test_node_can_be_reached_at_localhost() -> None:
 
 
 # ------------------------------------------------------------ unauthenticated peers
-
-
-async def raw_tcp(node: Node) -> trio.SocketStream:
-    return await trio.open_tcp_stream("127.0.0.1", node.name.port)
-
-
-async def read_to_end(stream: Any) -> bytes:
-    received = b""
-    try:
-        while data := await stream.receive_some(65536):
-            received += data
-    except trio.BrokenResourceError:
-        pass
-    return received
-
-
-async def assert_still_accepts(node: Node, a: Node, nursery: trio.Nursery) -> None:
-    connection = await connect(a, node, nursery)
-    seen = len(node.owner.messages)
-    connection.send(Ping(77))
-    await node.owner.until(lambda: len(node.owner.messages) == seen + 1)
 
 
 @pytest.mark.parametrize(

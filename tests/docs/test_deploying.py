@@ -25,7 +25,7 @@ from urllib.request import urlopen
 
 import pytest
 
-from tests.docs.test_readme import BLOCKS, ROOT, TIMEOUT
+from tests.docs.code_blocks import BLOCKS, ROOT, TIMEOUT
 from tests.support.free_ports import reserved_ports
 
 CHAPTER = BLOCKS[ROOT / "docs" / "guide" / "14-deploying.md"]

@@ -20,7 +20,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.test_readme import BLOCKS, SESSIONS, TIMEOUT, Block
+from tests.docs.code_blocks import BLOCKS, SESSIONS, TIMEOUT, Block
 from tests.support.free_ports import reserved_ports
 
 PORTS = ["8080", "4101", "4102", "4103", "9464"]

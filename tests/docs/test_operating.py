@@ -17,7 +17,7 @@ import pytest
 from meshrt.observe import runtime_metrics
 from meshrt.observe.metrics import Metric
 from tests.cluster.mesh_programs import TIMEOUT, Program, killing_programs
-from tests.docs.test_readme import BLOCKS, ROOT
+from tests.docs.code_blocks import BLOCKS, ROOT
 from tests.support.free_ports import reserved_ports
 from tests.web.http_client import port_of
 

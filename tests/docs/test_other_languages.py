@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.test_readme import BLOCKS, DOCUMENTS, TIMEOUT
+from tests.docs.code_blocks import BLOCKS, DOCUMENTS, TIMEOUT
 from tests.support import forking
 from tests.support.conda_forge import Missing
 from tests.support.other_languages.programs import LANGUAGES

@@ -20,7 +20,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.test_samples import SAMPLES, command, documented_output
+from tests.docs.samples import SAMPLES, command, documented_output
 from tests.support.free_ports import free_ports
 
 

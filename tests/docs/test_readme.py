@@ -33,35 +33,18 @@ from meshc.cli.options.run import add_options
 from meshc.cli.parser import Parser
 from meshc.manifest.schema import read as read_manifest
 from tests.cluster.mesh_programs import Program, killing_programs
+from tests.docs.code_blocks import (
+    BLOCKS,
+    DOCUMENTS,
+    EXPECTED_STDERR,
+    ROOT,
+    SESSIONS,
+    TIMEOUT,
+    Block,
+)
 from tests.support import forking
 from tests.support.free_ports import free_ports, reserved_ports
 
-ROOT = Path(__file__).parents[2]
-# The programs in errors.md are deliberately invalid. tests/unit/diagnostics compiles them.
-ERRORS = ROOT / "docs/reference/errors.md"
-DOCUMENTS = [ROOT / "README.md", *sorted({*(ROOT / "docs").rglob("*.md")} - {ERRORS})]
-TIMEOUT = 60
-
-
-class Block:
-    """A fenced code block, with its language, optional name, text and source location."""
-
-    def __init__(self, document: Path, line: int, info: str, text: str) -> None:
-        self.language, _, self.name = info.partition(" ")
-        self.text = text
-        self.place = f"{document.relative_to(ROOT)}:{line}"
-
-
-def blocks_of(document: Path) -> list[Block]:
-    found = []
-    content = document.read_text()
-    for match in re.finditer(r"^```(.*)\n((?:.*\n)*?)```$", content, re.MULTILINE):
-        line = content.count("\n", 0, match.start()) + 1
-        found.append(Block(document, line, match[1].strip(), match[2]))
-    return found
-
-
-BLOCKS = {document: blocks_of(document) for document in DOCUMENTS}
 README = BLOCKS[ROOT / "README.md"]
 
 
@@ -173,20 +156,6 @@ def curl(words: list[str]) -> str:
 
 
 PAIRS = {"docs/how-to/cluster.md": ["stock.mpl", "shop.mpl"]}
-ERRORS = {
-    "stock.mpl": "Mesh panic at .*stock.mpl:[0-9]+: at most 10 apples per order\n(  .*\n)+",
-    "shop.mpl": "Mesh warning: the call of price failed: crash at .*stock.mpl:11 on stock@.*\n"
-    "mesh node: cannot connect to missing@localhost:1: Connection refused\n",
-}
-"""Patterns for the expected stderr of the programs in `PAIRS`."""
-
-
-SESSIONS = [
-    document
-    for document, blocks in BLOCKS.items()
-    if any(block.language == "console" and "meshc " in block.text for block in blocks)
-]
-"""The documents with shell sessions, which tests/docs/test_document_sessions.py replays."""
 
 
 def test_every_named_program_is_listed_in_pairs() -> None:
@@ -226,13 +195,13 @@ def test_two_node_example_prints_the_documented_output(document: str, tmp_path: 
             check=False,
         )
         assert client.stdout == here(outputs[second])
-        assert re.fullmatch(ERRORS.get(second, ""), client.stderr), client.stderr
+        assert re.fullmatch(EXPECTED_STDERR.get(second, ""), client.stderr), client.stderr
         assert client.returncode == 0
         assert worker.poll() is None
         worker.terminate()
         out, err = worker.communicate(timeout=TIMEOUT)
         assert out == ""
-        assert re.fullmatch(ERRORS.get(first, ""), err), err
+        assert re.fullmatch(EXPECTED_STDERR.get(first, ""), err), err
     finally:
         worker.kill()
         worker.wait()

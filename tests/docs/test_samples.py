@@ -4,33 +4,12 @@ from __future__ import annotations
 
 import re
 import subprocess
-import sys
-from pathlib import Path
 
 import pytest
 
+from tests.docs.samples import command, documented_output
 from tests.support import forking
 from tests.support.free_ports import free_ports
-
-ROOT = Path(__file__).parents[2]
-SAMPLES = ROOT / "samples"
-
-
-def command(sample: str, *arguments: str) -> list[str]:
-    return [sys.executable, "-m", "meshc", "run", str(SAMPLES / sample), "--", *arguments]
-
-
-def documented_output(sample: str) -> list[str]:
-    """Return the expected outputs: the header comment's indented blocks, excluding commands."""
-    blocks: list[list[str]] = [[]]
-    for line in (SAMPLES / sample).read_text().splitlines():
-        if not line.startswith("#"):
-            break
-        if line.startswith("#   "):
-            blocks[-1].append(line[4:] + "\n")
-        elif blocks[-1]:
-            blocks.append([])
-    return ["".join(b) for b in blocks if b and not b[0].startswith("./scripts/meshc")]
 
 
 @pytest.mark.parametrize(

@@ -21,7 +21,8 @@ from meshc.tools.highlighting import token_classes, treesitter, vim
 from meshc.tools.highlighting.pygments_lexer import MeshLexer
 from meshc.tools.highlighting.textmate import grammar
 from tests.editors.programs import neovim, textmate
-from tests.editors.samples import ROOT, SAMPLES, Token, tokens
+from tests.editors.samples import ROOT, SAMPLES, tokens
+from tests.editors.token_classes import misclassified
 
 GRAMMAR = ROOT / "editors" / "vscode" / "syntaxes" / "mesh.tmLanguage.json"
 SYNTAX = ROOT / "editors" / "neovim" / "syntax" / "mesh.vim"
@@ -55,19 +56,6 @@ def test_every_keyword_is_in_exactly_one_token_class() -> None:
 
 
 # Syntax highlighting
-
-
-def misclassified(path: Path, seen: dict[tuple[int, int], str]) -> list[tuple[Token, str | None]]:
-    """Return the tokens that an editor misclassifies, each with the kind that it assigned.
-
-    `seen` maps a line and column to the editor's token kind.
-    """
-    found = []
-    for token in tokens(path):
-        kind = seen.get((token.line, token.column))
-        if kind != token.kind:
-            found.append((token, kind))
-    return found
 
 
 SCOPES = {

@@ -14,7 +14,7 @@ import pytest
 from meshc.cli.arguments import COMMANDS
 from tests.editors.programs import treesitter
 from tests.editors.samples import ROOT, SAMPLES
-from tests.editors.test_grammars import misclassified
+from tests.editors.token_classes import misclassified
 from tests.support.standard_form import EXCEPTIONS
 
 UNPARSABLE = tuple(path for path, why in EXCEPTIONS.items() if "parse" in why)

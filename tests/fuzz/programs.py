@@ -9,7 +9,7 @@ import random
 from meshrt.process import run
 from tests.fuzz.generators.random_programs import random_program
 from tests.fuzz.generators.random_state import random_state
-from tests.unit.lower.test_emitted_code import emitted_module
+from tests.support.emitted_code import emitted_module
 
 
 class Differs(Exception):

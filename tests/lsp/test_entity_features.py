@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from tests.lsp.editor import Editor, applied
-from tests.lsp.test_actions import apply_action, offered
-from tests.lsp.test_features import hover_text, labels
+from tests.lsp.editor import Editor
+from tests.lsp.requests import apply_action, hover_text, labels, offered, renamed
 
 ENTITIES = """\
 struct Stock do
@@ -36,12 +35,6 @@ end
 
 def program(code: str) -> str:
     return f"{ENTITIES}fn main() do\n  {code}\nend\n"
-
-
-def renamed(editor: Editor, text: str, new: str) -> str:
-    cursor = editor.open(text)
-    found = editor.request_at("Rename", "text_document_rename", cursor, new_name=new)
-    return applied(text.replace("¦", ""), found.changes[editor.uri("main.mpl")])
 
 
 @pytest.mark.parametrize(

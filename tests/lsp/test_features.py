@@ -9,6 +9,7 @@ import pytest
 from lsprotocol import types as lsp
 
 from tests.lsp.editor import Editor, applied, marked
+from tests.lsp.requests import hover_text, labels
 
 SHOP = """## What is for sale.
 pub struct Item do
@@ -21,12 +22,6 @@ pub fn total(items :: List<Item>, rebate :: Int) -> Int do
   List.reduce(items, 0, fn sum, item -> sum + item.cents end) - rebate
 end
 """
-
-
-def hover_text(shown: object) -> str:
-    assert isinstance(shown, lsp.Hover)
-    assert isinstance(shown.contents, lsp.MarkupContent)
-    return shown.contents.value
 
 
 # ---------------------------------------------------------------- hover
@@ -210,12 +205,6 @@ def test_invalid_rename_is_rejected(shared: Editor, main: str, new: str, reason:
 
 
 # ---------------------------------------------------------------- completion
-
-
-def labels(editor: Editor, text: str, name: str = "main.mpl") -> list[str]:
-    cursor = editor.open(text, name)
-    found = editor.request_at("Completion", "text_document_completion", cursor, name=name) or []
-    return [item.label for item in sorted(found, key=lambda item: item.sort_text or item.label)]
 
 
 def test_completion_lists_fields_before_methods(shared: Editor) -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from tests.lsp.editor import Editor, applied, marked
-from tests.lsp.test_actions import apply_action
+from tests.lsp.requests import apply_action
 
 TYPES = """type Plan do
   Free

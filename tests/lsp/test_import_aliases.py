@@ -5,9 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.lsp.editor import Editor
-from tests.lsp.test_actions import apply_action
-from tests.lsp.test_entity_features import renamed
-from tests.lsp.test_features import labels
+from tests.lsp.requests import apply_action, labels, renamed
 
 SHOP = """\
 pub type State do

@@ -7,7 +7,7 @@ import sys
 import pytest
 
 from tests.lsp.editor import Editor
-from tests.lsp.test_actions import apply_action, offered
+from tests.lsp.requests import apply_action, offered
 from tests.support import forking
 
 BANK = """\

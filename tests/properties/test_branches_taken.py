@@ -15,7 +15,7 @@ from meshc.source import Source
 from meshc.syntax import parse
 from meshc.syntax.coverage_branches import entries
 from meshc.types import infer
-from tests.properties.test_pattern_matching import (
+from tests.properties.patterns import (
     SHAPE,
     TYPES,
     Chosen,

@@ -17,7 +17,7 @@ from meshc.tools.lsp.dispatch import answer
 from meshc.tools.lsp.features.diagnostics import published
 from meshc.tools.lsp.projects import Projects
 from meshc.tools.lsp.protocol import ResponseError
-from tests.properties.test_workspace_edits import ROOT, edited
+from tests.properties.source_edits import ROOT, edited
 from tests.support.tiers import sampled
 
 PROGRAMS = [

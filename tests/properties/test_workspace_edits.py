@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import sys
-from pathlib import Path
 from random import Random
 from typing import Any
 
@@ -13,33 +12,13 @@ from meshc.diagnostics.json import render_json
 from meshc.discovery import InputFile, Inputs, discover
 from meshc.tools.ide.workspace import Workspace
 from meshc.types.terms.print import show
+from tests.properties.source_edits import ROOT, edited
 from tests.support.tiers import sampled
 
-ROOT = Path(__file__).parents[2]
 PROJECTS = [
     *("samples/shapes.mpl", "samples/chat", "meshc/cli/templates/todo_api", "tests/soak"),
     *("tests/programs/traits/generic_types.mpl", "tests/programs/actors/selective_receive.mpl"),
     *("tests/web/programs/lookout", "tests/programs/rejected/structs.mpl"),
-]
-SNIPPETS = [
-    *("x", "f(", ")", "x.", '"', "end", "end\n", "do", " do\n", "fn g(a) = a\n", "1", " + ", "\n"),
-    *(
-        " ",
-        "let a = ",
-        "case x do\n",
-        "->",
-        "#",
-        "pub ",
-        "Int",
-        ":: ",
-        "{",
-        "}",
-        "[",
-        "]",
-        ",",
-        "|>",
-    ),
-    *("struct P do\n  x :: Int\nend\n", "import List\n", "String", "None", "${", "self", "?"),
 ]
 
 
@@ -53,22 +32,6 @@ def facts(workspace: Workspace) -> dict[str, tuple[list[str], list[str]]]:
             names.append(f"{name.span} {name.symbol} {name.role} {show(type_) if type_ else ''}")
         found[relative] = ([render_json(d) for d in analysis.diagnostics], names)
     return found
-
-
-def edited(random: Random, text: str) -> str:
-    """Return `text` after one random edit."""
-    start = random.randrange(len(text) + 1)
-    choice = random.random()
-    if choice < 0.45:
-        return text[:start] + random.choice(SNIPPETS) + text[start:]
-    if choice < 0.75:
-        return text[:start] + text[start + random.choice((1, 1, 2, 5, 40)) :]
-    lines = text.splitlines(keepends=True)
-    at = random.randrange(len(lines)) if lines else 0
-    if choice < 0.85:
-        return "".join([*lines[:at], *lines[at + 1 :]])
-    other = random.randrange(len(lines)) if lines else 0
-    return "".join([*lines[:at], *lines[other : other + 3], *lines[at:]])
 
 
 def difference(incremental: dict[str, Any], expected: dict[str, Any]) -> str:

@@ -139,8 +139,8 @@ def signals(seconds: float, seed: int) -> int:
     Use consecutive seeds starting at `seed`, and return the number of trees checked.
     """
     from meshrt.process import run
-    from tests.unit.process.conftest import load
-    from tests.unit.process.test_process_model import ACTORS, Driver
+    from tests.unit.process.model_driver import ACTORS, Driver
+    from tests.unit.process.prelude import load
 
     until = time.monotonic() + seconds
     first = seed

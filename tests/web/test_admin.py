@@ -16,7 +16,6 @@ import pytest
 
 from tests.cluster.mesh_programs import TIMEOUT, Program, killing_programs
 from tests.support import forking
-from tests.web.conftest import PROGRAMS
 from tests.web.http_client import Client, port_of, request
 
 pytestmark = pytest.mark.external
@@ -57,7 +56,7 @@ def wait_for_readiness(port: int, status: str, *failing: str) -> None:
 
 
 def test_readiness_follows_the_start_the_checks_and_the_shutdown(start: Start) -> None:
-    program = start((PROGRAMS / "admin.mpl").read_text())
+    program = start((Path(__file__).parent / "programs" / "admin.mpl").read_text())
     admin = int(program.error(r"admin server listening on 127\.0\.0\.1:(\d+)$")[1])
     wait_for_readiness(admin, "starting")
     program.write("listen")

@@ -13,7 +13,7 @@ import pytest
 
 from meshc import __version__
 from meshc.cli.report import wants_colour
-from tests.support import forking
+from tests.unit.cli.commands import meshc
 
 HELLO = 'fn main() do\n  println("hello")\nend\n'
 
@@ -22,13 +22,6 @@ HELLO = 'fn main() do\n  println("hello")\nend\n'
 def project(tmp_path: Path) -> Path:
     (tmp_path / "main.mpl").write_text(HELLO)
     return tmp_path
-
-
-def meshc(
-    *arguments: str, cwd: Path | None = None, env: dict[str, str] | None = None
-) -> subprocess.CompletedProcess[str]:
-    environment = {k: v for k, v in os.environ.items() if k not in ("NO_COLOR", "FORCE_COLOR")}
-    return forking.meshc([*arguments], cwd or Path.cwd(), {**environment, **(env or {})})
 
 
 # Usage

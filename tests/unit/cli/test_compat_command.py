@@ -14,9 +14,9 @@ from meshc.tools.compat.comparison import differences
 from meshc.tools.compat.contract import Contract, contract_of
 from meshrt.entities.serialization import UnreadableState, decode_state, encode_state
 from tests.support.project_files import write_files
-from tests.unit.cli.test_command_line import meshc
-from tests.unit.entities import test_serialization as stored
-from tests.unit.entities.test_serialization import build as build
+from tests.unit.cli.commands import meshc
+from tests.unit.entities import two_builds
+from tests.unit.entities.two_builds import build as build
 
 CART = """\
 struct Item do
@@ -205,7 +205,7 @@ def test_change_gets_its_class(program: str, expected: str, edits: tuple[str, ..
 @pytest.mark.parametrize(
     "name", ["OUTER_FIELDS", "INNER_FIELD", "RETYPED", "NEW_VARIANT", "REQUIRED_FIELD"]
 )
-def test_class_agrees_with_the_decoder_of_stored_states(name: str, build: stored.Build) -> None:
+def test_class_agrees_with_the_decoder_of_stored_states(name: str, build: two_builds.Build) -> None:
     def can_read(writer: str, reader: str) -> bool:
         data = encode_state(build(writer), None)
         build(reader)
@@ -216,7 +216,7 @@ def test_class_agrees_with_the_decoder_of_stored_states(name: str, build: stored
         return True
 
     entity = "\n@entity service Shop do\n  fn init() = value()\nend\n"
-    for old, new in permutations([stored.OLD, getattr(stored, name)]):
+    for old, new in permutations([two_builds.OLD, getattr(two_builds, name)]):
         expected = "safe" if can_read(new, old) else "staged"
         found = differences(contract(old + entity), contract(new + entity))
         assert [each.severity for each in found] == [expected if can_read(old, new) else "breaking"]

@@ -14,7 +14,7 @@ import pytest
 
 from meshc.cli.options import test as command
 from tests.support import forking
-from tests.unit.cli.test_test_command import meshc_test
+from tests.unit.cli.commands import meshc_test
 
 SHOP = """pub fn size(n :: Int) -> String do
   case n do

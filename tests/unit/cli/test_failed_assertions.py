@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from tests.unit.cli.test_test_command import output_of
+from tests.unit.cli.commands import output_of
 
 
 def test_assert_eq_shows_a_diff_of_nested_fields(tmp_path: Path) -> None:

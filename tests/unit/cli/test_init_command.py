@@ -9,17 +9,7 @@ import pytest
 
 from tests.cluster.mesh_programs import Program, killing_programs
 from tests.support.free_ports import reserved_ports
-from tests.unit.cli.test_command_line import meshc
-
-
-def run_commands(directory: Path, *commands: str) -> str:
-    """Run `meshc` commands, assert that each succeeds, and return their combined output."""
-    output = ""
-    for command in commands:
-        done = meshc(*command.split(), cwd=directory)
-        assert (done.returncode, done.stderr) == (0, ""), command
-        output += done.stdout
-    return output
+from tests.unit.cli.commands import meshc, run_commands
 
 
 def test_a_new_project_runs_and_has_a_test(tmp_path: Path) -> None:

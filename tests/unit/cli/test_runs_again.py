@@ -15,8 +15,7 @@ import pytest
 
 from tests.support import forking
 from tests.support.project_files import write_files
-from tests.unit.cli.test_command_line import meshc
-from tests.unit.cli.test_test_command import meshc_test
+from tests.unit.cli.commands import meshc, meshc_test
 
 A = """from Prices import price
 

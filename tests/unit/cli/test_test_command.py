@@ -12,6 +12,7 @@ from xml.etree import ElementTree
 import pytest
 
 from tests.support import forking
+from tests.unit.cli.commands import _without_times, meshc_test, output_of
 
 BOOKKEEPING = """
 from Ledger import total
@@ -39,29 +40,6 @@ def project(tmp_path: Path) -> Path:
         "pub fn total(xs) = List.reduce(xs, 0, fn sum, x -> sum + x end)\n"
     )
     return tmp_path
-
-
-def meshc_test(
-    directory: Path, *arguments: str, env: dict[str, str] | None = None
-) -> subprocess.CompletedProcess[str]:
-    environment = {k: v for k, v in os.environ.items() if k not in ("NO_COLOR", "FORCE_COLOR")}
-    environment |= env or {}
-    return forking.meshc(["test", *arguments], directory, environment)
-
-
-def output_of(directory: Path, text: str, *arguments: str) -> str:
-    """Run `text` as a test file and return its stdout, a `status N` line and its stderr.
-
-    Durations in stdout are replaced with "0.00s".
-    """
-    (directory / "x.test.mpl").write_text(text)
-    result = meshc_test(directory, *arguments)
-    assert "Traceback" not in result.stderr, result.stderr
-    return _without_times(result.stdout) + f"status {result.returncode}\n" + result.stderr
-
-
-def _without_times(text: str) -> str:
-    return re.sub(r"\d+\.\d\ds", "0.00s", text)
 
 
 def test_passing_file_lists_its_tests_and_exits_with_status_0(project: Path) -> None:

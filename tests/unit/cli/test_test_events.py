@@ -6,7 +6,7 @@ import json
 from pathlib import Path
 from typing import Any
 
-from tests.unit.cli.test_test_command import meshc_test
+from tests.unit.cli.commands import meshc_test
 
 PASSES = """
 describe("prices") do

@@ -24,7 +24,7 @@ from meshc.tools.packages import git as git_source
 from meshc.tools.packages.contents import InvalidPackage
 from meshc.tools.packages.pip import _lines
 from tests.support.project_files import write_files
-from tests.unit.cli.test_deps_command import AREA, commit, git, locked, package, project
+from tests.unit.cli.git_packages import AREA, commit, git, locked, package, project
 
 Run = Callable[..., str]
 GIT = 'shapes = { git = "../shapes" }'

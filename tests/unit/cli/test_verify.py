@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.project_files import write_files
-from tests.unit.cli.test_command_line import meshc
+from tests.unit.cli.commands import meshc
 
 PRICES = "pub fn price() = 3\n"
 TEST = 'from Prices import price\n\ntest("price") do\n  assert_eq(price(), 3)\nend\n'

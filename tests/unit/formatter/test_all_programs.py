@@ -8,12 +8,10 @@ from __future__ import annotations
 
 import random
 import re
-from functools import cache
-from pathlib import Path
 
 import pytest
 
-from meshc.source import Source, SourceError, decode_source
+from meshc.source import Source
 from meshc.syntax import parse
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import scan
@@ -23,29 +21,14 @@ from meshc.tools.formatter.equivalence import same
 from tests.fuzz.generators.random_programs import random_program
 from tests.support.tiers import examples, sampled
 from tests.unit.formatter.contents import contents
+from tests.unit.formatter.corpus import sources
 from tests.unit.syntax.tree_dump import dumped
 
-ROOT = Path(__file__).parents[3]
-FILES = sorted(
-    path for folder in ("samples", "scripts", "tests") for path in (ROOT / folder).rglob("*.mpl")
-)
 STYLES = (Style(), Style(60, 4), Style(30, 3))
 SHARDS = 24
 
 _INSIDE_STRINGS = kind_set("STEXT IOPEN SEND")
 _COMMENTS = (" # {}\n", "\n# {}\n", "\n\n# {}\n\n# and {}\n\n", "#= {} =#", "\n#= {}\n  =#\n")
-
-
-@cache
-def sources() -> list[Source]:
-    """Return the repository's Mesh files that are valid UTF-8. Some have syntax errors."""
-    found = []
-    for path in FILES:
-        try:
-            found.append(decode_source(path.read_bytes(), str(path)))
-        except SourceError:
-            continue
-    return found
 
 
 def check(source: Source, style: Style) -> bool:

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from meshc.source import Source
 from meshc.tools.formatter import Edit, Style, edits, formatted
 from tests.support.tiers import examples, sampled
-from tests.unit.formatter.test_all_programs import sources
+from tests.unit.formatter.corpus import sources
 
 TEXT = "fn a() do\n  1\nend\n\nfn b()do\n  2\nend\n\nfn c() do\n  3\nend\n"
 

@@ -9,7 +9,6 @@ from __future__ import annotations
 import ast
 import dis
 import os
-from collections.abc import Collection
 from functools import cache
 from pathlib import Path
 from types import CodeType
@@ -17,24 +16,10 @@ from typing import Any
 
 import pytest
 
-from meshc.effects import analyse
-from meshc.modules.scope import ModuleScope
 from meshc.optimize import inline_comprehensions
-from meshc.optimize.pipeline import generate
-from meshc.source import Source
-from meshc.syntax import parse
-from meshc.types import infer
+from tests.support.emitted_code import emitted_module
 
 EMITTED = Path(__file__).parent / "emitted"
-
-
-def emitted_module(text: str, disabled: Collection[str] = ()) -> ast.Module:
-    source = Source("test.mpl", text)
-    module, problems = parse(source)
-    assert problems == []
-    typed, findings = infer(ModuleScope("Main", source, module, entry=True), {})
-    assert [f for f in findings if f.severity == "error"] == []
-    return generate(typed, analyse([typed]), disabled)
 
 
 @pytest.mark.parametrize("program", sorted(EMITTED.glob("*.mpl")), ids=lambda p: p.stem)

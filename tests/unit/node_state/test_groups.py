@@ -19,7 +19,7 @@ from meshrt.process.core.spawning import spawn
 from meshrt.std import group
 from meshrt.values import List, Panic
 from meshrt.web.websocket import backpressure, connection_ids, rooms
-from tests.unit.node_state.test_hung_peer import Line, Steps, with_peers
+from tests.unit.node_state.scripted_peers import Line, Steps, with_peers
 
 KEY = ("news", "Int")
 NEWS = group.of(*KEY)

@@ -33,7 +33,7 @@ from meshrt.node.wire import (
     terms,
     transport,
 )
-from tests.docs.test_readme import ERRORS
+from tests.docs.code_blocks import EXPECTED_STDERR
 
 ROOT = Path(__file__).parents[3]
 HOW_TO = (ROOT / "docs/how-to/cluster.md").read_text()
@@ -232,4 +232,4 @@ def test_duplicate_name_example_matches_the_log_lines() -> None:
 def test_connection_error_example_matches_the_program_output() -> None:
     """`tests/docs/test_readme.py` runs the two programs that produce this error."""
     (shown,) = sample("mesh node: cannot connect to missing").splitlines()
-    assert re.search(re.escape(shown).replace("…", ".*"), ERRORS["shop.mpl"])
+    assert re.search(re.escape(shown).replace("…", ".*"), EXPECTED_STDERR["shop.mpl"])

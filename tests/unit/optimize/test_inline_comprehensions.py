@@ -12,9 +12,9 @@ import pytest
 from meshc.optimize import inline_comprehensions
 from meshc.optimize.pipeline import ALL_PASSES
 from tests.fuzz.generators.random_steps import random_steps
+from tests.support.emitted_code import emitted_module
 from tests.support.tiers import sampled
-from tests.unit.lower.test_emitted_code import emitted_module
-from tests.unit.optimize.test_unboxing import SEEDS, outcome
+from tests.unit.optimize.outcomes import SEEDS, outcome
 
 
 @pytest.fixture(autouse=True)

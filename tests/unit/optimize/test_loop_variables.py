@@ -7,8 +7,8 @@ import ast
 import pytest
 
 from meshc.optimize.pipeline import ALL_PASSES
-from tests.unit.lower.test_emitted_code import emitted_module
-from tests.unit.optimize.test_unboxing import outcome
+from tests.support.emitted_code import emitted_module
+from tests.unit.optimize.outcomes import outcome
 
 POINT = "struct P do\n  x :: Int\n  ys :: List<Int>\nend\n"
 

@@ -12,7 +12,7 @@ from meshc import optimize
 from meshc.lower.core import Optimization
 from meshc.optimize import inline_comprehensions
 from meshc.optimize.pipeline import ALL_PASSES, PASSES, passes_after
-from tests.unit.lower.test_emitted_code import emitted_module
+from tests.support.emitted_code import emitted_module
 
 PROGRAM = """
 fn twice(x) = x + x

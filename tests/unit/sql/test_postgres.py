@@ -19,21 +19,13 @@ from meshrt.process.core.reason import KILLED
 from meshrt.sql import ddl
 from meshrt.sql.handle import Handle
 from meshrt.sql.postgres import session as sessions
-from meshrt.sql.postgres.lazy_open import open_session
 from meshrt.sql.postgres.session import PostgresSession
 from meshrt.values import Err, Ok, Panic, display
 from tests.support import forking
 from tests.support.postgres.databases import connect, run
+from tests.unit.sql.postgres_calls import InProcess, opened, outcome
 
 pytestmark = pytest.mark.external
-
-InProcess = Callable[[Callable[..., Any]], Any]
-
-
-def opened(me: Any, url: str) -> Generator[Any, Any, Handle]:
-    result: Any = yield from open_session(me, url)
-    assert result.__class__ is Ok, display(result)
-    return Handle(result._0, "PgConn")
 
 
 def running(me: Any, db: Handle) -> Generator[Any, Any, None]:
@@ -445,16 +437,6 @@ def test_the_transaction_of_a_killed_process_is_rolled_back(
 
 
 # ---------------------------------------------------------------- authentication
-
-
-def outcome(me: Any, url: str) -> Generator[Any, Any, str]:
-    """Connect, and return whether the connection uses TLS, or the error, as a displayed result."""
-    result: Any = yield from open_session(me, url)
-    if result.__class__ is Err:
-        return display(result)
-    db = Handle(result._0, "PgConn")
-    sql = "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()"
-    return display((yield from db.query(me, sql, [])))
 
 
 def test_scram_md5_and_cleartext_password_authentication(

@@ -19,7 +19,7 @@ from meshrt.sql.pool import open_pool
 from meshrt.sql.postgres import connecting
 from meshrt.values import Ok
 from tests.support.postgres.databases import run
-from tests.unit.sql.test_postgres import InProcess, outcome
+from tests.unit.sql.postgres_calls import InProcess, outcome
 
 pytestmark = pytest.mark.external
 

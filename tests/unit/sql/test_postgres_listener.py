@@ -15,8 +15,8 @@ from meshrt.sql.postgres.session import PostgresSession
 from meshrt.std import pg
 from meshrt.values import Err, List, Ok, Panic
 from tests.support.postgres.databases import run
-from tests.unit.sql.test_postgres import InProcess
-from tests.unit.sql.test_programs_with_databases import printed
+from tests.unit.sql.database_programs import printed
+from tests.unit.sql.postgres_calls import InProcess
 
 pytestmark = pytest.mark.external
 

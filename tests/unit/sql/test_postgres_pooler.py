@@ -15,8 +15,8 @@ from meshrt.std import pg
 from meshrt.values import Err, List, Ok, display
 from tests.support.postgres.databases import run
 from tests.support.postgres.pooler import pgbouncer
-from tests.unit.sql.test_postgres import InProcess, opened
-from tests.unit.sql.test_programs_with_databases import PROGRAMS, printed
+from tests.unit.sql.database_programs import PROGRAMS, printed
+from tests.unit.sql.postgres_calls import InProcess, opened
 
 pytestmark = pytest.mark.external
 

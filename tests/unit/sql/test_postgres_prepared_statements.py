@@ -9,7 +9,7 @@ import pytest
 pytest.importorskip("psycopg")
 
 from meshrt.values import display
-from tests.unit.sql.test_postgres import InProcess, opened
+from tests.unit.sql.postgres_calls import InProcess, opened
 
 pytestmark = pytest.mark.external
 

@@ -2,26 +2,11 @@
 
 from __future__ import annotations
 
-import sys
 from pathlib import Path
 from typing import Any
 
-from tests.support import forking
 from tests.support.postgres.databases import run
-
-PROGRAMS = Path(__file__).parent / "programs"
-
-
-def printed(name: str, url: str) -> str:
-    done = forking.run(
-        [sys.executable, "-m", "meshc", "run", str(PROGRAMS / f"{name}.mpl"), "--", url],
-        capture_output=True,
-        text=True,
-        timeout=60,
-        check=False,
-    )
-    assert done.returncode == 0, done.stderr
-    return done.stdout
+from tests.unit.sql.database_programs import PROGRAMS, printed
 
 
 def test_garden_program_runs_on_sqlite(tmp_path: Path) -> None:

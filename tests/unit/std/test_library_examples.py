@@ -3,21 +3,24 @@
 from __future__ import annotations
 
 import os
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
 import meshrt.std
-from meshrt.library import LIBRARY, LibraryFunction
+from meshrt.library import LibraryFunction
 from tests.support import forking
+from tests.unit.std.library_examples import (
+    IN_HANDLER,
+    IN_TEST,
+    entries,
+    library,
+    outcomes,
+    simulated,
+)
 
 meshrt.std.load()
 
-# The other examples run in `main`.
-IN_HANDLER = ["Entity.cancel", "Entity.delete", "Entity.key"]
-IN_TEST = ["Entity.advance", "Entity.restart", "Node.monitor/2", "Process.monitor/2"]
 
 # Definitions that the process, HTTP and database examples use.
 PRELUDE = """
@@ -73,46 +76,6 @@ def program(entries: list[LibraryFunction], prelude: str = "") -> str:
         functions.append(f"fn e{number}() -> Bool!String do\n  Ok({entry.example})\nend\n")
         calls.append(f'  println("{entry.name} ${{e{number}()}}")\n')
     return f"{prelude}{''.join(functions)}fn main() do\n{''.join(calls)}end\n"
-
-
-def outcomes(text: str, directory: Path) -> tuple[list[str], str]:
-    """Run the program, and return its result lines (without the examples' own output) and
-    stderr.
-    """
-    path = directory / "examples.mpl"
-    path.write_text(text)
-    done = forking.run(
-        [sys.executable, "-m", "meshc", "run", "--no-color", str(path)],
-        env={
-            **os.environ,
-            "XDG_CACHE_HOME": str(directory / "cache"),
-            "MESH_STORE": f"sqlite:{directory / 'store.db'}",
-            # A stall of the machine must not end a lease.
-            "MESH_LEASE_MS": "600000",
-        },
-        capture_output=True,
-        text=True,
-        timeout=120,
-        check=False,
-        stdin=subprocess.DEVNULL,
-    )
-    assert done.returncode == 0, done.stderr
-    lines = [line.removeprefix("hi") for line in done.stdout.splitlines()]
-    return [line for line in lines if " Ok(" in line or " Err(" in line], done.stderr
-
-
-def library() -> list[LibraryFunction]:
-    """Return the standard library's entries, excluding any that a benchmark has registered."""
-    return [e for e in LIBRARY.values() if e.python_module.startswith("meshrt.")]
-
-
-def entries(*, process: bool) -> list[LibraryFunction]:
-    elsewhere = IN_HANDLER + IN_TEST + [e.name for e in simulated()]
-    return [e for e in library() if e.process is process and e.name not in elsewhere]
-
-
-def simulated() -> list[LibraryFunction]:
-    return [e for e in library() if "Sim.run(" in e.example]
 
 
 def test_every_function_has_documentation_and_an_example() -> None:

@@ -14,7 +14,7 @@ import pytest
 
 import meshrt.std
 from meshrt.library import LibraryFunction
-from tests.unit.std.test_library_examples import entries, outcomes
+from tests.unit.std.library_examples import entries, outcomes
 
 meshrt.std.load()
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from tests.unit.std.test_library_examples import outcomes
+from tests.unit.std.library_examples import outcomes
 
 VECTORS = r"""
 String.lines("a\r\n\nb\n")                                   | [a, , b]

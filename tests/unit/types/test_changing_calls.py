@@ -6,7 +6,7 @@ import pytest
 
 from meshc.discovery import InputFile, Inputs
 from meshc.tools.ide.workspace import Workspace
-from tests.unit.types.test_entities import GET, PUT, Check, entity, running
+from tests.unit.types.entity_sources import GET, PUT, Check, entity, running
 
 ADD = "call Add(k :: Int) :: Int do |n| (n + k, n) end"
 HELPERS = """

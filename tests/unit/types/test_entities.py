@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any
-
 import pytest
 
 from meshc.effects import analyse
@@ -12,20 +9,7 @@ from meshc.source import Source
 from meshc.syntax import parse
 from meshc.tools.ide.doc_items import documented
 from meshc.types.terms.print import show_scheme, show_stored
-
-Check = Callable[[str], Any]
-
-GET = "call Get() :: Int do |n| (n, n) end"
-PUT = "cast Put(value :: Int) do |_n| value end"
-
-
-def entity(*members: str, name: str = "A", init: str = "fn init(_key :: String) = 0") -> str:
-    return "\n".join([f"@entity service {name} do", init, *members, "end\n"])
-
-
-def running(code: str) -> str:
-    """Return a handler that runs `code`."""
-    return f"cast Run() do |n|\nlet _ = {code}\nn\nend"
+from tests.unit.types.entity_sources import GET, PUT, Check, entity, running
 
 
 def main(code: str) -> str:

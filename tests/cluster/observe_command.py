@@ -1,0 +1,25 @@
+"""Runners of `meshc observe`."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+from typing import Any
+
+from tests.cluster.mesh_programs import COOKIE
+from tests.support import forking
+
+
+def command(*arguments: str) -> list[str]:
+    return [sys.executable, "-m", "meshc", "observe", "--cookie", COOKIE, *arguments]
+
+
+def observe(*arguments: str) -> subprocess.CompletedProcess[str]:
+    return forking.run(command(*arguments), capture_output=True, text=True, timeout=60, check=False)
+
+
+def observed(*arguments: str) -> Any:
+    done = observe("--json", *arguments)
+    assert (done.stderr, done.returncode) == ("", 0)
+    return json.loads(done.stdout)

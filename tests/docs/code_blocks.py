@@ -1,0 +1,46 @@
+"""The code blocks of `README.md` and `docs`. `test_readme.py` describes their conventions."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+ROOT = Path(__file__).parents[2]
+# The programs in errors.md are deliberately invalid. tests/unit/diagnostics compiles them.
+_ERROR_INDEX = ROOT / "docs/reference/errors.md"
+DOCUMENTS = [ROOT / "README.md", *sorted({*(ROOT / "docs").rglob("*.md")} - {_ERROR_INDEX})]
+TIMEOUT = 60
+
+
+class Block:
+    """A fenced code block, with its language, optional name, text and source location."""
+
+    def __init__(self, document: Path, line: int, info: str, text: str) -> None:
+        self.language, _, self.name = info.partition(" ")
+        self.text = text
+        self.place = f"{document.relative_to(ROOT)}:{line}"
+
+
+def blocks_of(document: Path) -> list[Block]:
+    found = []
+    content = document.read_text()
+    for match in re.finditer(r"^```(.*)\n((?:.*\n)*?)```$", content, re.MULTILINE):
+        line = content.count("\n", 0, match.start()) + 1
+        found.append(Block(document, line, match[1].strip(), match[2]))
+    return found
+
+
+BLOCKS = {document: blocks_of(document) for document in DOCUMENTS}
+EXPECTED_STDERR = {
+    "stock.mpl": "Mesh panic at .*stock.mpl:[0-9]+: at most 10 apples per order\n(  .*\n)+",
+    "shop.mpl": "Mesh warning: the call of price failed: crash at .*stock.mpl:11 on stock@.*\n"
+    "mesh node: cannot connect to missing@localhost:1: Connection refused\n",
+}
+"""Patterns for the standard error of the programs in `test_readme.PAIRS`."""
+
+SESSIONS = [
+    document
+    for document, blocks in BLOCKS.items()
+    if any(block.language == "console" and "meshc " in block.text for block in blocks)
+]
+"""The documents with shell sessions, which tests/docs/test_document_sessions.py replays."""

@@ -1,0 +1,61 @@
+"""Builds of a program that define the same types differently."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import pytest
+
+from meshc.effects import analyse
+from meshc.modules.scope import ModuleScope
+from meshc.optimize.pipeline import generate
+from meshc.source import Source
+from meshc.syntax import parse
+from meshc.types import infer
+from meshrt.values import TYPES
+
+Build = Callable[[str], Any]
+
+OLD = """
+struct Item do name :: String end
+type Plan do Free end
+struct Cart do
+  items :: List<Item>
+  plan :: Plan = Free
+end
+fn value() = Cart { items: [Item { name: "tea" }] }
+"""
+# `Coupon` does not exist in the old build.
+OUTER_FIELDS = OLD.replace(
+    "  plan ::", "  coupons :: Set<Coupon> = Set.from_list([Coupon { off: 5 }])\n  plan ::"
+) + ("struct Coupon do off :: Int end")
+INNER_FIELD = OLD.replace("name :: String", "name :: String\n count :: Int = 1")
+RETYPED = OLD.replace("Plan = Free", "Int = 0")
+NEW_VARIANT = OLD.replace("do Free", "do Free\n Paid").replace("= Free", "= Paid")
+REQUIRED_FIELD = OLD.replace("  plan ::", "  id :: Int\n  plan ::").replace(
+    "Cart {", "Cart { id: 1,"
+)
+
+
+@pytest.fixture
+def build() -> Iterator[Build]:
+    """Provide a function that replaces the types of the previous build, and returns `value()`."""
+    before = dict(TYPES)
+
+    def restore() -> None:
+        for name in [name for name in TYPES if name.startswith("Skew.") and name not in before]:
+            del TYPES[name]
+
+    def load(text: str) -> Any:
+        restore()
+        source = Source("skew.mpl", text.replace("fn value", "pub fn value"))
+        module, problems = parse(source)
+        typed, findings = infer(ModuleScope("Skew", source, module, entry=True), {})
+        assert problems == findings == []
+        names: dict[str, Any] = {}
+        exec(compile(generate(typed, analyse([typed])), "skew.mpl", "exec"), names)
+        return names["value"]()
+
+    yield load
+    restore()
