@@ -16,11 +16,11 @@ from threading import current_thread
 from types import FrameType, FunctionType, TracebackType
 from typing import Any, Final
 
-from meshrt.library import PARKS, parks
-from meshrt.line_reader import STANDARD_INPUT, readable
+from meshrt.library.functions import PARKS, parks
 from meshrt.observe.interception import disable_fast_send
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
+from meshrt.system.line_reader import STANDARD_INPUT, readable
 from meshrt.system.offload import OFFLOAD
 
 RUNTIME: Final = ("meshrt", "meshrt.*", "trio.*", "outcome.*", "greenlet.*", "_frozen_importlib*")

@@ -198,7 +198,7 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool =
             return run(main, halt=halt, admin=admin)
         result = main()
         if result is not None:
-            from meshrt.crash_report import check_end
+            from meshrt.crash.report import check_end
 
             check_end(result, None, of_main=True)
         return 0
@@ -217,7 +217,7 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool =
         if failure.__class__.__name__ == "BdbQuit":
             # The user has quit the debugger.
             return 1
-        from meshrt.crash_report import report
+        from meshrt.crash.report import report
 
         report(failure)
         return 1

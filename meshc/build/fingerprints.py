@@ -20,7 +20,7 @@ from meshc.types.dictionaries import built_in_defaults
 from meshc.types.environment import builtin_traits, declarations
 from meshc.types.terms import term
 from meshc.types.terms.term import GENERIC, TVar
-from meshrt.library import LibraryFunction
+from meshrt.library.functions import LibraryFunction
 
 _DIGEST_BYTES = 16
 _SCALARS = frozenset({str, int, bool, float, bytes, type(None)})

@@ -28,7 +28,7 @@ from meshc.syntax import tree
 from meshc.syntax.nesting_limit import ORIGINAL_LIMIT, recursion_limit
 from meshc.types.terms.term import GENERIC, TVar, prune
 from meshc.types.typed import TypedModule
-from meshrt.library import LIBRARY, LibraryFunction
+from meshrt.library.functions import LIBRARY, LibraryFunction
 
 # The packages whose classes a summary may contain.
 _PACKAGES = tuple(

@@ -35,7 +35,7 @@ from meshc.types.environment.refs import (
 )
 from meshc.types.resolution.typed_monitors import TYPED_MONITORS
 from meshc.types.typed import TypedModule
-from meshrt.library import LibraryFunction
+from meshrt.library.functions import LibraryFunction
 
 
 @dataclass(slots=True)

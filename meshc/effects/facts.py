@@ -32,7 +32,7 @@ from meshc.types.environment.refs import (
 )
 from meshc.types.terms.term import TCon, prune
 from meshc.types.typed import Service, TypedModule
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 from meshrt.multicore.portable_stdlib import is_portable_stdlib_function
 
 Unit = (

@@ -25,7 +25,7 @@ from meshc.types.environment.refs import LibraryRef, VariantRef, target_of
 from meshc.types.specialize import specialised
 from meshc.types.terms.term import TCon, TFun, TTuple, Type, children, prune
 from meshc.types.typed import TypedModule
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 _LITERALS = (tree.Int, tree.Float, tree.Bool, tree.Unit, tree.Atom, tree.Closure)
 

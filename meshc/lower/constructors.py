@@ -13,7 +13,7 @@ from meshc.lower.pyast.option_result import ERR, OK, SOME
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.term import TCon, Type
 from meshc.types.typed import TypedModule
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 
 class Constructor(NamedTuple):

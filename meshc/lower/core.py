@@ -37,7 +37,7 @@ from meshc.syntax import tree
 from meshc.types.environment.refs import ActorRef, Dictionary, FunctionRef, Passed, Ref
 from meshc.types.terms.term import TCon, TVar, Type
 from meshc.types.typed import Coercion, Function, TypedModule
-from meshrt.library import LibraryFunction
+from meshrt.library.functions import LibraryFunction
 
 Statements = list[ast.stmt]
 
@@ -241,7 +241,7 @@ Ending = tuple[str, str]
 No caller receives the result there, so the function reports the failure at the line of the `?`.
 """
 
-PROCESS_ENDING: Ending = ("meshrt.crash_report", "end_process")
+PROCESS_ENDING: Ending = ("meshrt.crash.report", "end_process")
 TEST_ENDING: Ending = ("meshrt.std.test", "end_test")
 
 

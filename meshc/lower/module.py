@@ -133,7 +133,7 @@ def lower(
     if module.assertions is not None:
         constants.insert(0, module.assertions.definition())
     head: Statements = [python.assign("__mesh__", python.constant(typed.name))]
-    # `meshrt.crash_report` reads these two markers to explain an unexpected exception.
+    # `meshrt.crash.report` reads these two markers to explain an unexpected exception.
     if has_untyped_values(typed):
         head.append(python.assign("__mesh_untyped__", python.constant(True)))
     if not enabled:

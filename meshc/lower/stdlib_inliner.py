@@ -28,7 +28,7 @@ from meshc.lower.pyast.queries import is_pure, is_stable, is_unobservable
 from meshc.lower.pyast.rewriting import as_python, is_name, replace, rewritten
 from meshc.lower.pyast.walking import parts_of, walk
 from meshc.ranges.intervals import FULL
-from meshrt.library import LibraryFunction
+from meshrt.library.functions import LibraryFunction
 
 _BUILTINS = frozenset(
     {

@@ -56,7 +56,7 @@ def exports_of(module: tree.Module) -> Exports:
 @cache
 def library_modules() -> dict[str, frozenset[str]]:
     """Return the function names of each standard library module."""
-    from meshrt.library import LIBRARY
+    from meshrt.library.functions import LIBRARY
     from meshrt.std import load
 
     load()

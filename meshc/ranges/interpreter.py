@@ -40,7 +40,7 @@ from meshc.syntax.walk import children
 from meshc.types.environment.refs import GlobalRef, LibraryRef, LocalRef, Ref, VariantRef
 from meshc.types.terms.term import TCon, TTuple, Type
 from meshc.types.typed import TypedModule
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 Key = tuple[str, int]
 """The name and arity of a function in the module."""

@@ -14,7 +14,7 @@ from meshc.ranges.domain import ANYTHING, AbstractValue, Value, join, negative
 from meshc.ranges.intervals import SIZE
 from meshc.types.constraints.stdlib_signatures import library_signature
 from meshc.types.terms.term import TFun, free_variables
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 _A_SIZE = AbstractValue(*SIZE)
 

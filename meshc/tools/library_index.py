@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from meshrt.library import LIBRARY, LibraryFunction
+from meshrt.library.functions import LIBRARY, LibraryFunction
 from meshrt.std import load
 
 PRELUDE: Final = "prelude"

@@ -14,7 +14,7 @@ from meshrt.continuity.record import LOST, REJECTED, RUNNING, Record, undefined
 from meshrt.continuity.workers import Workers, await_main
 from meshrt.entities.definition import CALL_TIMEOUT
 from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.protocol import MAX_NAME
+from meshrt.entities.rules.protocol import MAX_NAME
 from meshrt.entities.runtime import current_driver
 from meshrt.node.admin_server import QUERY_HANDLERS
 from meshrt.node.api import self_name

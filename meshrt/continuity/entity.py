@@ -23,12 +23,12 @@ from meshrt.continuity.event_log import log_event
 from meshrt.continuity.record import LOST, NO_CONNECTION, WAITING, Record
 from meshrt.entities.definition import EntityType
 from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.placement import shard_of
+from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.serialization import encode_term
+from meshrt.entities.rules.settings import integer_setting
+from meshrt.entities.rules.turn import current_turn, defer_effect
 from meshrt.entities.runtime import current_driver
-from meshrt.entities.serialization import encode_term
-from meshrt.entities.settings import integer_setting
 from meshrt.entities.store.interface import Message
-from meshrt.entities.turn import current_turn, defer_effect
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.run_state import per_run
 from meshrt.system.terminal import safe_line

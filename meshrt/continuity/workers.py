@@ -15,10 +15,10 @@ import trio
 from meshrt import log
 from meshrt.continuity.entity import Records, retention
 from meshrt.continuity.record import RUNNING, Record
-from meshrt.crash_report import check_end
+from meshrt.crash.report import check_end
 from meshrt.entities.lease_driver import run_while_member
+from meshrt.entities.rules.settings import integer_setting
 from meshrt.entities.runtime import TYPES
-from meshrt.entities.settings import integer_setting
 from meshrt.node.remote_pid import text_to_wire
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.quiescence import when_quiescent

@@ -1,4 +1,19 @@
 """Durable entities: services that are addressed by key and keep their state in a store.
 
+    rules          the state machines, without I/O
+    store          SQLite and PostgreSQL
+    admin          the operations of `meshc entities`
+    definition     entity types, and the client functions that generated code calls
+    errors         the conversion of failed calls to `EntityError`
+    runtime        starts and stops the program's driver
+    driver         runs the rules on Trio and the scheduler
+    lease_driver   runs the bodies of leases
+    writer         the sequence of store operations
+    backlog        the count of the stored messages
+    metrics        the metrics of a member
+    memory         the sizes of the active states
+    spans          the tracing of calls
+    testing        `Entity.advance` and `Entity.restart`
+
 docs/internals/entities.md describes the design.
 """

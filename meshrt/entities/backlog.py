@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from math import inf
 from typing import Final
 
-from meshrt.entities.membership import Membership
+from meshrt.entities.rules.membership import Membership
 from meshrt.entities.store.interface import MessageCount, Store
 from meshrt.entities.writer import Clock, Writer
 from meshrt.observe import runtime_metrics as metrics

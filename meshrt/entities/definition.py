@@ -17,14 +17,21 @@ import time
 from collections.abc import Callable, Generator, Mapping
 from typing import Any, Final
 
-from meshrt.entities import protocol
-from meshrt.entities.client import Call
 from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.placement import shard_of
+from meshrt.entities.rules import protocol
+from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.entities.rules.turn import (
+    RUNNING,
+    Behaviour,
+    Handler,
+    current_turn,
+    encode_name,
+    serialize,
+)
 from meshrt.entities.runtime import TYPES, current_driver, register
-from meshrt.entities.serialization import UnreadableState, decode_term
 from meshrt.entities.store.interface import Key, Message, Store, decode_key, encode_key
-from meshrt.entities.turn import RUNNING, Behaviour, Handler, current_turn, encode_name, serialize
 from meshrt.process.core.process import Process
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Some

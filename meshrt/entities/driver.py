@@ -17,15 +17,15 @@ from typing import Any, Final
 import trio
 
 from meshrt import log
-from meshrt.crash_report import report
-from meshrt.entities import protocol
+from meshrt.crash.report import report
 from meshrt.entities.backlog import Census
-from meshrt.entities.client import MAX_LOST_OWNERS, Call
-from meshrt.entities.host import Host
-from meshrt.entities.placement import shards_to_release
-from meshrt.entities.settings import Settings
+from meshrt.entities.rules import protocol
+from meshrt.entities.rules.client import MAX_LOST_OWNERS, Call
+from meshrt.entities.rules.host import Host
+from meshrt.entities.rules.placement import shards_to_release
+from meshrt.entities.rules.settings import Settings
+from meshrt.entities.rules.turn import RUNNING, Behaviour, Turn, enclosing_turn
 from meshrt.entities.store.interface import Store
-from meshrt.entities.turn import RUNNING, Behaviour, Turn, enclosing_turn
 from meshrt.entities.writer import Clock, Writer
 from meshrt.loader import EVALUATING_LETS
 from meshrt.node.bootstrap import is_configured

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from meshrt.entities import protocol
+from meshrt.entities.rules import protocol
 from meshrt.values import entity_error
 from meshrt.values.panic import CallPanic
 

@@ -13,9 +13,9 @@ from typing import Any, Final
 
 from meshrt import log
 from meshrt.entities.driver import Driver
-from meshrt.entities.leases import Leases
+from meshrt.entities.rules.leases import Leases
+from meshrt.entities.rules.turn import encode_name
 from meshrt.entities.runtime import current_driver
-from meshrt.entities.turn import encode_name
 from meshrt.process.behaviours import job
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import await_quiescence, is_quiescent, when_quiescent

@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 from trio.lowlevel import checkpoint
 
-from meshrt.entities.activation import Activation
-from meshrt.entities.failure_log import key_text
+from meshrt.entities.rules.activation import Activation
+from meshrt.entities.rules.failure_log import key_text
 from meshrt.observe.runtime_metrics import batches
 
 if TYPE_CHECKING:

@@ -6,9 +6,9 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Final
 
-from meshrt.entities.batch import Batch
-from meshrt.entities.host import Host
-from meshrt.entities.placement import shards_of
+from meshrt.entities.rules.batch import Batch
+from meshrt.entities.rules.host import Host
+from meshrt.entities.rules.placement import shards_of
 from meshrt.observe import runtime_metrics as metrics
 
 _OPERATIONS: Final = (

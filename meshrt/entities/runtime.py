@@ -20,9 +20,9 @@ from meshrt import log
 from meshrt.entities.driver import Driver, SystemClock
 from meshrt.entities.memory import measure_entities
 from meshrt.entities.metrics import host_samples, store_samples
-from meshrt.entities.settings import Settings
+from meshrt.entities.rules.settings import Settings
+from meshrt.entities.rules.turn import Behaviour, defer_effect, enclosing_turn
 from meshrt.entities.store.opening import configured_store, memory_store
-from meshrt.entities.turn import Behaviour, defer_effect, enclosing_turn
 from meshrt.loader import EVALUATING_LETS
 from meshrt.observe import health
 from meshrt.observe.runtime_metrics import REFRESHERS, Sample, collector

@@ -10,12 +10,12 @@ from __future__ import annotations
 from collections.abc import Generator
 from typing import Any, Final
 
-from meshrt.entities import protocol
-from meshrt.entities.client import Call
 from meshrt.entities.driver import Driver
-from meshrt.entities.host import Host
-from meshrt.entities.protocol import Item, Request
-from meshrt.entities.turn import Turn
+from meshrt.entities.rules import protocol
+from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.host import Host
+from meshrt.entities.rules.protocol import Item, Request
+from meshrt.entities.rules.turn import Turn
 from meshrt.observe.tracing.spans import (
     CLIENT,
     CURRENT,

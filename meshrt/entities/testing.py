@@ -6,7 +6,7 @@ from collections.abc import Generator
 from typing import Any, Final
 
 from meshrt.entities import runtime
-from meshrt.entities.turn import RUNNING
+from meshrt.entities.rules.turn import RUNNING
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.values.panic import Panic

@@ -16,11 +16,11 @@ from contextlib import suppress
 from math import inf
 from typing import Final, Protocol
 
-from meshrt.entities.batch import Batch
-from meshrt.entities.client import RETRY_WINDOW
-from meshrt.entities.host import Host
 from meshrt.entities.metrics import record_commit
-from meshrt.entities.protocol import REFUSED
+from meshrt.entities.rules.batch import Batch
+from meshrt.entities.rules.client import RETRY_WINDOW
+from meshrt.entities.rules.host import Host
+from meshrt.entities.rules.protocol import REFUSED
 from meshrt.entities.store.interface import Commit, Member, Receipt, Store, StoreError, StoreFailure
 from meshrt.entities.store.tables import PURGE_LIMIT
 from meshrt.observe.runtime_metrics import ENTITY_FENCED, STORE_ERRORS

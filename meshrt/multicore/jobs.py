@@ -10,7 +10,7 @@ from collections.abc import Callable, Generator
 from time import thread_time
 from typing import Any, Final
 
-from meshrt.crash_report import WorkerPanic
+from meshrt.crash.report import WorkerPanic
 from meshrt.multicore.cost_model import BRIEF, MIN_SECONDS, CostEstimate, cost_estimate_of
 from meshrt.multicore.driver import Cores, program_cores
 from meshrt.multicore.pool import Batch, new_key

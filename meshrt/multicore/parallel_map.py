@@ -10,7 +10,7 @@ from collections.abc import Callable, Generator, Iterable
 from time import monotonic, thread_time
 from typing import Any, Final
 
-from meshrt.crash_report import WorkerPanic, report
+from meshrt.crash.report import WorkerPanic, report
 from meshrt.multicore.cost_model import BRIEF, MIN_SECONDS, cost_estimate_of, is_blocked
 from meshrt.multicore.driver import program_cores
 from meshrt.multicore.pool import Batch, new_key

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from meshrt.library import LibraryFunction
+    from meshrt.library.functions import LibraryFunction
 
 # The modules that compute, or that access files, the environment, the clock or random numbers.
 # `Random.seed` is portable because it affects only the calling Mesh process.

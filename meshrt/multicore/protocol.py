@@ -8,7 +8,7 @@ Messages:
     reply: `(seconds, outcomes)`. `outcomes` is None if the function cannot run in the worker.
 
 `function`, `calls` and `outcomes` are bytes from `serialization.encode`. An outcome is `(value,)`,
-or, after a panic, the arguments for `meshrt.crash_report.WorkerPanic`.
+or, after a panic, the arguments for `meshrt.crash.report.WorkerPanic`.
 """
 
 from __future__ import annotations

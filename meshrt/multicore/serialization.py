@@ -16,7 +16,7 @@ from time import thread_time
 from types import BuiltinFunctionType, CellType, CodeType, FunctionType
 from typing import Any, Final
 
-from meshrt.library import LIBRARY
+from meshrt.library.functions import LIBRARY
 from meshrt.multicore.portable_functions import is_portable
 from meshrt.multicore.portable_stdlib import is_portable_stdlib_function
 from meshrt.process.core.spawning import ActorStarter

@@ -21,7 +21,7 @@ from time import thread_time
 from types import GeneratorType
 from typing import Any, Final, NoReturn
 
-from meshrt.crash_report import export_panic
+from meshrt.crash.report import export_panic
 from meshrt.loader import install, start_logging
 from meshrt.multicore.protocol import FUNCTION_CACHE_SIZE, HEADER, frame
 from meshrt.multicore.serialization import decode, encode

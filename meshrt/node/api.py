@@ -13,7 +13,7 @@ from typing import Any
 
 import trio
 
-from meshrt.crash_report import report_failed_call
+from meshrt.crash.report import report_failed_call
 from meshrt.node.bootstrap import LAUNCHED, BadEnvironment, describe_bind, plan
 from meshrt.node.driver import ALREADY_STARTED, CANNOT_BIND, STARTED, Node
 from meshrt.node.joining import wait_for_peers

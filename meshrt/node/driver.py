@@ -64,9 +64,9 @@ if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection, PeerInfo
     from meshrt.node.wire.dialling import DialFailed, Listener, TransportConfig
     from meshrt.node.wire.handshake import Rejection
-    from meshrt.node.wire.renewal import Renewable
     from meshrt.node.wire.transport import TlsConnection
     from meshrt.process.core.pid import Pid
+    from meshrt.sockets.renewal import Renewable
 
 _IS_TRACING = is_tracing()
 if _IS_TRACING:

@@ -12,7 +12,7 @@ import time
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.crash_report import recent_reports
+from meshrt.crash.report import recent_reports
 from meshrt.observe.collection import collect
 from meshrt.observe.memory import Meter
 from meshrt.observe.metrics import Metric

@@ -11,7 +11,7 @@ from functools import partial
 from types import TracebackType
 from typing import Any, Final, NamedTuple
 
-from meshrt.crash_report import Context, mesh_steps, node_name, title, traceback_steps
+from meshrt.crash.report import Context, mesh_steps, node_name, title, traceback_steps
 from meshrt.observe.value_preview import UNAVAILABLE, message_name, preview, type_name
 from meshrt.process.behaviours.service import Request, serve
 from meshrt.process.behaviours.supervisor import supervisor_state

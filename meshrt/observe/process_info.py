@@ -8,7 +8,7 @@ from math import inf
 from types import FrameType
 from typing import Any
 
-from meshrt.crash_report import is_part, title
+from meshrt.crash.report import is_part, title
 from meshrt.process.behaviours.service import Server
 from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.pid import Pid

@@ -32,7 +32,7 @@ import trio
 from trio.lowlevel import TrioToken, current_trio_token, reschedule
 
 from meshrt import log
-from meshrt.crash_report import EXAMINE, HISTORY, report
+from meshrt.crash.report import EXAMINE, HISTORY, report
 from meshrt.process.behaviours.definitions import crashed_definition
 from meshrt.process.behaviours.event_counts import CRASHES
 from meshrt.process.behaviours.job import owners

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from _signal import NSIG, getsignal  # type: ignore[import-not-found]  # `signal` is slow.
 
-from meshrt.crash_report import message_of
+from meshrt.crash.report import message_of
 from meshrt.python.errors import MeshCallError, MeshError, MeshPanic, Mismatch, WrappedException
 from meshrt.values import Err, Panic
 from meshrt.values.panic import CallPanic

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import parks
+from meshrt.library.functions import parks
 from meshrt.regex.emit import TooLarge, emit, numbering
 from meshrt.regex.re2_binding import EngineError, compile_pattern, search
 from meshrt.regex.size_estimate import estimate_size

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from types import CodeType
 from typing import Any, Final, Literal
 
-from meshrt.crash_report import report
+from meshrt.crash.report import report
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal, Reason
 from meshrt.process.core.scheduler import scheduler

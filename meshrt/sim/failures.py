@@ -30,7 +30,7 @@ _LISTED: Final = 20
 
 def fail_with(failure: BaseException) -> NoReturn:
     """Fail the run with an exception that the running machine has raised."""
-    from meshrt.crash_report import message_of, position_of
+    from meshrt.crash.report import message_of, position_of
     from meshrt.process import ExitSignal
 
     where = "" if sim.running.name == TEST else f" on {sim.running.name}"
@@ -45,7 +45,7 @@ def fail_with(failure: BaseException) -> NoReturn:
 
 def _examine(failure: BaseException) -> None:
     """Fail the run with a panic, unless it is allowed or a fault explains it."""
-    from meshrt.crash_report import message_of
+    from meshrt.crash.report import message_of
 
     message = message_of(failure)
     sim.record(sim.running.name, "panic", message)
@@ -63,7 +63,7 @@ def examine_exit(status: int, cause: BaseException | None) -> None:
 
     `cause` is the exception that has terminated `main` or requested the exit, if any.
     """
-    from meshrt.crash_report import message_of, position_of
+    from meshrt.crash.report import message_of, position_of
     from meshrt.process import ExitSignal
 
     name = sim.running.name
@@ -89,7 +89,7 @@ def examine_exit(status: int, cause: BaseException | None) -> None:
         sim.fail("panic", message, position=position_of(cause) if cause else None)
 
 
-@patches.each_copy("meshrt.crash_report")
+@patches.each_copy("meshrt.crash.report")
 def _examine_panics(module: Any) -> None:
     module.EXAMINE.append(_examine)
 

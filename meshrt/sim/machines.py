@@ -129,7 +129,7 @@ def exit_program(status: int) -> None:
 
 @preemptible_in_callback
 def _main(me: Process) -> Generator[Any, Any, None]:
-    from meshrt.crash_report import check_end
+    from meshrt.crash.report import check_end
     from meshrt.loader import EVALUATING_LETS
     from meshrt.process import ExitSignal
     from meshrt.process.core.entry_points import code_of

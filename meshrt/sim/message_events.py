@@ -118,8 +118,8 @@ def _trace_peers() -> None:
 
 @patches.each_copy("meshrt.entities.driver")
 def _trace_entity_calls(module: Any) -> None:
-    from meshrt.entities.protocol import OK, REDIRECTED, Reply, Request
-    from meshrt.entities.serialization import decode_term
+    from meshrt.entities.rules.protocol import OK, REDIRECTED, Reply, Request
+    from meshrt.entities.rules.serialization import decode_term
     from meshrt.entities.store.interface import decode_key
 
     def entity(type_: str, key: bytes) -> str:

@@ -323,7 +323,7 @@ def _hide_poll(tls: Any) -> None:
     patches.replace(tls, "select", None)
 
 
-@patches.each_copy("meshrt.node.wire.busy_polling")
+@patches.each_copy("meshrt.sockets.busy_polling")
 def _never_poll(busy_polling: Any) -> None:
     patches.replace(busy_polling, "LONGEST", 0.0)
 

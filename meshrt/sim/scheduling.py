@@ -163,6 +163,6 @@ def _preempt_after_spawn(module: Any) -> None:
 
 @patches.each_copy(*(f"meshrt.std.{name}" for name in _OBSERVABLE))
 def _preempt_after_library_calls(module: Any) -> None:
-    for entry in sys.modules["meshrt.library"].LIBRARY.values():
+    for entry in sys.modules["meshrt.library.functions"].LIBRARY.values():
         if entry.python_module == module.__name__ and not (entry.suspends or entry.value):
             _add_preemption(module, entry.python_name)

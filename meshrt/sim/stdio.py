@@ -59,7 +59,7 @@ def _redirect_descriptors() -> None:
     )
 
 
-@patches.each_copy("meshrt.line_reader")
+@patches.each_copy("meshrt.system.line_reader")
 def _empty_input(module: Any) -> None:
     patches.replace(module.STANDARD_INPUT, "read", lambda _size: b"")
 

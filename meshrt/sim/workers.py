@@ -23,7 +23,7 @@ from os import _exit
 from types import FrameType
 from typing import Any, Final, NamedTuple, NoReturn
 
-from meshrt.crash_report import is_part, title
+from meshrt.crash.report import is_part, title
 from meshrt.sim.failures import fail_with_processes
 from meshrt.sim.kernel import mesh_position, sim
 from meshrt.sim.protocol import Request

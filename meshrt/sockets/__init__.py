@@ -1,9 +1,11 @@
-"""Non-blocking sockets for servers and databases. One reactor waits for all of them.
+"""Non-blocking sockets for servers and databases, and the parts that nodes share with them.
 
-reactor     the event loop and its Trio task
-connection  buffered stream sockets
-listener    listening sockets
-sharing     listening sockets that the nodes of a launcher share
-rotation    round-robin accepting from a shared socket
-tls         TLS sockets and their handshake
+reactor       the event loop and its Trio task
+busy_polling  adaptive busy polling
+connection    buffered stream sockets
+listener      listening sockets
+sharing       listening sockets that the nodes of a launcher share
+rotation      round-robin accepting from a shared socket
+tls           TLS sockets and their handshake
+renewal       certificate renewal and expiry warnings
 """

@@ -14,15 +14,15 @@ from typing import TYPE_CHECKING, Any, Final
 import trio
 
 from meshrt import log
-from meshrt.crash_report import system_text
 from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.reactor import NEVER, READ, Reactor
 from meshrt.sockets.tls import Handshake
 from meshrt.system.descriptors import connection_limit, is_exhausted
+from meshrt.system.os_errors import system_text
 from meshrt.values.panic import StartupFailure
 
 if TYPE_CHECKING:
-    from meshrt.node.wire.renewal import Renewable
+    from meshrt.sockets.renewal import Renewable
     from meshrt.sockets.rotation import Rotation
 
 # The length of the accept queue, and the maximum number of connections accepted per event.

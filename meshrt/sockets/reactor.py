@@ -18,11 +18,11 @@ from typing import Any, Final, Protocol
 
 import trio
 
-from meshrt.crash_report import report
-from meshrt.node.wire.busy_polling import Polling
+from meshrt.crash.report import report
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
 from meshrt.process.scheduling import preemption
+from meshrt.sockets.busy_polling import Polling
 from meshrt.system.forking import close_on_fork
 
 READ: Final = 1

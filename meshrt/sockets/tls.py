@@ -13,12 +13,12 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt import log
-from meshrt.crash_report import system_text
 from meshrt.sockets.reactor import READ, WRITE, Reactor
+from meshrt.system.os_errors import system_text
 from meshrt.values.panic import StartupFailure
 
 if TYPE_CHECKING:
-    from meshrt.node.wire.renewal import Renewable
+    from meshrt.sockets.renewal import Renewable
 
 HANDSHAKE: Final = 10.0
 """The TLS handshake timeout, in seconds."""
@@ -30,7 +30,7 @@ def context(certificate: str, key: str) -> Renewable[ssl.SSLContext]:
     If they cannot be loaded, report the reason on standard error and raise `StartupFailure`.
     """
     # Servers without TLS should not pay for importing `cryptography`.
-    from meshrt.node.wire.renewal import Renewable
+    from meshrt.sockets.renewal import Renewable
 
     try:
         return Renewable(partial(_load, certificate, key), (certificate,), key, _report)

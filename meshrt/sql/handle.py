@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
-from meshrt.crash_report import report
+from meshrt.crash.report import report
 from meshrt.process import Suspending
 from meshrt.process.core.scheduler import Posted, ready
 from meshrt.values import Err, Ok, Variant

@@ -2,8 +2,8 @@
 
 Large modules span several files.
 
-Importing a file registers its functions in `meshrt.library.LIBRARY`. A compiled program imports
-only the files that it uses. The compiler calls `load()` to register them all.
+Importing a file registers its functions in `meshrt.library.functions.LIBRARY`. A compiled
+program imports only the files that it uses. The compiler calls `load()` to register them all.
 """
 
 from __future__ import annotations

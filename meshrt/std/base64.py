@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from binascii import b2a_base64
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.std.bytes import bytes_of, from_base64, text_of
 from meshrt.values import Err, Variant
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from meshrt.crash_report import system_text
 from meshrt.system.offload import OFFLOAD
+from meshrt.system.os_errors import system_text
 from meshrt.values import Err, Ok, Variant
 
 TYPE_CHECKING = False

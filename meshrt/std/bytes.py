@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from binascii import Error, a2b_base64, b2a_base64, unhexlify
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.system.offload import OFFLOAD
 from meshrt.values import NONE, Err, List, Ok, Panic, Some, Variant
 from meshrt.values.collections.chunked import listed

@@ -6,7 +6,7 @@ recorded.
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.sql import changeset
 from meshrt.sql.changeset import Changeset
 from meshrt.values.number import parse_int

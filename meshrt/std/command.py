@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from meshrt.crash_report import system_text
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
+from meshrt.system.os_errors import system_text
 from meshrt.system.os_strings import to_os
 from meshrt.values import Err, List, Ok, Variant
 

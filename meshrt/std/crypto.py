@@ -5,7 +5,7 @@ An input is Bytes or a String, which is encoded as UTF-8. Digests are lower-case
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.std.base64 import encode as encode_base64
 from meshrt.std.bytes import bytes_of, from_base64
 from meshrt.system.offload import OFFLOAD

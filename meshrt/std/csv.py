@@ -9,7 +9,7 @@ from _csv import __spec__ as _spec
 from _frozen_importlib import module_from_spec
 from io import StringIO
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.std.string_lazy_split import LONG, PART
 from meshrt.values import Err, List, Map, Ok, Panic, Variant
 from meshrt.values.collections.chunked import CHUNK_SIZE, join, keyed, mapped

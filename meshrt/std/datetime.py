@@ -20,7 +20,7 @@ from meshrt.calendar.civil import (
     to_microseconds,
 )
 from meshrt.calendar.iso8601 import format_instant, parse_instant
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.system.descriptors import is_exhausted
 from meshrt.values import NONE, Atom, Err, Ok, Panic, Some, Variant
 

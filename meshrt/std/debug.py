@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import sys
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 
 
 @mesh("Debug.break", "() -> ()", parks=True)

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import INT_MAX, INT_MIN, NONE, Some, Variant
 from meshrt.values.decimal import Decimal, decimal_of, parsed_decimal
 

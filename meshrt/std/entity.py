@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.process.behaviours.call_failure import catch_failed_call
 
 TYPE_CHECKING = False
@@ -35,7 +35,7 @@ def key() -> Any:
 
     Example: Entity.key() == "ann"
     """
-    from meshrt.entities.turn import current_turn
+    from meshrt.entities.rules.turn import current_turn
 
     return current_turn("Entity.key").key
 
@@ -49,7 +49,7 @@ def delete() -> None:
 
     Example: Entity.delete() == ()
     """
-    from meshrt.entities.turn import current_turn
+    from meshrt.entities.rules.turn import current_turn
 
     current_turn("Entity.delete").delete()
 
@@ -62,7 +62,7 @@ def cancel(timer: str) -> None:
 
     Example: Entity.cancel("expiry") == ()
     """
-    from meshrt.entities.turn import current_turn
+    from meshrt.entities.rules.turn import current_turn
 
     current_turn("Entity.cancel").cancel(timer)
 

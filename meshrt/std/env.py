@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import sys
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.system.os_strings import from_os, to_os
 from meshrt.values import NONE, Err, List, Ok, Some, Variant
 from meshrt.values.number import parse_int

@@ -10,11 +10,11 @@ import os
 from errno import EXDEV
 from stat import S_ISDIR
 
-from meshrt.crash_report import system_text
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.std.blocking_calls import attempt
 from meshrt.system.descriptors import real_cause
 from meshrt.system.offload import OFFLOAD
+from meshrt.system.os_errors import system_text
 from meshrt.system.os_strings import from_os, to_os
 from meshrt.values import Err, List, Ok, Panic, Variant
 from meshrt.values.collections.iter import Iter
@@ -99,7 +99,7 @@ def lines(path: str) -> Variant:
 
 
 def _open(path: str) -> Iter:
-    from meshrt.line_reader import LineReader, read_lines
+    from meshrt.system.line_reader import LineReader, read_lines
 
     file = open(to_os(path), "rb", buffering=0)  # noqa: SIM115 - the reader closes it
     return Iter(read_lines(LineReader(file.read, file.close), "File.lines"))

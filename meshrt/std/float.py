@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from math import isfinite
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import float_text, truncate
 
 __mesh_preemptible__ = True

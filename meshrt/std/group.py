@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.process import groups
 from meshrt.process.core.commit_hook import defer_until_commit
 from meshrt.process.core.process import Process

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.std.bytes import bytes_of, from_hex, text_of
 from meshrt.values import Variant
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values.collections.chunked import converted
 
 __mesh_preemptible__ = True

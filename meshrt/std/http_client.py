@@ -6,7 +6,7 @@ returns the same handle, so calls can be chained or written as separate statemen
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import INT_MAX, INT_MIN, NONE, Panic, Some, Variant, wrap
 from meshrt.values.collections.chunked import stripped, stripped_start
 from meshrt.values.to_string import WHITE_SPACE

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from meshrt.crash_report import system_text
-from meshrt.library import mesh
-from meshrt.line_reader import NOT_UTF8, STANDARD_INPUT, read_lines, text_of
+from meshrt.library.functions import mesh
 from meshrt.std.blocking_calls import attempt
+from meshrt.system.line_reader import NOT_UTF8, STANDARD_INPUT, read_lines, text_of
+from meshrt.system.os_errors import system_text
 from meshrt.system.stdio import write_error, write_out
 from meshrt.system.terminal import escape_controls
 from meshrt.values import NONE, Err, Ok, Panic, Some, Variant, inspect

@@ -9,7 +9,7 @@ it has enough elements.
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import NONE, List, Panic, Some, Variant, wrap
 from meshrt.values.collections.iter import Iter, cursor_of, depth_of
 from meshrt.values.collections.unboxed import float_sum

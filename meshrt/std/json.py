@@ -12,7 +12,7 @@ from meshrt.json.decode import decode_json, json_to_unknown
 from meshrt.json.encode import json_string, json_value
 from meshrt.json.parse import parse as parse_document
 from meshrt.json.strict_parser import JsonSyntaxError
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import Err, List, Map, Ok, Variant
 
 TYPE_CHECKING = False

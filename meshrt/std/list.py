@@ -12,7 +12,7 @@ from __future__ import annotations
 # `functools` itself takes two milliseconds to load.
 from _functools import cmp_to_key  # type: ignore[import-not-found]
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import EMPTY_LIST, NONE, List, Panic, Some, Variant
 from meshrt.values.collections.chunked import listed
 from meshrt.values.collections.iter import cursor_of

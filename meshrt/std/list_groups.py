@@ -5,7 +5,7 @@ from __future__ import annotations
 from _collections import _count_elements  # type: ignore[import-not-found]
 from itertools import groupby, islice
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import List, Map, Panic, Set, equal
 from meshrt.values.collections.chunked import CHUNK_SIZE, keyed
 from meshrt.values.collections.list import view

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import NONE, List, Some, Variant, equal, wrap
 from meshrt.values.collections.sorting import index_of_extreme
 from meshrt.values.native import is_plain

@@ -9,7 +9,7 @@ the same NaN object, although the two keys do not compare equal.
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import NONE, List, Map, Set, Some, Variant
 from meshrt.values.collections.iter import cursor_of
 from meshrt.values.collections.undo_log import ABSENT

@@ -10,7 +10,7 @@ from math import log as math_log
 from math import nan, sqrt
 from math import sin as math_sin
 
-from meshrt.library import mesh, mesh_value
+from meshrt.library.functions import mesh, mesh_value
 from meshrt.values import INT_MIN, Panic, display, truncate
 from meshrt.values.decimal import Decimal
 

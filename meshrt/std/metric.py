@@ -5,7 +5,7 @@ from __future__ import annotations
 from math import inf
 from time import monotonic
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.observe.metrics import Metric, declare, name_error
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback

@@ -5,7 +5,7 @@ Each function runs one statement on a pool. A successful schema change returns `
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.sql import ddl
 from meshrt.sql import execute as running
 from meshrt.sql.fragment import identifier, qualified

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.process.core.process import NULL_PID
 from meshrt.values import NONE, Err, Ok, Panic, Some, Variant
 from meshrt.values.name_error import Taken, Undecided

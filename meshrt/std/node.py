@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.process.cluster_functions import DECLARED
 
 TYPE_CHECKING = False

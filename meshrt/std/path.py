@@ -5,8 +5,8 @@ from __future__ import annotations
 from os import getcwd
 from os.path import normpath
 
-from meshrt.crash_report import system_text
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
+from meshrt.system.os_errors import system_text
 from meshrt.system.os_strings import from_os
 from meshrt.values import Panic
 from meshrt.values.collections.chunked import stripped_end, stripped_start

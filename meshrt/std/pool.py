@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 TYPE_CHECKING = False

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.std import list as lists
 from meshrt.system.stdio import write_out
 from meshrt.values import List, Panic, Variant

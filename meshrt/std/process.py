@@ -6,7 +6,7 @@ are in `meshrt.process`.
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

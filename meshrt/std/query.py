@@ -5,7 +5,7 @@ Each function returns a new query, and `Repo` runs it.
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.sql.comparison import OPERATORS, compared, with_operator
 from meshrt.sql.fragment import ByDialect, closed, identifier, join, parameter, qualified, raw
 from meshrt.sql.query import Query

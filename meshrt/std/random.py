@@ -10,7 +10,7 @@ import os
 import sys
 from _random import Random
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import NONE, List, Panic, Range, Some, Variant
 
 TYPE_CHECKING = False

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import INT_MAX, List, Panic, Range
 from meshrt.values.collections.chunked import listed
 

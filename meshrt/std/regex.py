@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh, parks
+from meshrt.library.functions import mesh, parks
 from meshrt.regex.pattern import Regex, RegexTooLarge
 from meshrt.regex.syntax import RegexSyntaxError
 from meshrt.values import NONE, Err, List, Ok, Some, Variant

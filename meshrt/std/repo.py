@@ -5,7 +5,7 @@ Each function runs on a pool and blocks only the calling process.
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.sql import dml, execute
 from meshrt.sql.dml import RETURNING, by_column
 from meshrt.sql.fragment import identifier, parameter, qualified

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import NONE, List, Map, Some, Variant
 
 TYPE_CHECKING = False

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import NONE, Err, List, Ok, Panic, Some, Variant, display
 
 TYPE_CHECKING = False

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.process.behaviours.call_failure import CallFailed, catch_failed_call
 
 TYPE_CHECKING = False

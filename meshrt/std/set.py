@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import List, Set
 from meshrt.values.collections.iter import cursor_of
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import sys
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import List, Map, Panic
 
 TYPE_CHECKING = False

@@ -6,7 +6,7 @@ their meaning as long as the program does not modify them.
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.sql.row_decoding import decode_row, row_bytes, row_datetime
 from meshrt.values import NONE, Some, Variant
 from meshrt.values.sql_strings import NULL, Blob

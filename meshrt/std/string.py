@@ -7,7 +7,7 @@ check for those cases.
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.std.string_lazy_split import (
     LONG,
     replace_long,

@@ -9,8 +9,8 @@ from __future__ import annotations
 import sys
 from time import monotonic
 
-from meshrt.crash_report import UnhandledErr, check_end, message_of, position_of
-from meshrt.library import mesh
+from meshrt.crash.report import UnhandledErr, check_end, message_of, position_of
+from meshrt.library.functions import mesh
 from meshrt.values import Panic, equal
 from meshrt.values.to_string import inspect
 

@@ -14,7 +14,7 @@ values from them. After a failure, the values are shrunk to the simplest ones th
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.std import test
 from meshrt.values import List, Panic, Range, inspect
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from time import monotonic
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.std import test
 from meshrt.std.prelude import print_text
 from meshrt.std.test import SETTINGS, Record

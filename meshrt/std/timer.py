@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import count
 from time import monotonic, monotonic_ns
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cache
 from importlib import import_module
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
 from meshrt.system.tracing_switch import is_tracing

@@ -6,7 +6,7 @@ matching `impl`, or if the receiver's type is a type parameter.
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import Variant, display, equal, hash_value, less
 from meshrt.values import compare as compare_values
 from meshrt.values import inspect as inspect_value

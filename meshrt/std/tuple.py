@@ -5,7 +5,7 @@ The signatures here are placeholders. The type checker infers the actual element
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import Panic
 
 TYPE_CHECKING = False

@@ -6,7 +6,7 @@ import re
 from string import ascii_letters, digits, hexdigits
 from urllib.parse import urlsplit
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.std.bytes import bytes_of, to_string
 from meshrt.std.string import replace
 from meshrt.std.string_lazy_split import each_split

@@ -5,7 +5,7 @@ A connection is identified by an Int that is valid in every process of the node.
 
 from __future__ import annotations
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from meshrt.values import NONE, Some
 from meshrt.web.websocket.connection_ids import PEERS, encode
 from meshrt.web.websocket.connection_ids import send as say

@@ -1,6 +1,7 @@
 """Access to the operating system and the interpreter, for programs with or without processes.
 
 stdio            standard output and standard error
+line_reader      buffered line input for `IO` and the debugger
 stalled_output   keeps an unread standard stream from blocking a shutdown
 terminal         escapes untrusted text for terminals and logs; ANSI styles
 redaction        hides the credentials in URLs
@@ -10,6 +11,7 @@ descriptors      file descriptor exhaustion, and the connection limit
 cores            the number of usable CPU cores
 globbing         glob patterns
 ownership        file ownership checks
+os_errors        the text of OS errors
 os_strings       file names, arguments and environment variables that are not UTF-8
 gc_tuning        garbage collector thresholds
 tracing_switch   the environment variables that enable tracing

@@ -15,7 +15,7 @@ from functools import cache
 from itertools import islice
 from typing import Any, Final, Literal, NoReturn
 
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 from meshrt.values.adt import Struct, Variant
 from meshrt.values.atom import Atom
 from meshrt.values.builtin import Err, Ok, Some

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from time import perf_counter, process_time, process_time_ns
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from scripts.benchmarks.memory import resident
 from scripts.benchmarks.workloads import distribution
 

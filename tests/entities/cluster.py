@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import TypeVar
 from urllib.parse import urlsplit
 
-from meshrt.entities.placement import shard_of
+from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.store.interface import encode_key
 from meshrt.node.placement import ranked
 from tests.cluster.mesh_programs import (

@@ -9,10 +9,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import count
 
-from meshrt.entities.client import MAX_LOST_OWNERS
-from meshrt.entities.inbox import MAX_BUSY
-from meshrt.entities.placement import shard_of
-from meshrt.entities.quarantine import MAX_CRASHES
+from meshrt.entities.rules.client import MAX_LOST_OWNERS
+from meshrt.entities.rules.inbox import MAX_BUSY
+from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.entities.store.interface import encode_key
 from tests.entities.cluster import ACCOUNTS, Cluster, Node, wait_until
 from tests.entities.faults import Harm, join, write_all

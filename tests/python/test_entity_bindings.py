@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.entities import protocol
 from meshrt.entities.errors import EntityCallFailed
+from meshrt.entities.rules import protocol
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.python import MeshCallError
 from meshrt.python.exception_mapping import raised

@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from meshrt.library import mesh
+from meshrt.library.functions import mesh
 from scripts.benchmarks.memory import resident
 
 PROGRAM = Path(__file__).parent / "member.mpl"

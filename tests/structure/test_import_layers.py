@@ -12,12 +12,13 @@ import pytest
 ROOT = Path(__file__).parents[2]
 
 VIOLATIONS = {
-    "meshrt/log.py": "meshc.source",
+    "meshrt/log/formats.py": "meshc.source",
     "meshc/source.py": "meshc.cli.arguments",
     "meshc/effects/__init__.py": "meshrt.node.driver",
     "meshrt/sql/query.py": "meshrt.std.string",
     "meshrt/process/core/scheduler.py": "meshrt.process.behaviours.service",
     "meshrt/node/state/cluster.py": "meshrt.node.wire.transport",
+    "meshrt/entities/rules/owner.py": "meshrt.entities.store.sqlite",
 }
 """Forbidden imports by file. Together they break every contract."""
 

@@ -252,7 +252,7 @@ from _pydevd_bundle.pydevd_constants import get_current_thread_id
 from pydev_ipython.inputhook import get_inputhook
 
 from meshrt import debugger
-from meshrt.library import PARKS
+from meshrt.library.functions import PARKS
 
 instance = pydevd.PyDB()
 assert pydevd.get_global_debugger() is instance

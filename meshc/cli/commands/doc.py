@@ -9,8 +9,8 @@ from meshc.cli.commands.explain import print_page
 from meshc.cli.report import Reporter
 from meshc.diagnostics.suggest import suggest
 from meshc.tools.library_index import PRELUDE, SUMMARIES, documented_modules
-from meshrt.library import LibraryFunction
-from meshrt.library_types import traits_of
+from meshrt.library.functions import LibraryFunction
+from meshrt.library.types import traits_of
 
 MODULES = "modules"
 

@@ -29,7 +29,6 @@ from meshc.tools.repl.input.pipe import Pipe
 from meshc.tools.repl.input.terminal_lock import FOREGROUND
 from meshc.tools.repl.session import Session
 from meshc.tools.repl.shell import BANNER, Backend, Shell
-from meshrt.line_reader import STANDARD_INPUT
 from meshrt.loader import install
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire.cookies import NoCookie
@@ -40,6 +39,7 @@ from meshrt.repl.process_queries import answer
 from meshrt.repl.tracing import Tracer
 from meshrt.std import load as load_library
 from meshrt.system.crash_mode import show_values_by_default
+from meshrt.system.line_reader import STANDARD_INPUT
 from meshrt.system.stdio import OUTPUT, write_out
 
 

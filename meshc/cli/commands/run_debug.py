@@ -18,7 +18,7 @@ def instrument(options: argparse.Namespace) -> bool:
     """Set up the requested debugger or profiler. On failure, report it and return False."""
     reporter = Reporter(json=options.json, no_color=options.no_color)
     if options.pdb:
-        from meshrt.crash_report import EXAMINE
+        from meshrt.crash.report import EXAMINE
         from meshrt.debugger import examine
 
         EXAMINE.append(examine)

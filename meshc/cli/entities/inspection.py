@@ -9,7 +9,7 @@ from contextlib import aclosing
 from meshc.cli.entities.reports import Rejected, Report, address, key_value, limited, message_row
 from meshc.cli.term_text import term_text, value_text
 from meshrt.entities.admin import messages, states
-from meshrt.entities.checksums import MISMATCH, is_intact
+from meshrt.entities.rules.checksums import MISMATCH, is_intact
 from meshrt.entities.store.interface import Key, encode_key
 from meshrt.entities.store.tables import SqlStore
 

@@ -22,7 +22,7 @@ from meshc.cli.entities.inspection import (
 from meshc.cli.entities.reports import Rejected, Report, key_value, message_row
 from meshc.cli.entities.terminal import Meter, changing, confirm, show
 from meshrt.entities.admin import deletion, messages, package
-from meshrt.entities.settings import Settings
+from meshrt.entities.rules.settings import Settings
 from meshrt.entities.store.interface import encode_key
 from meshrt.entities.store.tables import SqlStore
 

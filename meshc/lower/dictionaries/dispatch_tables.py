@@ -18,7 +18,7 @@ from meshc.lower.pyast.names import Locals
 from meshc.types.environment.refs import PartialRef, TraitRef
 from meshc.types.environment.traits import SHARED_CLASSES
 from meshc.types.typed import Impl, TypedModule
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 # Types whose values may be instances of subclasses. For example, Pid has subclasses for local
 # processes, jobs and remote processes, and some of them are defined later.

@@ -32,8 +32,8 @@ from meshc.types.environment.refs import (
     VariantRef,
 )
 from meshc.types.terms.term import TFun
-from meshrt.library import LibraryFunction
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.functions import LibraryFunction
+from meshrt.library.types import LIBRARY_TYPES
 
 _BUILT_IN_CONSTANTS = {
     "None": "NONE",

@@ -40,7 +40,7 @@ from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
 from meshc.types.environment.refs import FunctionRef, VariantRef
 from meshc.types.terms.term import TCon
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 _EQUALITY = frozenset({"==", "!="})
 _PYTHON_EQUAL = {name for name, type_ in LIBRARY_TYPES.items() if type_.is_scalar} | {"Ordering"}

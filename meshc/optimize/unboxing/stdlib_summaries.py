@@ -25,7 +25,7 @@ from meshc.optimize.unboxing.shapes import (
 )
 from meshc.types.constraints.stdlib_signatures import library, library_signature
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type
-from meshrt.library import LibraryFunction
+from meshrt.library.functions import LibraryFunction
 
 RESULT = "result"
 """The part label of a function's result."""

@@ -8,8 +8,8 @@ from typing import Final
 from meshc.tools.docsite.highlight import framed, highlighted
 from meshc.tools.docsite.page import Entry, Page, Section
 from meshc.tools.library_index import SUMMARIES, documented_modules
-from meshrt.library import LibraryFunction
-from meshrt.library_types import traits_of
+from meshrt.library.functions import LibraryFunction
+from meshrt.library.types import traits_of
 
 # These names differ from others only in case. Their pages need distinct titles, and distinct file
 # names on a case-insensitive file system.

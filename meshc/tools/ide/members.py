@@ -15,7 +15,7 @@ from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.environment.traits import head_of
 from meshc.types.terms.print import show
 from meshc.types.terms.term import Scheme, TVar, Type, prune
-from meshrt.library import LIBRARY
+from meshrt.library.functions import LIBRARY
 
 
 class Member(NamedTuple):

@@ -12,7 +12,7 @@ from meshc.types.environment.functions import Overload
 from meshc.types.expressions.request_options import entity_options
 from meshc.types.terms.print import show, show_header, show_scheme
 from meshc.types.terms.term import Scheme, TCon, TFun, Type, prune
-from meshrt.library import LIBRARY, LibraryFunction
+from meshrt.library.functions import LIBRARY, LibraryFunction
 
 
 class Description(NamedTuple):

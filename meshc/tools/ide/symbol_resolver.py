@@ -32,7 +32,7 @@ from meshc.types.environment.refs import (
 )
 from meshc.types.environment.traits import TraitInfo
 from meshc.types.terms.term import Scheme, TCon, Type, prune
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 
 class SymbolResolver:

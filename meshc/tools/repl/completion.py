@@ -12,7 +12,7 @@ from meshc.syntax.token_kinds import KEYWORDS
 from meshc.tools.ide.members import library_members
 from meshc.tools.repl.commands import NAMES
 from meshc.tools.repl.session import Session
-from meshrt.library import LIBRARY
+from meshrt.library.functions import LIBRARY
 
 _WORD = re.compile(r"(?:(\w+)\.)?(\w*)$")
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context, Deferred, Obligation
 from meshc.types.terms.term import ANYTHING, STRING, Scheme, TCon, TVar, Type
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 _DATA = {name for name, type_ in LIBRARY_TYPES.items() if "Data" in type_.traits} | ANYTHING
 

@@ -54,7 +54,7 @@ from meshc.types.terms.term import (
 )
 from meshc.types.terms.unify import Failure, reason
 from meshc.types.typed import Coercion
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 COLLECTIONS = frozenset({"List", "Set", "Queue", "Map"})
 """The built-in types whose elements can be checked without consuming them."""

@@ -40,7 +40,7 @@ from meshc.types.terms.term import (
     fits_anything,
     prune,
 )
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 RECEIVERS = tuple(name for name, type_ in LIBRARY_TYPES.items() if type_.is_receiver)
 """The standard library types that can be the receiver of a dynamically dispatched method."""

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from meshc.types.constraints.solver import Context
 from meshc.types.terms.term import TCon, TTuple, Type
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 JSON_TRAITS = frozenset({"ToJson", "FromJson", "JsonKey"})
 

@@ -31,7 +31,7 @@ from meshc.types.terms.term import (
     Type,
     free_variables,
 )
-from meshrt.library import LIBRARY, LibraryFunction
+from meshrt.library.functions import LIBRARY, LibraryFunction
 from meshrt.std import load
 
 _TOKEN = re.compile(r"\s*(->|\w+|[(),<>:?!])")

@@ -1,6 +1,6 @@
 """Trait constraints, and the rules for which types implement the built-in traits.
 
-`meshrt.library_types` lists the traits of the standard library types. Equality and hashing are
+`meshrt.library.types` lists the traits of the standard library types. Equality and hashing are
 structural and apply to all immutable data. Tuples, Options and Results are also ordered
 structurally. Every type except functions has a string representation. User-defined types implement
 the traits that they derive, if their fields do.
@@ -50,7 +50,7 @@ from meshc.types.terms.term import (
     substitute,
 )
 from meshc.types.terms.unify import lower_level
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 ARITHMETIC = {"+": "Add", "-": "Sub", "*": "Mul", "/": "Div", "%": "Mod"}
 

@@ -44,7 +44,7 @@ from meshc.types.terms.term import (
     service_type,
     substitute,
 )
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 _NAMED: dict[str, TCon] = {
     name: TCon(name) for name, type_ in LIBRARY_TYPES.items() if not type_.parameters

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from meshc.syntax import tree
 from meshc.types.environment.declarations import BUILT_IN_SUMS
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 
 def is_built_in(definition: tree.SumDef) -> bool:

@@ -45,7 +45,7 @@ from meshc.types.environment.refs import ActorRef, FunctionRef, GlobalRef, Struc
 from meshc.types.foreign.declarations import check_class
 from meshc.types.terms.term import ERROR, TCon, Type, prune
 from meshc.types.typed import Struct, Sum
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 _STRUCT_DEFAULTS = frozenset({"Debug", "Eq", "Ord", "Hash"})
 _SUM_DEFAULTS = frozenset({"Debug", "Eq", "Ord"})

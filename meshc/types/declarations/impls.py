@@ -32,7 +32,7 @@ from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import ImplInfo, TraitInfo, TraitMethod
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, GENERIC, TCon, TFun, TVar, Type, substitute, tuple_of
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 
 def declare_impls(cx: Context) -> None:

@@ -28,7 +28,7 @@ from meshc.types.terms.term import (
     free_variables,
     substitute,
 )
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 
 def declare_traits(cx: Context) -> None:

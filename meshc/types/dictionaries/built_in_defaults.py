@@ -5,7 +5,7 @@ from __future__ import annotations
 from meshc.types.constraints.stdlib_signatures import library_function
 from meshc.types.environment.refs import LibraryRef
 from meshc.types.terms.term import TCon, Type, prune
-from meshrt.library import LibraryFunction
+from meshrt.library.functions import LibraryFunction
 
 NAME = "default"
 

@@ -22,7 +22,7 @@ from meshc.types.terms.term import (
     option_of,
     result_of,
 )
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 # These variables can be shared, because every use substitutes its own types for them.
 _SELF, _PARAM, _ERROR, _OUTPUT, _ITEM, _ITER = (TVar(GENERIC) for _ in range(6))

@@ -35,7 +35,7 @@ from meshc.types.terms.term import (
     free_variables,
     map_of,
 )
-from meshrt.library import LibraryFunction
+from meshrt.library.functions import LibraryFunction
 
 # ---------------------------------------------------------------- types
 

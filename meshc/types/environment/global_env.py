@@ -18,7 +18,7 @@ from meshc.types.environment.declarations import (
 from meshc.types.environment.refs import ClientRef
 from meshc.types.environment.traits import SHARED_CLASSES, Head, Traits
 from meshc.types.terms.term import TCon
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 
 class GlobalEnv:

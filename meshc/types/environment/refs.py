@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from meshc.syntax import tree as syntax
 from meshc.types.terms.term import TVar, Type
-from meshrt.library import LibraryFunction
+from meshrt.library.functions import LibraryFunction
 
 
 @dataclass(frozen=True, slots=True)

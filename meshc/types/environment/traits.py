@@ -17,7 +17,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.environment.functions import Functions, Overload
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 Head = tuple[str | None, str]
 """A type constructor, as (Mesh module name, type name). The module is None for built-in types."""

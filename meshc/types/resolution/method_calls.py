@@ -49,7 +49,7 @@ from meshc.types.resolution.trait_methods import (
 )
 from meshc.types.terms.subtypes import mixed_text
 from meshc.types.terms.term import ERROR, JSON, TCon, TFun, TVar, Type, prune, tuple_of
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 
 def call_method(

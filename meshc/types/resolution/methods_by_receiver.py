@@ -54,7 +54,7 @@ from meshc.types.terms.term import (
     fits_anything,
     prune,
 )
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 
 def call_on(

@@ -66,7 +66,7 @@ from meshc.types.resolution.unknown_names import (
 )
 from meshc.types.terms.term import ERROR, Scheme, TCon, TFun, TVar, Type, prune
 from meshc.types.typed import RemoteOperation
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 # The library functions for operators that user code can overload.
 _OPERATIONS = frozenset({*(f"{t}.{t.lower()}" for t in ARITHMETIC.values()), "Neg.neg", "Not.not"})

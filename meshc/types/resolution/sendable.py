@@ -34,7 +34,7 @@ from meshc.types.terms.term import (
     prune,
     substitute,
 )
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 _UNSTORABLE = {
     "Pid": "a pid",

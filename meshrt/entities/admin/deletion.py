@@ -32,12 +32,12 @@ from meshrt.entities.admin.statements import (
     Progress,
     yield_lock,
 )
-from meshrt.entities.checksums import is_intact, with_checksum
-from meshrt.entities.membership import Membership
-from meshrt.entities.placement import is_pinned, shard_of
-from meshrt.entities.replies import Replies
-from meshrt.entities.serialization import UnreadableState, encode_term
-from meshrt.entities.settings import Settings
+from meshrt.entities.rules.checksums import is_intact, with_checksum
+from meshrt.entities.rules.membership import Membership
+from meshrt.entities.rules.placement import is_pinned, shard_of
+from meshrt.entities.rules.replies import Replies
+from meshrt.entities.rules.serialization import UnreadableState, encode_term
+from meshrt.entities.rules.settings import Settings
 from meshrt.entities.store.interface import DELETE, StateRow, StoreError, StoreUnavailable
 from meshrt.entities.store.tables import CASTS_OF, LIFE, MESSAGE_COLUMNS, SqlStore, Statement
 

@@ -20,7 +20,7 @@ from meshrt.entities.admin.statements import (
     has_id,
     yield_lock,
 )
-from meshrt.entities.quarantine import MAX_CRASHES
+from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.entities.store.interface import NEVER, Address, StoreUnavailable
 from meshrt.entities.store.tables import SqlStore
 

@@ -9,7 +9,7 @@ import trio
 
 from meshrt.entities.admin.messages import NO_ARGUMENTS, PENDING, Pending
 from meshrt.entities.admin.statements import POLL_INTERVAL
-from meshrt.entities.placement import shards_of
+from meshrt.entities.rules.placement import shards_of
 from meshrt.entities.store.interface import REWRITE, StoreUnavailable
 from meshrt.entities.store.tables import MESSAGE_COLUMNS, SqlStore
 

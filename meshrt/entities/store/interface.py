@@ -129,7 +129,7 @@ class StateRow(NamedTuple):
         state: The result of `serialization.encode_state`, or None in a tombstone. A tombstone is
             the row of an entity that has no state but still has replies.
         replies: The replies that deduplicate retries.
-        checksum: See `meshrt.entities.checksums`. The store does not verify it.
+        checksum: See `meshrt.entities.rules.checksums`. The store does not verify it.
     """
 
     type: str

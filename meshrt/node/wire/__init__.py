@@ -7,10 +7,8 @@ framing, outbox     frames, and the queue of outgoing messages
 handshake, cookies  authentication
 self_signed         the ephemeral self-signed certificate
 ca_certificates     CA-signed certificates for mutual TLS
-renewal             certificate renewal and expiry warnings
 connection          the interface of a connection
 tls, transport      its implementation on Trio
-busy_polling        adaptive busy polling
 admission           fair limits on unauthenticated connections
 dialling            connecting and accepting
 peer_log            the rate-limited log of misbehaving peers

@@ -18,8 +18,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from meshrt.node.wire.cookies import privacy_violation
-from meshrt.node.wire.renewal import Renewable
 from meshrt.node.wire.self_signed import Credentials, client_context, hash_of, server_context
+from meshrt.sockets.renewal import Renewable
 
 CA, CERTIFICATE, KEY = "MESH_TLS_CA", "MESH_TLS_CERT", "MESH_TLS_KEY"
 

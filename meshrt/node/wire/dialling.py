@@ -38,10 +38,10 @@ from meshrt.node.wire.handshake import (
 )
 from meshrt.node.wire.names import NodeName, is_loopback
 from meshrt.node.wire.peer_log import Reporter
-from meshrt.node.wire.renewal import Renewable
 from meshrt.node.wire.self_signed import Credentials, client_context
 from meshrt.node.wire.tls import StreamBroken, TlsStream
 from meshrt.node.wire.transport import TlsConnection
+from meshrt.sockets.renewal import Renewable
 from meshrt.system.descriptors import is_exhausted, real_cause
 from meshrt.system.forking import close_on_fork
 

@@ -10,7 +10,7 @@ While a received burst is handled, the first message is not written immediately,
 responses will follow.
 
 The reader polls briefly, once per iteration of Trio's loop, if that has recently paid off
-(`busy_polling`). Then it sleeps.
+(`meshrt.sockets.busy_polling`). Then it sleeps.
 
 For backpressure, a connection is `full` above `HIGH_WATER` queued bytes, and senders that can block
 should wait for `drained`. OTP similarly suspends a sender whose distribution buffer is busy.
@@ -28,7 +28,6 @@ from typing import Final
 import trio
 from trio.lowlevel import ParkingLot
 
-from meshrt.node.wire.busy_polling import Polling
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import ConnectionOwner, PeerInfo
 from meshrt.node.wire.framing import FrameReader, FrameWriter
@@ -37,6 +36,7 @@ from meshrt.node.wire.outbox import Outbox
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.tls import StreamBroken, TlsStream
 from meshrt.process.core.scheduler import scheduler
+from meshrt.sockets.busy_polling import Polling
 
 HIGH_WATER: Final = 1024 * 1024
 LOW_WATER: Final = 256 * 1024

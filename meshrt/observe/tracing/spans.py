@@ -19,7 +19,7 @@ from time import monotonic, time_ns
 from types import GeneratorType
 from typing import Any, Final
 
-from meshrt.crash_report import message_of
+from meshrt.crash.report import message_of
 from meshrt.observe.runtime_metrics import SPANS_DROPPED
 from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.run_state import per_run

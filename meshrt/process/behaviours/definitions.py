@@ -7,7 +7,7 @@ from collections.abc import Callable
 from types import CodeType, FrameType, GeneratorType
 from typing import Any, Final
 
-from meshrt.crash_report import UnhandledErr, is_part, title
+from meshrt.crash.report import UnhandledErr, is_part, title
 from meshrt.process.behaviours.service import Server
 from meshrt.process.core.entry_points import function_of
 from meshrt.process.core.process import Process

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Generator
 from typing import Any
 
-from meshrt.crash_report import message_of
+from meshrt.crash.report import message_of
 from meshrt.process.behaviours.service import Server, Service, serve
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import SHUTDOWN, ExitSignal, error

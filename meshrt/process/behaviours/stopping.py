@@ -11,7 +11,7 @@ from types import GeneratorType, SimpleNamespace
 from typing import Any, Final
 
 from meshrt import log
-from meshrt.crash_report import report
+from meshrt.crash.report import report
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import (
     STOP,

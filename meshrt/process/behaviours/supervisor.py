@@ -24,7 +24,7 @@ from time import monotonic
 from typing import Any, Final
 
 from meshrt import log
-from meshrt.crash_report import report
+from meshrt.crash.report import report
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.definitions import qualified_definition
 from meshrt.process.behaviours.event_counts import RESTARTS

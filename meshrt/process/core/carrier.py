@@ -34,7 +34,7 @@ import outcome
 import trio
 from trio.lowlevel import Abort, current_task, reschedule, wait_task_rescheduled
 
-from meshrt.crash_report import check_end, crash_site, report
+from meshrt.crash.report import check_end, crash_site, report
 from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.reason import KILLED, NORMAL, PROGRAM_END, ExitSignal, error
 from meshrt.process.core.run_state import per_run

@@ -61,7 +61,7 @@ class Posted:
         try:
             self.callback()
         except Exception as failure:
-            from meshrt.crash_report import report
+            from meshrt.crash.report import report
 
             report(failure)
 

@@ -29,7 +29,7 @@ from trio.lowlevel import (
     wait_task_rescheduled,
 )
 
-from meshrt.crash_report import report
+from meshrt.crash.report import report
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import PREEMPTED, QUEUE, ready, scheduler
 from meshrt.process.scheduling import async_stdio, preemption

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 
 from greenlet import getcurrent
 
-from meshrt.library import PARKS
+from meshrt.library.functions import PARKS
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.preemption import is_safepoint

@@ -10,8 +10,8 @@ import socket
 import ssl
 from collections.abc import Iterator
 
-from meshrt.crash_report import system_text
 from meshrt.system.descriptors import real_cause
+from meshrt.system.os_errors import system_text
 from meshrt.system.redaction import redact_url
 
 INVALID_HANDLE = "invalid request handle"

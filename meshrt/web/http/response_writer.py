@@ -9,7 +9,7 @@ from time import time
 from typing import Final
 from wsgiref.handlers import format_date_time
 
-from meshrt.crash_report import report
+from meshrt.crash.report import report
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.web.http.request_parser import TOKEN, BadRequest, Head, Request

@@ -20,8 +20,8 @@ from meshrt.web.http.request_parser import RequestParser
 from meshrt.web.http.routes import Router, Routes
 
 if TYPE_CHECKING:
-    from meshrt.node.wire.renewal import Renewable
     from meshrt.process.core.process import Process
+    from meshrt.sockets.renewal import Renewable
 
 _IS_TRACING = is_tracing()
 if _IS_TRACING:

@@ -19,7 +19,7 @@ from urllib.parse import quote, unquote_to_bytes
 
 from trio import to_thread
 
-from meshrt.library import parks
+from meshrt.library.functions import parks
 from meshrt.system.descriptors import is_exhausted
 from meshrt.system.offload import OFFLOAD
 from meshrt.web.http.response import Deferred, Response

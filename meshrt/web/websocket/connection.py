@@ -12,7 +12,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from meshrt import log
-from meshrt.crash_report import report
+from meshrt.crash.report import report
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import ready as run

@@ -11,7 +11,7 @@ from meshrt.sockets.reactor import READ, current_reactor
 from meshrt.web.websocket.connection import Callbacks, Server, WebSocketConnection
 
 if TYPE_CHECKING:
-    from meshrt.node.wire.renewal import Renewable
+    from meshrt.sockets.renewal import Renewable
 
 
 def serve(callbacks: Callbacks, port: int, tls: Renewable[ssl.SSLContext] | None = None) -> None:

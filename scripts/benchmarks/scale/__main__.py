@@ -21,7 +21,7 @@ from statistics import median
 
 import psycopg
 
-from meshrt.entities.placement import SHARDS, shard_of, shards_of
+from meshrt.entities.rules.placement import SHARDS, shard_of, shards_of
 from meshrt.entities.store.interface import encode_key
 from meshrt.node.placement import ranked
 from scripts.benchmarks.entities.__main__ import DURABLE, cpu_seconds

@@ -25,11 +25,11 @@ from typing import Any
 import trio
 
 from meshrt.entities import runtime
-from meshrt.entities.activation import Activation
-from meshrt.entities.client import Call
+from meshrt.entities.rules.activation import Activation
+from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.turn import Turn
 from meshrt.entities.store.interface import Commit, Member, Receipt, StoreUnavailable, View
 from meshrt.entities.store.opening import configured_store
-from meshrt.entities.turn import Turn
 
 _CLIENT = os.environ["CLIENT"]
 _HISTORY = os.open(os.environ["HISTORY"], os.O_WRONLY | os.O_APPEND | os.O_CREAT)

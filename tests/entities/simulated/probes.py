@@ -133,10 +133,11 @@ def _check_commit(commit: Any) -> None:
 
 def install(removed: str) -> None:
     """Instrument the calling machine, and remove "fence", "deduplication" or "read gate"."""
-    from meshrt.entities import placement, runtime, writer
-    from meshrt.entities.owner import Owner
-    from meshrt.entities.replies import Replies
-    from meshrt.entities.settings import Settings
+    from meshrt.entities import runtime, writer
+    from meshrt.entities.rules import placement
+    from meshrt.entities.rules.owner import Owner
+    from meshrt.entities.rules.replies import Replies
+    from meshrt.entities.rules.settings import Settings
     from meshrt.entities.store import tables
 
     # Fewer shards and fewer polls of the store make a seed several times cheaper.

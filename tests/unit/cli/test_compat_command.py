@@ -12,7 +12,7 @@ from meshc.build.pipeline import analyse_program
 from meshc.discovery import InputFile, Inputs
 from meshc.tools.compat.comparison import differences
 from meshc.tools.compat.contract import Contract, contract_of
-from meshrt.entities.serialization import UnreadableState, decode_state, encode_state
+from meshrt.entities.rules.serialization import UnreadableState, decode_state, encode_state
 from tests.support.project_files import write_files
 from tests.unit.cli.commands import meshc
 from tests.unit.entities import two_builds

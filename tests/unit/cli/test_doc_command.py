@@ -7,7 +7,7 @@ import pytest
 import meshrt.std
 from meshc.cli import main
 from meshc.tools.library_index import INTERNAL
-from meshrt.library import LIBRARY
+from meshrt.library.functions import LIBRARY
 
 meshrt.std.load()
 

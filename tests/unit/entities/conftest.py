@@ -6,8 +6,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from meshrt.entities import placement, runtime
+from meshrt.entities import runtime
 from meshrt.entities.definition import EntityType
+from meshrt.entities.rules import placement
 from meshrt.process.core.entity_hooks import entity_hooks
 from tests.unit.entities.entity_box import BOX, HANDLERS
 from tests.unit.entities.entity_cluster import Cluster, Node, behaviour

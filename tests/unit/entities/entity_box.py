@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from meshrt.entities import protocol
-from meshrt.entities.placement import shard_of
+from meshrt.entities.rules import protocol
+from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.turn import Turn
 from meshrt.entities.store.interface import Commit, encode_key
-from meshrt.entities.turn import Turn
 from meshrt.values.panic import Panic
 from tests.unit.entities.entity_cluster import Cluster, Node, cast, complete
 

@@ -12,15 +12,15 @@ from random import Random
 from types import coroutine
 from typing import Any
 
-from meshrt.entities import protocol
-from meshrt.entities.client import Call
-from meshrt.entities.host import Host
-from meshrt.entities.placement import shard_of
-from meshrt.entities.serialization import decode_state, decode_term, encode_term
-from meshrt.entities.settings import Settings
+from meshrt.entities.rules import protocol
+from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.host import Host
+from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.serialization import decode_state, decode_term, encode_term
+from meshrt.entities.rules.settings import Settings
+from meshrt.entities.rules.turn import Behaviour, Handler, Turn
 from meshrt.entities.store.interface import Message, StoreError, StoreUnavailable, encode_key
 from meshrt.entities.store.opening import memory_store
-from meshrt.entities.turn import Behaviour, Handler, Turn
 from meshrt.entities.writer import Writer
 from meshrt.values.panic import Panic
 

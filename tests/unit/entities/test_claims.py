@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from meshrt.entities.host import Host
-from meshrt.entities.settings import Settings
+from meshrt.entities.rules.host import Host
+from meshrt.entities.rules.settings import Settings
 from meshrt.entities.store.interface import Claim, Member, View
 
 

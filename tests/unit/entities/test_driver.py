@@ -9,13 +9,14 @@ from typing import Any
 import pytest
 import trio
 
-from meshrt.entities import definition, protocol, runtime
-from meshrt.entities.checksums import MISMATCH
-from meshrt.entities.client import Call
+from meshrt.entities import definition, runtime
 from meshrt.entities.definition import EntityType
-from meshrt.entities.serialization import UnreadableState, encode_term
+from meshrt.entities.rules import protocol
+from meshrt.entities.rules.checksums import MISMATCH
+from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.serialization import UnreadableState, encode_term
+from meshrt.entities.rules.turn import Turn, defer_effect
 from meshrt.entities.store.interface import StoreUnavailable, encode_key
-from meshrt.entities.turn import Turn, defer_effect
 from meshrt.process import Process, run, spawn
 from meshrt.process.behaviours import job
 from meshrt.process.behaviours.call_failure import CallFailed

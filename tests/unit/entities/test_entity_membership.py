@@ -8,18 +8,16 @@ from typing import Any
 
 import pytest
 
-from meshrt.entities import (
-    backlog,
-    host,
-)
+from meshrt.entities import backlog
 from meshrt.entities.backlog import Census
 from meshrt.entities.metrics import host_samples
-from meshrt.entities.protocol import OK, REFUSED, UNAVAILABLE
+from meshrt.entities.rules import host
+from meshrt.entities.rules.protocol import OK, REFUSED, UNAVAILABLE
+from meshrt.entities.rules.turn import Turn
 from meshrt.entities.store import tables
 from meshrt.entities.store.interface import (
     NEVER,
 )
-from meshrt.entities.turn import Turn
 from meshrt.observe import runtime_metrics as metrics
 from tests.unit.entities.entity_box import (
     BOX,

@@ -6,11 +6,9 @@ from typing import Any
 
 import pytest
 
-from meshrt.entities import (
-    host,
-)
-from meshrt.entities.client import Call
-from meshrt.entities.protocol import OK, PANICKED
+from meshrt.entities.rules import host
+from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.protocol import OK, PANICKED
 from tests.unit.entities.entity_box import (
     BOX,
     cast_all,

@@ -8,16 +8,16 @@ from typing import Any
 
 import pytest
 
-from meshrt.entities import (
+from meshrt.entities.rules import (
     client,
     quarantine,
 )
-from meshrt.entities.protocol import OK, UNKNOWN
+from meshrt.entities.rules.protocol import OK, UNKNOWN
+from meshrt.entities.rules.turn import Turn
 from meshrt.entities.store.interface import (
     NEVER,
     Commit,
 )
-from meshrt.entities.turn import Turn
 from tests.unit.entities.entity_box import (
     BOX,
     OTHER,

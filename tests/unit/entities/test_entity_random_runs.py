@@ -8,13 +8,13 @@ from typing import Any
 
 import pytest
 
-from meshrt.entities.client import Call
-from meshrt.entities.protocol import OK, REFUSED, UNKNOWN
-from meshrt.entities.serialization import decode_term
+from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.protocol import OK, REFUSED, UNKNOWN
+from meshrt.entities.rules.serialization import decode_term
+from meshrt.entities.rules.turn import Turn
 from meshrt.entities.store.interface import (
     StoreUnavailable,
 )
-from meshrt.entities.turn import Turn
 from tests.support.tiers import sampled
 from tests.unit.entities.entity_box import (
     HANDLERS,

@@ -6,11 +6,13 @@ from typing import Any
 
 import pytest
 
-from meshrt.entities import owner, protocol, replies, writer
-from meshrt.entities.checksums import with_checksum
-from meshrt.entities.protocol import OK, OVERLOADED, PANICKED, REFUSED, UNAVAILABLE, UNKNOWN
-from meshrt.entities.serialization import encode_term
-from meshrt.entities.settings import Settings
+from meshrt.entities import writer
+from meshrt.entities.rules import owner, protocol, replies
+from meshrt.entities.rules.checksums import with_checksum
+from meshrt.entities.rules.protocol import OK, OVERLOADED, PANICKED, REFUSED, UNAVAILABLE, UNKNOWN
+from meshrt.entities.rules.serialization import encode_term
+from meshrt.entities.rules.settings import Settings
+from meshrt.entities.rules.turn import Turn
 from meshrt.entities.store import sqlite
 from meshrt.entities.store.interface import (
     REWRITE,
@@ -22,7 +24,6 @@ from meshrt.entities.store.interface import (
 )
 from meshrt.entities.store.opening import memory_store
 from meshrt.entities.store.tables import PURGE_LIMIT
-from meshrt.entities.turn import Turn
 from tests.unit.entities.entity_box import BOX, HANDLERS, LARGE, OTHER, ask, rows
 from tests.unit.entities.entity_cluster import Cluster, Node, behaviour, complete
 

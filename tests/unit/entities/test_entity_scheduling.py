@@ -7,18 +7,18 @@ from typing import Any
 
 import pytest
 
-from meshrt.entities import (
+from meshrt.entities.rules import (
     host,
     inbox,
     protocol,
 )
-from meshrt.entities.protocol import OK, REFUSED
+from meshrt.entities.rules.protocol import OK, REFUSED
+from meshrt.entities.rules.turn import Turn
 from meshrt.entities.store import tables
 from meshrt.entities.store.interface import (
     DELETE,
     READ_BYTES,
 )
-from meshrt.entities.turn import Turn
 from tests.unit.entities.entity_box import (
     BOX,
     HANDLERS,

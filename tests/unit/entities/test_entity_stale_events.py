@@ -7,9 +7,17 @@ from typing import Any
 
 import pytest
 
-from meshrt.entities import protocol
-from meshrt.entities.protocol import OK, PANICKED, REDIRECTED, REFUSED, UNAVAILABLE, UNKNOWN, Reply
-from meshrt.entities.serialization import encode_term
+from meshrt.entities.rules import protocol
+from meshrt.entities.rules.protocol import (
+    OK,
+    PANICKED,
+    REDIRECTED,
+    REFUSED,
+    UNAVAILABLE,
+    UNKNOWN,
+    Reply,
+)
+from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.store.interface import encode_key
 from tests.unit.entities.entity_box import BOX, OTHER, ask, cast_all, shard
 from tests.unit.entities.entity_cluster import Cluster, Node, behaviour

@@ -8,10 +8,8 @@ from typing import Any
 
 import pytest
 
-from meshrt.entities import (
-    owner,
-)
-from meshrt.entities.protocol import OK, REFUSED, UNKNOWN
+from meshrt.entities.rules import owner
+from meshrt.entities.rules.protocol import OK, REFUSED, UNKNOWN
 from meshrt.entities.store.interface import (
     Commit,
     StoreFailure,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from meshrt.entities.failure_log import FailureLog, entity_name
+from meshrt.entities.rules.failure_log import FailureLog, entity_name
 from meshrt.entities.store.interface import encode_key
 
 

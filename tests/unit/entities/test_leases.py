@@ -8,9 +8,9 @@ from itertools import count
 
 import pytest
 
-from meshrt.entities.host import Host
-from meshrt.entities.leases import Leases
-from meshrt.entities.settings import Settings
+from meshrt.entities.rules.host import Host
+from meshrt.entities.rules.leases import Leases
+from meshrt.entities.rules.settings import Settings
 from meshrt.entities.store.opening import memory_store
 from meshrt.entities.writer import Writer
 from tests.support.tiers import sampled

@@ -10,9 +10,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from meshrt.calendar.civil import from_microseconds
-from meshrt.entities.protocol import Request
-from meshrt.entities.request_digest import mismatch, request_digest
-from meshrt.entities.serialization import encode_term
+from meshrt.entities.rules.protocol import Request
+from meshrt.entities.rules.request_digest import mismatch, request_digest
+from meshrt.entities.rules.serialization import encode_term
 from meshrt.node.wire.terms import DECIMAL, LIST, MAP, MAX_ARRAY, STRUCT
 from meshrt.values import NONE, Atom, Err, List, Map, Ok, Some
 from meshrt.values.collections.queue import Queue

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from meshrt.entities.scanner import Scanner
+from meshrt.entities.rules.scanner import Scanner
 from meshrt.entities.store.interface import NEVER, Cursor, Queue, Scan
 
 CASTS, TIMERS = Queue("Box", False), Queue("Box", True)

@@ -10,7 +10,7 @@ from typing import Any
 import msgpack
 import pytest
 
-from meshrt.entities.serialization import (
+from meshrt.entities.rules.serialization import (
     UnreadableState,
     decode_state,
     decode_term,
@@ -177,8 +177,8 @@ end""")
 def test_library_types_can_be_loaded_before_the_program_creates_one() -> None:
     script = """
 import importlib
-import meshrt.entities.serialization
-from meshrt.library_types import LIBRARY_TYPES
+import meshrt.entities.rules.serialization
+from meshrt.library.types import LIBRARY_TYPES
 from meshrt.values import TYPES
 
 known = set(TYPES)

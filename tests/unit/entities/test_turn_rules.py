@@ -10,12 +10,13 @@ from typing import Any
 import pytest
 
 from meshrt.entities import driver as drivers
-from meshrt.entities import protocol, runtime
+from meshrt.entities import runtime
 from meshrt.entities.definition import EntityType
 from meshrt.entities.errors import EntityCallFailed
+from meshrt.entities.rules import protocol
+from meshrt.entities.rules.turn import RUNNING
 from meshrt.entities.store.interface import NEVER
 from meshrt.entities.store.sqlite import SqliteStore
-from meshrt.entities.turn import RUNNING
 from meshrt.observe import health
 from meshrt.process import Process, Suspending, spawn
 from meshrt.process.behaviours import job

@@ -13,8 +13,8 @@ import pytest
 import trio
 
 from meshc.cli.term_text import term_text
-from meshrt.entities.checksums import with_checksum
-from meshrt.entities.serialization import encode_term
+from meshrt.entities.rules.checksums import with_checksum
+from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.store.interface import (
     Commit,
     Key,

@@ -16,11 +16,11 @@ import pytest
 import trio
 
 from meshrt.entities.admin import deletion, messages
-from meshrt.entities.checksums import is_intact, with_checksum
-from meshrt.entities.placement import pin_of, shard_of, shards_of
-from meshrt.entities.protocol import Request
-from meshrt.entities.quarantine import MAX_CRASHES
-from meshrt.entities.replies import Replies
+from meshrt.entities.rules.checksums import is_intact, with_checksum
+from meshrt.entities.rules.placement import pin_of, shard_of, shards_of
+from meshrt.entities.rules.protocol import Request
+from meshrt.entities.rules.quarantine import MAX_CRASHES
+from meshrt.entities.rules.replies import Replies
 from meshrt.entities.store.interface import (
     DELETE,
     NEVER,

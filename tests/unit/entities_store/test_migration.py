@@ -24,7 +24,7 @@ from typing import Any
 import pytest
 import trio
 
-from meshrt.entities.checksums import is_intact
+from meshrt.entities.rules.checksums import is_intact
 from meshrt.entities.store import schema, tables
 from meshrt.entities.store.interface import (
     Member,

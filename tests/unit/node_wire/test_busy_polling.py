@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from meshrt.node.wire.busy_polling import LONGEST, MISSES, RAPID_GAP, Polling
+from meshrt.sockets.busy_polling import LONGEST, MISSES, RAPID_GAP, Polling
 
 
 def in_conversation() -> Polling:

@@ -35,7 +35,7 @@ class Files:
 @pytest.fixture
 def files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Files:
     made = Files(tmp_path)
-    monkeypatch.setattr("meshrt.node.wire.renewal._now", lambda: datetime.now(UTC) + made.shift)
+    monkeypatch.setattr("meshrt.sockets.renewal._now", lambda: datetime.now(UTC) + made.shift)
     return made
 
 

@@ -11,10 +11,10 @@ import trio
 
 from meshc.cli import observe_client
 from meshc.cli.commands.observe import overview_lines, with_backlogs
-from meshrt.entities.activation import Activation
 from meshrt.entities.memory import measure_entities
+from meshrt.entities.rules.activation import Activation
+from meshrt.entities.rules.turn import Behaviour, State
 from meshrt.entities.store.interface import Key, encode_key
-from meshrt.entities.turn import Behaviour, State
 from meshrt.node.observe_queries import answer
 from meshrt.observe import overview
 from meshrt.observe.memory import Meter

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.library import LIBRARY
+from meshrt.library.functions import LIBRARY
 from meshrt.multicore.portable_stdlib import is_portable_stdlib_function
 from meshrt.observe.metrics import REGISTRY
 from meshrt.observe.runtime_metrics import DECLARED

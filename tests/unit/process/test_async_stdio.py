@@ -382,7 +382,7 @@ def main(me):
 
 def test_crash_reports_are_dropped_instead_of_blocking(in_own_process: Callable[..., Any]) -> None:
     imports = (
-        "from meshrt import crash_history\n"
+        "from meshrt.crash import history as crash_history\n"
         "from meshrt.process.scheduling import async_stdio\n"
         "from meshrt.std.prelude import panic, println\n"
     )

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from meshrt import crash_history
-from meshrt.crash_report import recent_reports, report
+from meshrt.crash import history as crash_history
+from meshrt.crash.report import recent_reports, report
 from meshrt.observe import crash_context
 from meshrt.observe.collection import collect
 

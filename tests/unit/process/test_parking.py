@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 import meshrt.std
-from meshrt.library import LIBRARY, PARKS, mesh
+from meshrt.library.functions import LIBRARY, PARKS, mesh
 from meshrt.process.scheduling.parking import parkable
 from meshrt.system.stdio import write_error, write_out
 

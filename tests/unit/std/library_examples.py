@@ -7,7 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from meshrt.library import LIBRARY, LibraryFunction
+from meshrt.library.functions import LIBRARY, LibraryFunction
 from tests.support import forking
 
 # The other examples run in `main`.

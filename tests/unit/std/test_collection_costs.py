@@ -3,7 +3,7 @@
 import re
 
 import meshrt.std
-from meshrt.library import LIBRARY
+from meshrt.library.functions import LIBRARY
 
 MODULES = ("List.", "Map.", "Set.", "Queue.", "Range.", "Iter.", "Iterable.", "Iterator.")
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 import meshrt.std
-from meshrt.library import LibraryFunction
+from meshrt.library.functions import LibraryFunction
 from tests.support import forking
 from tests.unit.std.library_examples import (
     IN_HANDLER,

@@ -1,4 +1,4 @@
-"""Check the type descriptions in `meshrt.library_types` against sample values."""
+"""Check the type descriptions in `meshrt.library.types` against sample values."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from meshrt.json.encode import json_value
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 from meshrt.node.remote_pid import RemotePid
 from meshrt.node.wire.terms import PidTriple, TermCodec, Unsendable
 from meshrt.observe.metrics import Metric

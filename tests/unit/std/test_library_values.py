@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 import meshrt.std
-from meshrt.library import LibraryFunction
+from meshrt.library.functions import LibraryFunction
 from tests.unit.std.library_examples import entries, outcomes
 
 meshrt.std.load()

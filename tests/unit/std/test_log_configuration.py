@@ -82,7 +82,8 @@ exit_on_write_error(OSError(28, "disk full"))
 def test_python_host_keeps_its_configuration_and_gets_each_record_once() -> None:
     code = """
 import logging, sys
-from meshrt import crash_report, log
+from meshrt import log
+from meshrt.crash import report as crash_report
 from meshrt.values.panic import Panic
 log.report("info", "mesh.http", "before the host has a handler")
 logging.basicConfig(stream=sys.stdout, level="INFO", format="%(name)s %(levelname)s %(message)s")

@@ -8,7 +8,7 @@ import sys
 import pytest
 
 import meshrt.std
-from meshrt.library import LIBRARY, LibraryFunction
+from meshrt.library.functions import LIBRARY, LibraryFunction
 
 meshrt.std.load()
 

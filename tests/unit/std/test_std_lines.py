@@ -12,8 +12,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.line_reader import NOT_UTF8, LineReader, read_lines, readable
 from meshrt.std import file, io
+from meshrt.system.line_reader import NOT_UTF8, LineReader, read_lines, readable
 from meshrt.values import Err, Panic
 from tests.support import forking
 

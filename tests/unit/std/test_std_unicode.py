@@ -13,10 +13,10 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from meshrt.line_reader import NOT_UTF8, LineReader, readable
 from meshrt.regex.pattern import Regex
 from meshrt.std import base64, file, json, string
 from meshrt.std import hex as hexadecimal
+from meshrt.system.line_reader import NOT_UTF8, LineReader, readable
 from meshrt.values import NONE, Err, List, Ok
 
 SURROGATES = range(0xD800, 0xE000)

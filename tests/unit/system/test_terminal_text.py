@@ -5,7 +5,8 @@ import unicodedata
 
 import pytest
 
-from meshrt import crash_report, log
+from meshrt import log
+from meshrt.crash import report as crash_report
 from meshrt.repl.pretty import shown
 from meshrt.std.io import inspect_labelled
 from meshrt.system.terminal import escape_controls, escape_lines, safe_line

@@ -16,7 +16,7 @@ from meshc.types.constraints.stdlib_signatures import (
 from meshc.types.constraints.traits import BUILT_IN, KEY, TraitBound
 from meshc.types.terms.print import show_scheme
 from meshc.types.terms.term import CONCRETE, Scheme, TCon, children
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.types import LIBRARY_TYPES
 
 
 @pytest.mark.parametrize(

@@ -23,8 +23,8 @@ from meshc.tools.lsp.features.auto_import import import_edit
 from meshc.tools.lsp.markup import safe_markdown
 from meshc.tools.lsp.projects import View
 from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumInfo
-from meshrt.library import LIBRARY
-from meshrt.library_types import LIBRARY_TYPES
+from meshrt.library.functions import LIBRARY
+from meshrt.library.types import LIBRARY_TYPES
 
 _STRINGS = kind_set("STR STEXT REGEX")
 _DOT, _NL = CODE["."], CODE["NL"]

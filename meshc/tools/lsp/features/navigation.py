@@ -12,7 +12,7 @@ from meshc.tools.ide.symbol_info import library_functions, type_of_node
 from meshc.tools.ide.symbols import Occurrence, Symbol
 from meshc.tools.ide.workspace import Analysis
 from meshc.tools.lsp.projects import Project, Projects, View
-from meshrt.library import LIBRARY
+from meshrt.library.functions import LIBRARY
 
 _KINDS = {
     "module": 2,

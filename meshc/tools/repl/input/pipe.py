@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshc.tools.repl.input_parsing import is_complete, is_continuation
-from meshrt.line_reader import STANDARD_INPUT, readable
+from meshrt.system.line_reader import STANDARD_INPUT, readable
 
 
 class Pipe:

@@ -17,7 +17,7 @@ class CrashHistory:
     """The reports of one run. `summarize(position, count)` announces suppressed reports.
 
     Attributes:
-        reports: The latest reports, oldest first (see `crash_report.recent_reports`).
+        reports: The latest reports, oldest first (see `report.recent_reports`).
         call_later: A function that calls its second argument after a number of seconds. It is None
             unless processes are running, and then no rate limit applies.
     """

@@ -12,13 +12,14 @@ from collections.abc import Callable, Container
 from operator import attrgetter
 from typing import Any, Final
 
-from meshrt.entities.checksums import MISMATCH, is_intact, with_checksum
-from meshrt.entities.placement import shard_of
-from meshrt.entities.protocol import OVERLOADED, REDIRECTED, REFUSED
-from meshrt.entities.quarantine import MAX_CRASHES, SET_ASIDE
-from meshrt.entities.replies import MAX_KEPT, Replies
-from meshrt.entities.request_digest import mismatch, request_digest
-from meshrt.entities.serialization import UnreadableState, encode_term
+from meshrt.entities.rules.checksums import MISMATCH, is_intact, with_checksum
+from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.protocol import OVERLOADED, REDIRECTED, REFUSED
+from meshrt.entities.rules.quarantine import MAX_CRASHES, SET_ASIDE
+from meshrt.entities.rules.replies import MAX_KEPT, Replies
+from meshrt.entities.rules.request_digest import mismatch, request_digest
+from meshrt.entities.rules.serialization import UnreadableState, encode_term
+from meshrt.entities.rules.turn import ABSENT, Behaviour, Handler, State, Turn, unreadable
 from meshrt.entities.store.interface import (
     DELETE,
     REWRITE,
@@ -28,7 +29,6 @@ from meshrt.entities.store.interface import (
     StateRow,
     decode_key,
 )
-from meshrt.entities.turn import ABSENT, Behaviour, Handler, State, Turn, unreadable
 from meshrt.values.panic import Panic
 
 _KEY_CLASSES: Final = {"String": str, "Int": int, None: type(None)}

@@ -15,7 +15,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from math import inf
 
-from meshrt.entities.settings import Settings
+from meshrt.entities.rules.settings import Settings
 from meshrt.entities.store.interface import Claim, Member, View
 
 

@@ -10,18 +10,18 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from math import inf
 from typing import Final
 
-from meshrt.entities import protocol
-from meshrt.entities.batch import Batch
-from meshrt.entities.client import Call, Client
-from meshrt.entities.failure_log import FailureLog
-from meshrt.entities.inbox import FETCH_LIMIT, Inbox
-from meshrt.entities.membership import Membership
-from meshrt.entities.owner import Owner
-from meshrt.entities.placement import shards_to_claim, shards_to_release
-from meshrt.entities.protocol import Item, Notice, Reply, Request
-from meshrt.entities.settings import Settings
+from meshrt.entities.rules import protocol
+from meshrt.entities.rules.batch import Batch
+from meshrt.entities.rules.client import Call, Client
+from meshrt.entities.rules.failure_log import FailureLog
+from meshrt.entities.rules.inbox import FETCH_LIMIT, Inbox
+from meshrt.entities.rules.membership import Membership
+from meshrt.entities.rules.owner import Owner
+from meshrt.entities.rules.placement import shards_to_claim, shards_to_release
+from meshrt.entities.rules.protocol import Item, Notice, Reply, Request
+from meshrt.entities.rules.settings import Settings
+from meshrt.entities.rules.turn import Behaviour, Turn
 from meshrt.entities.store.interface import NEVER, READ_BYTES, Message, StoreError, View
-from meshrt.entities.turn import Behaviour, Turn
 from meshrt.observe.runtime_metrics import ENTITY_SHARD_MOVES
 
 # A rebalancing member closes at most this many shards in each interval of this many seconds.

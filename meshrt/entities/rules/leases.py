@@ -17,7 +17,7 @@ from __future__ import annotations
 from collections import deque
 from typing import Final, Generic, TypeVar
 
-from meshrt.entities.host import Host
+from meshrt.entities.rules.host import Host
 
 Contender = TypeVar("Contender")
 

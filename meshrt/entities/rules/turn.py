@@ -8,9 +8,17 @@ from __future__ import annotations
 from collections.abc import Callable, Generator, Mapping
 from typing import Any, Final, NamedTuple
 
-from meshrt.crash_report import crash_site
-from meshrt.entities.protocol import MAX_NAME, MAX_REPLY, MAX_STATE, OK, PANICKED, REFUSED, Request
-from meshrt.entities.serialization import (
+from meshrt.crash.report import crash_site
+from meshrt.entities.rules.protocol import (
+    MAX_NAME,
+    MAX_REPLY,
+    MAX_STATE,
+    OK,
+    PANICKED,
+    REFUSED,
+    Request,
+)
+from meshrt.entities.rules.serialization import (
     UnknownFields,
     UnreadableState,
     decode_state,

@@ -11,7 +11,7 @@ from functools import cache, lru_cache
 from typing import Final
 from zlib import crc32
 
-from meshrt.entities.membership import Membership
+from meshrt.entities.rules.membership import Membership
 from meshrt.entities.store.interface import Address
 from meshrt.node.placement import ranked
 

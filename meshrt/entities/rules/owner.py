@@ -11,16 +11,16 @@ from collections import deque
 from collections.abc import Callable, Collection, Iterable, Sequence
 from typing import Final
 
-from meshrt.entities.activation import Activation, IdRecord
-from meshrt.entities.batch import Batch
-from meshrt.entities.bisection import Bisection
-from meshrt.entities.cache import Cache, Load
-from meshrt.entities.membership import Membership
-from meshrt.entities.placement import is_pinned, pin_of, shard_of
-from meshrt.entities.protocol import OK, OVERLOADED, REDIRECTED, REFUSED
-from meshrt.entities.quarantine import Quarantine
+from meshrt.entities.rules.activation import Activation, IdRecord
+from meshrt.entities.rules.batch import Batch
+from meshrt.entities.rules.bisection import Bisection
+from meshrt.entities.rules.cache import Cache, Load
+from meshrt.entities.rules.membership import Membership
+from meshrt.entities.rules.placement import is_pinned, pin_of, shard_of
+from meshrt.entities.rules.protocol import OK, OVERLOADED, REDIRECTED, REFUSED
+from meshrt.entities.rules.quarantine import Quarantine
+from meshrt.entities.rules.turn import Turn
 from meshrt.entities.store.interface import Address, Loaded, Message
-from meshrt.entities.turn import Turn
 from meshrt.values.panic import Panic
 
 MAX_QUEUE: Final = 1000

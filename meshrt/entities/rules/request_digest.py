@@ -21,7 +21,7 @@ from typing import Any, Final
 
 import msgpack
 
-from meshrt.entities.protocol import Request
+from meshrt.entities.rules.protocol import Request
 from meshrt.node.wire import terms
 
 _Entries = list[tuple[Any, Any]]

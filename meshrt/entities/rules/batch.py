@@ -5,10 +5,11 @@ from __future__ import annotations
 from operator import attrgetter
 from typing import Final
 
-from meshrt.entities.activation import Activation
-from meshrt.entities.checksums import with_checksum
-from meshrt.entities.protocol import OK
-from meshrt.entities.quarantine import MAX_CRASHES
+from meshrt.entities.rules.activation import Activation
+from meshrt.entities.rules.checksums import with_checksum
+from meshrt.entities.rules.protocol import OK
+from meshrt.entities.rules.quarantine import MAX_CRASHES
+from meshrt.entities.rules.turn import Cast, Turn
 from meshrt.entities.store.interface import (
     NEVER,
     Address,
@@ -19,7 +20,6 @@ from meshrt.entities.store.interface import (
     Retry,
     StateRow,
 )
-from meshrt.entities.turn import Cast, Turn
 
 # The delay before a failed message is delivered again, in milliseconds. It doubles each time.
 _FIRST_BACKOFF: Final = 1000

@@ -16,12 +16,12 @@ from itertools import islice
 from math import inf
 from typing import Final, NamedTuple
 
-from meshrt.entities.owner import Owner
-from meshrt.entities.placement import shard_of
-from meshrt.entities.protocol import REDIRECTED, Request
-from meshrt.entities.scanner import Scanner
+from meshrt.entities.rules.owner import Owner
+from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.protocol import REDIRECTED, Request
+from meshrt.entities.rules.scanner import Scanner
+from meshrt.entities.rules.turn import Behaviour, Turn
 from meshrt.entities.store.interface import Address, Fetched, Message, Queue
-from meshrt.entities.turn import Behaviour, Turn
 
 FETCH_LIMIT: Final = 256
 """The maximum number of entities in a fetch, and of the casts and the timers of each."""

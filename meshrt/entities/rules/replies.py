@@ -12,8 +12,8 @@ from typing import Any, Final
 
 import msgpack
 
-from meshrt.entities.protocol import Request
-from meshrt.entities.serialization import UnreadableState
+from meshrt.entities.rules.protocol import Request
+from meshrt.entities.rules.serialization import UnreadableState
 
 # `msgpack.packb` would allocate a large buffer for each row.
 _pack: Final = msgpack.Packer().pack

@@ -14,9 +14,9 @@ from collections import deque
 from collections.abc import Callable
 from typing import Any, Final
 
-from meshrt.entities.membership import Membership
-from meshrt.entities.placement import shard_of
-from meshrt.entities.protocol import (
+from meshrt.entities.rules.membership import Membership
+from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.protocol import (
     OK,
     OVERLOADED,
     REDIRECTED,

@@ -10,7 +10,7 @@ from __future__ import annotations
 from math import inf
 from typing import Final
 
-from meshrt.entities.activation import Activation
+from meshrt.entities.rules.activation import Activation
 
 # The seconds before an entity is committed alone again. They double up to the maximum.
 _FIRST_DELAY: Final = 0.01

@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from itertools import islice
 from typing import Final
 
-from meshrt.entities.activation import Activation, IdRecord
-from meshrt.entities.checksums import is_intact
-from meshrt.entities.membership import Membership
-from meshrt.entities.placement import is_pinned
+from meshrt.entities.rules.activation import Activation, IdRecord
+from meshrt.entities.rules.checksums import is_intact
+from meshrt.entities.rules.membership import Membership
+from meshrt.entities.rules.placement import is_pinned
 from meshrt.entities.store.interface import Address, Loaded
 
 _IDLE_TIME: Final = 120.0

@@ -21,7 +21,7 @@ from contextlib import suppress
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
 
-from meshrt.crash_history import CrashHistory
+from meshrt.crash.history import CrashHistory
 from meshrt.system.crash_mode import MODES, crash_mode
 from meshrt.system.stdio import write_error
 from meshrt.system.terminal import safe_line
@@ -256,16 +256,6 @@ def message_of(failure: BaseException) -> str:
     if let is not None:
         return f"`{let}` is not initialized yet: top-level `let`s are evaluated in order"
     return _unexpected(failure)
-
-
-def system_text(error: OSError | ValueError | OverflowError) -> str:
-    """Format an OS error in the style of native programs: `MESSAGE (os error N)`.
-
-    Other exceptions, such as the ValueError for a path with a NUL, retain their own message.
-    """
-    if isinstance(error, OSError) and error.errno is not None:
-        return f"{os.strerror(error.errno)} (os error {error.errno})"
-    return str(error)
 
 
 def _too_long(failure: BaseException) -> bool:

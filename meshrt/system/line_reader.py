@@ -10,9 +10,9 @@ from __future__ import annotations
 import os
 from _thread import allocate_lock
 
-from meshrt.crash_report import system_text
-from meshrt.library import parks
+from meshrt.library.functions import parks
 from meshrt.system.offload import OFFLOAD
+from meshrt.system.os_errors import system_text
 from meshrt.values import Panic
 
 TYPE_CHECKING = False

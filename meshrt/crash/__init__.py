@@ -1,0 +1,5 @@
+"""Crash reports.
+
+report   formats a panic with its position, stack trace and context
+history  keeps the last reports, and limits their rate
+"""

@@ -1,0 +1,23 @@
+"""The rules of entities, without I/O. The caller passes in the time and the store's results.
+
+host            combines the client, the owner and the inbox of one member
+client          routing, retries and timeouts of calls
+owner           the shards of a member, and the order of the turns of their entities
+activation      the record of an entity in memory
+cache           passivation, and the queue of the rows to load
+turn            one run of a handler, and its effects
+batch           the contents of a commit
+bisection       the search for the entities that make a commit fail
+inbox, scanner  delivery of stored casts and timers, and the search for them
+quarantine      isolation of poison messages
+replies         deduplication of retries
+request_digest  comparison of requests with the same `id:`
+membership      the view of the members, and failure detection
+placement       the shard of a key, and the node of a shard
+leases          the rules that let one process at a time hold a name
+protocol        the messages between members
+serialization   the encoding of stored values
+checksums       detection of damaged rows
+failure_log     the rate limit of the log lines about single entities
+settings        the limits and timeouts of a member
+"""

@@ -1,0 +1,5 @@
+"""The declarations of the standard library, which the compiler reads. `meshrt.std` implements it.
+
+functions  the `@mesh` decorator and the registry of functions
+types      the table of built-in types
+"""

@@ -1,0 +1,15 @@
+"""The text of OS errors in panics and `Err` values."""
+
+from __future__ import annotations
+
+import os
+
+
+def system_text(error: OSError | ValueError | OverflowError) -> str:
+    """Format an OS error in the style of native programs: `MESSAGE (os error N)`.
+
+    Other exceptions, such as the ValueError for a path with a NUL, retain their own message.
+    """
+    if isinstance(error, OSError) and error.errno is not None:
+        return f"{os.strerror(error.errno)} (os error {error.errno})"
+    return str(error)
