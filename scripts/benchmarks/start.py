@@ -19,7 +19,7 @@ from scripts.benchmarks.command import seconds
 # The same command line as in `scripts/meshc`.
 MESHC = [sys.executable, "-P", "meshc/__main__.py", "run"]
 PAIRS = {
-    "no actors": ([*MESHC, "samples/hello.mpl"], [sys.executable, "-c", "pass"], 40),
+    "no actors": ([*MESHC, "samples/arguments.mpl"], [sys.executable, "-c", "pass"], 40),
     "with actors": (
         [*MESHC, "samples/ping_pong.mpl"],
         [sys.executable, "-c", "import trio"],

@@ -15,7 +15,8 @@ from tests.support.free_ports import free_ports
 @pytest.mark.parametrize(
     ("sample", "runs"),
     [
-        ("hello.mpl", [[], ["Ada", "Grace"]]),
+        ("arguments.mpl", [[], ["Ada", "Grace"]]),
+        ("hello.mpl", [[]]),
         ("ping_pong.mpl", [[]]),
         ("shapes.mpl", [[]]),
     ],

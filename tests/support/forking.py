@@ -205,7 +205,7 @@ def _preload() -> None:
     from meshc.build.pipeline import compile_program
     from meshc.discovery import discover
 
-    compile_program(discover(str(ROOT / "samples" / "hello.mpl")))
+    compile_program(discover(str(ROOT / "samples" / "arguments.mpl")))
     # Otherwise each garbage collection in a fork would copy all these pages.
     gc.collect()
     gc.freeze()
