@@ -56,18 +56,20 @@ service Hall do
   end
 end
 
+fn hall_name() -> Name<Hall> = Name.of("hall")
+
 # Return the hall that all nodes share, and start it if it is not running.
-pub fn hall() -> Pid do
-  let found = Global.whereis("hall")
-  if Process.alive(found) do
-    found
-  else
-    let opened = Hall.start("chat.db")
-    # Another node may have registered its hall first.
-    if Global.register("hall", opened) != 0 do
-      Process.exit(opened, "kill")
+pub fn hall() -> Pid<Hall> do
+  case Name.whereis(hall_name()) do
+    Some(pid) when Process.alive(pid) -> pid
+    _ -> do
+      let pid = Hall.start("chat.db")
+      # Another node may have registered its hall first.
+      if Name.register(hall_name(), pid).is_err() do
+        Process.exit(pid, "kill")
+      end
+      hall()
     end
-    hall()
   end
 end
 
