@@ -24,5 +24,4 @@ operations         the shapes of collection operations
 stdlib_summaries   the shapes of standard library calls
 rewrite            applies the result
 extend_idiom       turns a loop that only appends into `extend`
-lists, maps        the rewrite rules for lists, and for maps and sets
 """

@@ -1,29 +1,52 @@
-"""The unboxing rewriter, which removes the boxes that shape inference found unnecessary."""
+"""The unboxing rewriter, which removes the boxes that shape inference found unnecessary.
+
+A `List` becomes a Python list, a `Queue` becomes a deque, and a `Map` or `Set` becomes a dict.
+"""
 
 from __future__ import annotations
 
 import ast
+from collections.abc import Sequence
 
+from meshc.lower.checks.bounds import item_at
 from meshc.lower.constants import module_constant
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.pyast.facts import Changing, Method, Operation, Storage
-from meshc.lower.pyast.rewriting import N, is_name, replace, with_parts
+from meshc.lower.pyast.queries import (
+    contains_walrus,
+    is_small_count,
+    is_stable,
+    is_unobservable,
+    loaded_names,
+)
+from meshc.lower.pyast.rewriting import (
+    N,
+    as_python,
+    contains,
+    is_name,
+    mentions,
+    replace,
+    with_parts,
+)
 from meshc.lower.pyast.walking import parts_of, walk
 from meshc.optimize.unboxing.extend_idiom import as_extension
 from meshc.optimize.unboxing.inference import infer_shapes
-from meshc.optimize.unboxing.maps import Tables
+from meshc.optimize.unboxing.operations import CONSUMING, IN_PLACE, SHARING, plain_name
 from meshc.optimize.unboxing.shapes import (
     ITERATED,
     LIST,
     MAP,
     QUEUE,
     TABLE,
+    Shape,
     Site,
     Sites,
     bare_kind,
     has,
     is_changed,
+    size_of,
 )
+from meshc.ranges.intervals import FULL
 
 # Functions and methods that consume their only argument eagerly and never call user code.
 _CONSUMERS = frozenset(
@@ -35,6 +58,16 @@ _MAX_UNHOISTED_ITEMS = 3
 # Nested lists are excluded, because they might be mutated.
 _LITERAL = (ast.Constant, ast.Tuple, ast.UnaryOp, ast.USub)
 
+_COPIES = ("keys", "pairs", "to_python", "values")
+
+_HELPERS = {
+    "put_in_place": "entry_put",
+    "delete_in_place": "entry_deleted",
+    "merge_in_place": "entries_merged",
+    "intersection": "keys_in",
+    "difference": "keys_not_in",
+}
+
 
 def unbox(module: ModuleContext, body: Statements) -> None:
     """Unbox the collections in a module's functions."""
@@ -44,12 +77,24 @@ def unbox(module: ModuleContext, body: Statements) -> None:
             node.body = _Rewriter(module.reopened(node), sites, node.name).block(node.body)
 
 
-class _Rewriter(Tables):
-    """A rewriter for one function."""
+class _Rewriter:
+    """A rewriter for one function. Its rules map original nodes to new nodes."""
 
     def __init__(self, f: Lowerer, sites: Sites, name: str) -> None:
-        super().__init__(f, sites)
+        self.f = f
+        self.py = f.py
+        self.sites = sites
+        self.allows_walrus = True
+        """Whether `:=` is allowed at the current position."""
+        imports = f.module.names.imports
+        self._accessors = {imports.get(("meshrt.std.list", n)): n for n in ("get", "head", "last")}
         self._name = name
+
+    def call_helper(self, name: str, args: Sequence[ast.expr]) -> ast.expr:
+        """Return a call to a helper in `meshrt.values.collections.unboxed`."""
+        return self.py.call(self.f.runtime("meshrt.values.collections.unboxed", name), [*args])
+
+    # ------------------------------------------------------------ statements and expressions
 
     def block(self, body: Statements) -> Statements:
         out: Statements = []
@@ -97,6 +142,7 @@ class _Rewriter(Tables):
         return replace(made, **blocks)
 
     def expression(self, node: ast.expr) -> ast.expr:
+        """Rewrite an expression."""
         if isinstance(node, ast.Constant):
             return node
         site = self.sites.get(node)
@@ -215,6 +261,352 @@ class _Rewriter(Tables):
         made = self.expression(node)
         return made if made is node else _truth(made)
 
+    # ------------------------------------------------------------ the attributes of a box
+
+    def attribute(self, whole: ast.expr, name: str) -> ast.expr:
+        py, own = self.py, self.expression(whole)
+        if name == "stop":
+            return py.call("len", [own])
+        if name != "start":
+            return own
+        if contains([whole], (ast.Call, ast.NamedExpr, ast.YieldFrom)):
+            return py.binary(py.call("len", [own]), "*", py.constant(0))
+        return py.constant(0)
+
+    def emptiness(self, node: ast.Compare) -> ast.expr | None:
+        """Rewrite `items.start == items.stop` or its negation, or return None."""
+        match node:
+            case ast.Compare(Storage(items, "start") as start, [op], [Storage(_, "stop")]) if (
+                start in self.sites and bare_kind(self.sites[start].operands[0])
+            ):
+                py, own = self.py, self.expression(items)
+                if isinstance(op, ast.Eq):
+                    return py.not_(own)
+                return py.compare(py.call("len", [own]), ">", py.constant(0))
+        return None
+
+    def simplified(self, node: ast.expr) -> ast.expr:
+        """Simplify index arithmetic, given that unboxed lists start at index 0."""
+        match node:
+            case ast.BinOp(other, ast.Sub(), ast.Constant(0)) if _is_length(other):
+                return other
+            case ast.Subscript(_, ast.BinOp(ast.Constant(0), ast.Add(), index)):
+                return replace(node, slice=index)
+            case ast.Subscript(
+                ast.Name(name),
+                ast.BinOp(ast.Call(ast.Name("len"), [of]), ast.Sub(), ast.Constant(1)),
+            ) if is_name(of, name):
+                return replace(node, slice=self.py.constant(-1))
+        return node
+
+    # ------------------------------------------------------------ copy elimination
+
+    def is_copy(self, node: ast.expr) -> int:
+        """Return the kind of the unboxed collection that `node` copies to a Python list, or 0."""
+        match node:
+            case ast.Call(Operation(_, name)) if name in _COPIES and node in self.sites:
+                return bare_kind(self.sites[node].operands[0])
+        return 0
+
+    def iterable(self, items: ast.expr, during: Sequence[ast.AST] = ()) -> ast.expr:
+        """Rewrite an iterable whose consumer retains only its items, avoiding a copy.
+
+        `during` is the code that runs during the iteration. It can mutate the collection only
+        through the variable that owns it.
+        """
+        match items:
+            case ast.Call(ast.Name("enumerate" | "reversed"), [inner]):
+                return replace(items, args=[self.iterable(inner, during)])
+            case ast.Call(Operation(whole, name)) if self.is_copy(items):
+                shape = self.sites[items].operands[0]
+                if not (is_changed(shape) and mentions(during, *_owners(whole))):
+                    return self.contents(name, self.expression(whole))
+        return self.expression(items)
+
+    def contents(self, copying: str, own: ast.expr) -> ast.expr:
+        """Return a view of `own` with the items that the boxed method `copying` would return."""
+        name = {"values": "values", "pairs": "items"}.get(copying)
+        return own if name is None else self.py.method(own, name, [])
+
+    def version(self, items: ast.expr) -> ast.expr | None:
+        """Return a Python list for a derived list that exists only to be copied, or None."""
+        match items:
+            case ast.Call(Operation(whole, name), args) if (
+                plain_name(name) in SHARING and items in self.sites
+            ):
+                if bare_kind(self.sites[items].operands[0]) != LIST:
+                    return None
+            case _:
+                return None
+        py, own, values = self.py, self.expression(whole), [*map(self.expression, args)]
+        match plain_name(name), values:
+            case "append", _:
+                return py.binary(own, "+", py.list_(values))
+            case "concat", [other]:
+                return py.binary(own, "+", other)
+            case "between", [first, last]:
+                return self._sliced(own, first, last)
+            case "drop", [count] if _is_count(count):
+                return self._sliced(own, count, None)
+            case "drop", _:
+                return self.call_helper("items_after", [own, *values])
+            case "tail", _:
+                return self.call_helper("without_head", [own])
+        return self.call_helper("item_prepended", [own, *values])
+
+    # ------------------------------------------------------------ methods of lists and queues
+
+    def _sliced(self, items: ast.expr, first: ast.expr | None, last: ast.expr | None) -> ast.expr:
+        if all(bound is None or _is_count(bound) for bound in (first, last)):
+            return self.py.subscript(items, ast.Slice(first, last, None, **self.py.place))
+        assert last is not None
+        return self.call_helper("items_between", [items, first or self.py.constant(0), last])
+
+    def of_list(self, name: str, whole: ast.expr, args: list[ast.expr], site: Site) -> ast.expr:
+        own, values = self.expression(whole), [*map(self.expression, args)]
+        match name:
+            case "to_python":
+                is_kept = is_changed(site.operands[0]) or is_changed(site.result)
+                is_new = isinstance(own, ast.List | ast.ListComp)
+                return self.py.method(own, "copy", []) if is_kept and not is_new else own
+            case "front":
+                return self.py.subscript(own, self.py.constant(0))
+            case _ if name in IN_PLACE:
+                return self.call_helper(IN_PLACE[name], [own, *values])
+            case _ if name in CONSUMING and not bare_kind(site.result):
+                return self.py.operation(self.f.adopted(own), name, values)
+            case "prepend_in_place":
+                made = self.call_helper("item_prepended", [own, *values])
+            case "tail_in_place":
+                made = self.call_helper("without_head", [own])
+            case "drop_in_place":
+                made = self.call_helper("items_after", [own, *values])
+            case "take" if is_small_count(args[0]):
+                made = self._sliced(own, None, values[0])
+            case _:
+                made = self.call_helper("first_items", [own, *values])
+        return made if bare_kind(site.result) else self.f.adopted(made)
+
+    def popped(self, pair: ast.Tuple) -> ast.expr | None:
+        """Rewrite a tuple of a queue's front and rest to use `popleft`, or return None."""
+        match pair.elts:
+            case [
+                ast.Call(Operation(ast.Name(name), "front")),
+                ast.Call(Operation(queue, "rest_in_place")) as rest,
+            ] if is_name(queue, name) and rest in self.sites and bare_kind(self.sites[rest].result):
+                return replace(pair, elts=[self.py.method(queue, "popleft", []), queue])
+        return None
+
+    def hoisted(self, node: ast.expr, out: Statements) -> ast.expr:
+        """Rewrite the value of a statement. If it is an in-place update, hoist that into `out`."""
+        site = self.sites.get(node)
+        match node:
+            case ast.Call(Operation(ast.Name("EMPTY_LIST"))):
+                # This is not a variable: each occurrence becomes a new list.
+                pass
+            case ast.Call(Operation(whole, "rest_in_place")) if (
+                site is not None and bare_kind(site.result) and is_stable(whole)
+            ):
+                out.append(self.py.change(whole, "popleft", []))
+                return whole
+            case ast.Call(Operation(whole, name), [*index, item]) if (
+                name in IN_PLACE
+                and site is not None
+                and bare_kind(site.result)
+                and is_stable(whole)
+            ):
+                if isinstance(whole, ast.Name) or not contains([item], (ast.Call,)):
+                    # A panic must name the line of the call, not that of the statement.
+                    before = self.py.move_to(node)
+                    change = self._change(name, whole, index, item)
+                    self.py.back(before)
+                    if change is not None:
+                        out.append(change)
+                        return whole
+        return self.expression(node)
+
+    def _change(
+        self, name: str, own: ast.expr, index: list[ast.expr], item: ast.expr
+    ) -> ast.stmt | None:
+        py = self.py
+        if not index:
+            method = "append" if IN_PLACE[name] == "item_appended" else "extend"
+            return py.change(own, method, [self.expression(item)])
+        # Python evaluates the assigned value before the index.
+        if not is_stable(index[0]) or (
+            isinstance(index[0], ast.Attribute) and not is_unobservable(item)
+        ):
+            return None
+        place = item_at(
+            self.f,
+            py.call("len", [own]),
+            index[0],
+            lambda at: at,
+            lambda at: self.call_helper("no_item", [own, at]),
+        )
+        return py.assign_item(own, place, self.expression(item))
+
+    # ------------------------------------------------------------ list items
+
+    def item_access(self, node: ast.Call, site: Site) -> ast.expr | None:
+        """Rewrite `List.get`, `List.head` or `List.last`. Return None for any other call."""
+        which = self._accessors.get(getattr(node.func, "id", ""))
+        if which is None:
+            return None
+        items, shape = node.args[0], site.operands[0]
+        if not bare_kind(shape) or is_name(items, "EMPTY_LIST"):
+            first = items if is_name(items, "EMPTY_LIST") else self.expression(items)
+            return replace(node, args=[first, *map(self.expression, node.args[1:])])
+        own = self.expression(items)
+        if which == "get":
+            index = self.expression(node.args[1])
+            if isinstance(as_python(items), ast.List):
+                # A call on a literal is the fallback of an inlined lookup, and reports the missing
+                # item.
+                return self.call_helper("item_of", [own, index])
+            return self._item(own, shape, index)
+        py = self.py
+        at = py.constant(0 if which == "head" else -1)
+        nothing = py.name(self.f.runtime("meshrt.values", "EMPTY_LIST"))
+        match own:
+            case ast.Call(ast.Name("list"), [keys]) if (
+                which == "head" and self.is_copy(as_python(items)) and is_stable(keys)
+            ):
+                first = py.call("next", [py.call("iter", [keys])])
+                return py.choose(keys, first, replace(node, args=[nothing]))
+        if size_of(shape):
+            return py.subscript(own, at)
+        if not (self.allows_walrus or is_stable(own)):
+            return replace(node, args=[self.f.adopted(own)])
+        first, again = self.f.named(own, "items")
+        return py.choose(first, py.subscript(again, at), replace(node, args=[nothing]))
+
+    def _item(self, own: ast.expr, shape: Shape | None, index: ast.expr) -> ast.expr:
+        f, py = self.f, self.py
+        size = size_of(shape)
+        low, high = f.module.positions.get(index, FULL)
+        if size is not None and low >= 0 and high < size:
+            return py.subscript(own, index)
+        if not (self.allows_walrus or (is_stable(own) and is_stable(index))):
+            return self.call_helper("item_of", [own, index])
+        if is_stable(own):
+            return item_at(
+                f,
+                py.call("len", [own]) if size is None else py.constant(size),
+                index,
+                lambda at: py.subscript(own, at),
+                lambda at: self.call_helper("item_of", [own, at]),
+            )
+        (first, items), (place, at) = f.named(own, "items"), f.named(index, "at")
+        tests = [py.compare(py.call("len", [first]), ">", place)]
+        tests += [py.compare(at, ">=", py.constant(0))] if low < 0 else []
+        return py.choose(
+            py.all_of(tests), py.subscript(items, at), self.call_helper("item_of", [items, at])
+        )
+
+    # ------------------------------------------------------------ maps and sets
+
+    def table_of(self, entries: ast.expr, *, is_map: bool) -> ast.expr:
+        """Box a dict as a `Map` or `Set`."""
+        kind = "Map" if is_map else "Set"
+        return self.py.call(
+            self.f.runtime(f"meshrt.values.collections.{kind.lower()}", kind), [entries]
+        )
+
+    def new_table(self, node: ast.Call, site: Site) -> ast.expr | None:
+        """Rewrite a call that creates a map or set. Return None to leave it unchanged."""
+        py, is_bare = self.py, bare_kind(site.result)
+        match node:
+            case ast.Call(Operation(ast.Name(kind), "of_list" | "from_pairs"), [items]) if (
+                node.func in self.f.module.native_constructors
+            ):
+                # With processes, keep the runtime call, which works in chunks so that other
+                # processes can run.
+                if not self.f.module.effects.uses_processes:
+                    made = self._filled(kind, self.iterable(items))
+                    return made if is_bare else self.table_of(made, is_map=kind == "Map")
+                call = replace(node, args=[self.expression(items)])
+                return py.storage(call, "entries") if is_bare else call
+            case _ if not is_bare:
+                return None
+            case ast.Call(_, [entries]):
+                return self.expression(entries)
+            case ast.Call(_, []):
+                return py.dict_()
+        return self.call_helper("groups_of", [*map(self.expression, node.args)])
+
+    def _filled(self, kind: str, items: ast.expr) -> ast.expr:
+        py = self.py
+        if kind == "Set":
+            return py.method(py.name("dict"), "fromkeys", [items])
+        match items:
+            case ast.ListComp(ast.Tuple([key, value]), loops) if not contains_walrus(key):
+                return ast.DictComp(key, value, loops, **py.place)
+        return py.call("dict", [items])
+
+    def common(self, node: ast.expr) -> ast.expr | None:
+        """Rewrite an intersection as an unordered `&` of dict keys, or return None."""
+        match node:
+            case ast.Call(Operation(one, "intersection"), [other]) if (
+                node in self.sites
+                and bare_kind(self.sites[node].operands[0])
+                and not self.f.module.effects.uses_processes
+            ):
+                left, right = (self.py.method(self.expression(s), "keys", []) for s in (one, other))
+                return ast.BinOp(left, ast.BitAnd(), right, **self.py.place)
+        return None
+
+    def added_to_group(self, target: ast.expr, value: ast.expr) -> ast.stmt | None:
+        """Rewrite an assignment as `groups.setdefault(key, []).append(item)`, if possible."""
+        match value:
+            case ast.Call(
+                ast.Name("item_appended"),
+                [ast.Call(Method(table, "get"), [key, ast.List([])]), item],
+            ):
+                pass
+            case ast.IfExp(
+                ast.Compare(
+                    ast.NamedExpr(ast.Name(name), ast.Call(Method(table, "get"), [key, _])),
+                    [ast.IsNot()],
+                    [ast.Name("ABSENT")],
+                ),
+                ast.Call(ast.Name("item_appended"), [ast.Name(same), item]),
+                ast.List([first]),
+            ) if same == name and _is_equivalent(first, item) and not mentions(item, name):
+                pass
+            case _:
+                return None
+        if (
+            not isinstance(target, ast.Subscript)
+            or not is_stable(table)
+            or not _is_equivalent(target.value, table)
+            or not _is_equivalent(target.slice, key)
+        ):
+            return None
+        # `setdefault` creates the entry before the item is evaluated, which must be unobservable.
+        if (
+            not is_unobservable(key)
+            or not is_unobservable(item)
+            or mentions(item, *loaded_names(table))
+        ):
+            return None
+        group = self.py.method(table, "setdefault", [key, self.py.list_([])])
+        return self.py.change(group, "append", [item])
+
+    def of_table(self, name: str, whole: ast.expr, args: list[ast.expr], site: Site) -> ast.expr:
+        py = self.py
+        own, values = self.expression(whole), [*map(self.expression, args)]
+        if name == "get":
+            return py.method(own, name, values)
+        if name in ("keys", "pairs", "values"):
+            return py.call("list", [self.contents(name, own)])
+        if name == "with_values":
+            made = py.call("dict", [py.call("zip", [own, *values])])
+        else:
+            made = self.call_helper(_HELPERS[name], [own, *values])
+        is_map = name == "with_values"
+        return made if bare_kind(site.result) else self.table_of(made, is_map=is_map)
+
 
 def _is_long_literal(value: ast.expr) -> bool:
     match value:
@@ -255,3 +647,25 @@ def _is_same(target: ast.expr, value: ast.expr) -> bool:
     if isinstance(target, ast.Attribute) and isinstance(value, ast.Attribute):
         return target.attr == value.attr and _is_same(target.value, value.value)
     return isinstance(target, ast.Name) and is_name(value, target.id)
+
+
+def _owners(value: ast.expr) -> set[str]:
+    """Return the variables that a value may be a part of."""
+    match value:
+        case ast.Attribute(whole) | ast.Subscript(whole):
+            return _owners(whole)
+        case ast.Call(Method(whole, "get"), [_, default]):
+            return _owners(whole) | _owners(default)
+    return loaded_names(value)
+
+
+def _is_count(value: ast.expr) -> bool:
+    return isinstance(value, ast.Constant) and isinstance(value.value, int) and value.value >= 0
+
+
+def _is_length(value: ast.expr) -> bool:
+    return isinstance(value, ast.Call) and is_name(value.func, "len")
+
+
+def _is_equivalent(one: ast.expr, other: ast.expr) -> bool:
+    return ast.dump(one) == ast.dump(other)
