@@ -19,8 +19,7 @@ collections of a shape are boxed or none is. They are boxed if one of them is up
 version may be live, or if one escapes to unknown code. Unsupported code counts as unknown code.
 
 shapes             shapes and their unification
-inference          infers the shapes of Python statements and expressions
-operations         the shapes of collection operations
+inference          infers the shapes of Python statements, expressions and collection operations
 stdlib_summaries   the shapes of standard library calls
 rewrite            applies the result
 extend_idiom       turns a loop that only appends into `extend`

@@ -30,8 +30,7 @@ from meshc.lower.pyast.rewriting import (
 )
 from meshc.lower.pyast.walking import parts_of, walk
 from meshc.optimize.unboxing.extend_idiom import as_extension
-from meshc.optimize.unboxing.inference import infer_shapes
-from meshc.optimize.unboxing.operations import CONSUMING, IN_PLACE, SHARING, plain_name
+from meshc.optimize.unboxing.inference import CONSUMING, IN_PLACE, SHARING, infer_shapes, plain_name
 from meshc.optimize.unboxing.shapes import (
     ITERATED,
     LIST,
