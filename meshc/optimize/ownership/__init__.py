@@ -13,7 +13,7 @@ functions of a module. Unsupported code shares every value that it touches.
 
 ops                the instructions of the analysis's IR
 known_calls        the ownership semantics of known runtime calls
-cfg, cfg_builder   the control-flow graph of a function
+cfg_builder        the control-flow graph of a function
 liveness           backward analysis of the values that a function or its callers read again
 sharing            forward analysis of the values that are shared
 rewrite            rewrites updates of uniquely owned values

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Callable, Sequence
-from itertools import permutations
+from itertools import count, permutations
 
 from meshc.lower.constructors import Constructor
 from meshc.lower.core import Statements
@@ -13,7 +13,6 @@ from meshc.lower.pyast.option_result import succeeds, variant_test
 from meshc.lower.pyast.queries import is_small_count, loaded_names
 from meshc.lower.pyast.rewriting import stored_names
 from meshc.lower.pyast.walking import parts_of
-from meshc.optimize.ownership.cfg import Graph, Unsupported
 from meshc.optimize.ownership.known_calls import (
     CONSTRUCTOR_METHODS,
     MERGES,
@@ -28,17 +27,27 @@ from meshc.optimize.ownership.known_calls import (
 )
 from meshc.optimize.ownership.ops import (
     VALUES,
+    Branch,
     Call,
     Construct,
     Flow,
     Key,
     MapGet,
+    Move,
     Path,
     Read,
+    Return,
     Step,
     Update,
     overlap,
 )
+
+# The analysis time is quadratic in the number of steps in a function.
+_MAX_STEPS = 2000
+
+
+class Unsupported(Exception):
+    """The function cannot be analysed and is left unchanged."""
 
 
 def flow_of(function: ast.FunctionDef, known: KnownCalls) -> Flow | None:
@@ -55,8 +64,8 @@ def flow_of(function: ast.FunctionDef, known: KnownCalls) -> Flow | None:
         return None
 
 
-class _Builder(Graph):
-    """The CFG builder for one function."""
+class _Builder:
+    """The CFG builder for one function. `_ends` holds the predecessors of the next step."""
 
     def __init__(self, function: ast.FunctionDef, known: KnownCalls) -> None:
         parameters = [arg.arg for arg in function.args.args]
@@ -64,10 +73,64 @@ class _Builder(Graph):
         self._known = known
         self._locals = {*parameters, *stored}
         self._tracked = self._locals - plain
-        super().__init__(Flow(parameters, frozenset(self._tracked - stored), [], set()))
+        self.flow = Flow(parameters, frozenset(self._tracked - stored), [], set())
+        self._numbers = count()
+        self._ends: list[Step] = []
+        self._loops: list[tuple[Step, list[Step]]] = []
         self._add(Step(None))
         self._block(function.body)
         self._leave(None, succeeds=False)
+
+    # ------------------------------------------------------------ steps and edges
+
+    def _add(self, step: Step) -> Step:
+        if len(self.flow.steps) > _MAX_STEPS:
+            raise Unsupported
+        self._go_to(step)
+        self._ends = [step]
+        self.flow.steps.append(step)
+        return step
+
+    def _go_to(self, step: Step) -> None:
+        for end in self._ends:
+            end.after.append(step)
+        self._ends = []
+
+    def _temporary(self) -> str:
+        return str(next(self._numbers))
+
+    def _fork(self, variable: str) -> tuple[list[Step], list[Step]]:
+        """Branch on an Option or Result. Return the open ends for success and for failure."""
+        fork = self._add(Branch(None, variable))
+        success = self._add(Step(None))
+        self._ends = [fork]
+        return [success], [self._add(Step(None))]
+
+    def _leave(self, value: str | None, *, succeeds: bool) -> None:
+        self._add(Return(None, value, succeeds))
+        self._ends = []
+
+    def _repeat(self, head: Step, exits: list[Step], body: Callable[[], object]) -> None:
+        self._loops.append((head, exits))
+        body()
+        self._go_to(head)
+        self._ends = self._loops.pop()[1]
+
+    def _borrow(self, path: Path | None, site: ast.AST | None = None) -> None:
+        if path is not None:
+            self._add(Read(None, path, site))
+
+    def _move(self, target: str | None, path: Path | None) -> str | None:
+        if path is not None:
+            self._add(Move(target, path))
+        elif target is not None:
+            self._add(Step(target))
+        return target
+
+    def _result(self, step: Step) -> Path:
+        step.target = self._temporary()
+        self._add(step)
+        return (step.target,)
 
     # ------------------------------------------------------------ statements
 
