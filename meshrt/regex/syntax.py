@@ -29,105 +29,113 @@ def parse(pattern: str, flags: str = "") -> Pattern:
     return _Parser(pattern, flags).parse()
 
 
-class _Parser(PatternReader):
+class _Parser:
+    """A recursive descent parser for one pattern."""
+
     def __init__(self, pattern: str, flags: str) -> None:
-        super().__init__(pattern)
+        self._reader = PatternReader(pattern)
         for letter in flags:
-            setattr(self.flags, _FLAGS[letter], True)
+            setattr(self._reader.flags, _FLAGS[letter], True)
         self._groups = 0
         self._names: dict[str, int] = {}
         self._boundary = False
         self._depth = 0
 
     def parse(self) -> Pattern:
-        if len(self.text) > _MAX_LENGTH:
-            self.text = self.text[:60]
-            self.fail(f"the pattern is longer than {_MAX_LENGTH} characters", 0, 60)
+        reader = self._reader
+        if len(reader.text) > _MAX_LENGTH:
+            reader.text = reader.text[:60]
+            reader.fail(f"the pattern is longer than {_MAX_LENGTH} characters", 0, 60)
         root = self._alternatives()
-        if self.at < len(self.text):
-            self.fail("unopened group", self.at, self.at + 1)
+        if reader.at < len(reader.text):
+            reader.fail("unopened group", reader.at, reader.at + 1)
         return Pattern(root, self._groups, self._names, self._boundary)
 
     # Alternation, concatenation and repetition.
 
     def _alternatives(self) -> Node:
         choices = [self._sequence()]
-        while self.accept("|"):
+        while self._reader.accept("|"):
             choices.append(self._sequence())
         return choices[0] if len(choices) == 1 else Alternate(choices)
 
     def _sequence(self) -> Node:
+        reader = self._reader
         parts: list[Node] = []
         while True:
-            self.skip_whitespace()
-            following = self.peek()
+            reader.skip_whitespace()
+            following = reader.peek()
             if not following or following in "|)":
                 return parts[0] if len(parts) == 1 else Concat(parts)
-            start = self.at
+            start = reader.at
             if following in "*+?" or (following == "{" and not parts):
-                self.fail("repetition operator missing expression", start, start + 1)
+                reader.fail("repetition operator missing expression", start, start + 1)
             node = self._item()
             if node is not None:
                 parts.append(self._repeated(node))
 
     def _repeated(self, node: Node) -> Node:
+        reader = self._reader
         for _ in range(_MAX_STACKED_REPETITIONS + 1):
-            self.skip_whitespace()
-            start = self.at
-            if self.accept("*"):
+            reader.skip_whitespace()
+            start = reader.at
+            if reader.accept("*"):
                 min_count, max_count = 0, None
-            elif self.accept("+"):
+            elif reader.accept("+"):
                 min_count, max_count = 1, None
-            elif self.accept("?"):
+            elif reader.accept("?"):
                 min_count, max_count = 0, 1
-            elif self.accept("{"):
+            elif reader.accept("{"):
                 min_count, max_count = self._counts(start)
             else:
                 return node
-            greedy = not self.accept("?")
-            node = Repeat(node, min_count, max_count, greedy != self.flags.swap)
-        self.fail("too many repetition operators in a row", start, self.at)
+            greedy = not reader.accept("?")
+            node = Repeat(node, min_count, max_count, greedy != reader.flags.swap)
+        reader.fail("too many repetition operators in a row", start, reader.at)
 
     def _counts(self, start: int) -> tuple[int, int | None]:
+        reader = self._reader
         min_count = self._count(start)
         max_count: int | None = min_count
-        if self.accept(","):
-            max_count = None if self.peek() == "}" else self._count(start)
-        if not self.accept("}"):
-            self.fail("unclosed counted repetition", start, self.at)
+        if reader.accept(","):
+            max_count = None if reader.peek() == "}" else self._count(start)
+        if not reader.accept("}"):
+            reader.fail("unclosed counted repetition", start, reader.at)
         if max_count is not None and max_count < min_count:
-            self.fail(
-                "invalid repetition count range, the start must be <= the end", start, self.at
+            reader.fail(
+                "invalid repetition count range, the start must be <= the end", start, reader.at
             )
         return min_count, max_count
 
     def _count(self, start: int) -> int:
-        while self.peek().isspace():
-            self.at += 1
-        first = self.at
-        while self.peek() and self.peek() in "0123456789":
-            self.at += 1
-        digits = self.text[first : self.at]
-        while self.peek().isspace():
-            self.at += 1
+        reader = self._reader
+        while reader.peek().isspace():
+            reader.at += 1
+        first = reader.at
+        while reader.peek() and reader.peek() in "0123456789":
+            reader.at += 1
+        digits = reader.text[first : reader.at]
+        while reader.peek().isspace():
+            reader.at += 1
         if not digits:
-            if not self.peek():
-                self.fail("unclosed counted repetition", start, self.at)
-            self.fail("repetition quantifier expects a valid decimal", first, first + 1)
+            if not reader.peek():
+                reader.fail("unclosed counted repetition", start, reader.at)
+            reader.fail("repetition quantifier expects a valid decimal", first, first + 1)
         if len(digits) > 10 or int(digits) > _LARGEST_COUNT:
-            self.fail("decimal literal invalid", first, self.at)
+            reader.fail("decimal literal invalid", first, reader.at)
         return int(digits)
 
     def _item(self) -> Node | None:
         """Parse one item of a sequence. Return None if it only sets flags."""
-        start = self.at
-        character = self.text[self.at]
-        self.at += 1
-        flags = self.flags
+        reader = self._reader
+        start = reader.at
+        character = reader.text[reader.at]
+        reader.at += 1
+        flags = reader.flags
         if character == "(":
             return self._group(start)
         if character == "[":
-            chars, negated = read_class(self, start)
+            chars, negated = read_class(reader, start)
             return Chars(chars, flags.unicode_fold, negated)
         if character == ".":
             if flags.dot_all:
@@ -142,54 +150,56 @@ class _Parser(PatternReader):
         return self._literal(character)
 
     def _literal(self, character: str) -> Chars:
-        flags = self.flags
+        flags = self._reader.flags
         if flags.fold and not flags.unicode and character.isascii() and character.isalpha():
             return Chars(CharSet(character + character.swapcase()), False)
         return Chars(CharSet(single(character)), flags.unicode_fold, text=character)
 
     def _escape(self, start: int) -> Node:
-        letter = self.peek()
+        reader = self._reader
+        letter = reader.peek()
         if letter == "A":
-            self.at += 1
+            reader.at += 1
             return Assertion("start")
         if letter == "z":
-            self.at += 1
+            reader.at += 1
             return Assertion("end")
         if letter and letter in "bB":
-            self.at += 1
-            if self.peek() == "{":
-                self.fail("special word boundaries are not supported", start, self.at + 1)
-            if not self.flags.unicode:
+            reader.at += 1
+            if reader.peek() == "{":
+                reader.fail("special word boundaries are not supported", start, reader.at + 1)
+            if not reader.flags.unicode:
                 # RE2 also finds `\B` between the bytes of one character.
                 self._boundary |= letter == "B"
                 return Assertion("ascii word" if letter == "b" else "not ascii word")
             self._boundary = True
             return Assertion("word" if letter == "b" else "not word")
-        found = self.read_set_escape(start)
+        found = reader.read_set_escape(start)
         if found is not None:
-            return Chars(found[0], self.flags.unicode_fold, found[1])
-        return self._literal(self.read_character_escape(start))
+            return Chars(found[0], reader.flags.unicode_fold, found[1])
+        return self._literal(reader.read_character_escape(start))
 
     # Groups.
 
     def _group(self, start: int) -> Node | None:
+        reader = self._reader
         self._depth += 1
         if self._depth > _MAX_DEPTH:
-            self.fail(f"exceeds the maximum nesting of {_MAX_DEPTH} groups", start, start + 1)
-        before = self.flags.copy()
+            reader.fail(f"exceeds the maximum nesting of {_MAX_DEPTH} groups", start, start + 1)
+        before = reader.flags.copy()
         number = 0
-        if self.accept("?"):
-            if self.text.startswith(("=", "!", "<=", "<!"), self.at):
-                self.fail(
+        if reader.accept("?"):
+            if reader.text.startswith(("=", "!", "<=", "<!"), reader.at):
+                reader.fail(
                     "look-around, including look-ahead and look-behind, is not supported",
                     start,
-                    self.at + 2,
+                    reader.at + 2,
                 )
-            if self.accept(">"):
-                self.fail("atomic groups are not supported", start, self.at)
-            if self.text.startswith(("P=", "P>", "P&"), self.at):
-                self.fail("backreferences are not supported", start, self.at + 2)
-            if self.accept("P<") or self.accept("<"):
+            if reader.accept(">"):
+                reader.fail("atomic groups are not supported", start, reader.at)
+            if reader.text.startswith(("P=", "P>", "P&"), reader.at):
+                reader.fail("backreferences are not supported", start, reader.at + 2)
+            if reader.accept("P<") or reader.accept("<"):
                 number = self._numbered(self._name(start))
             elif self._set_flags(start):
                 self._depth -= 1
@@ -197,9 +207,9 @@ class _Parser(PatternReader):
         else:
             number = self._numbered("")
         body = self._alternatives()
-        if not self.accept(")"):
-            self.fail("unclosed group", start, start + 1)
-        self.flags = before
+        if not reader.accept(")"):
+            reader.fail("unclosed group", start, start + 1)
+        reader.flags = before
         self._depth -= 1
         return Group(body, number) if number else body
 
@@ -210,42 +220,44 @@ class _Parser(PatternReader):
         return self._groups
 
     def _name(self, start: int) -> str:
-        end = self.text.find(">", self.at)
+        reader = self._reader
+        end = reader.text.find(">", reader.at)
         if end < 0:
-            self.fail("unclosed capture group name", start, len(self.text))
-        name = self.text[self.at : end]
+            reader.fail("unclosed capture group name", start, len(reader.text))
+        name = reader.text[reader.at : end]
         if not name:
-            self.fail("empty capture group name", self.at, end + 1)
+            reader.fail("empty capture group name", reader.at, end + 1)
         if name[0] not in _NAME_START or not _NAME.issuperset(name):
-            self.fail("invalid capture group character", self.at, end)
+            reader.fail("invalid capture group character", reader.at, end)
         if name in self._names:
-            self.fail("duplicate capture group name", self.at, end)
-        self.at = end + 1
+            reader.fail("duplicate capture group name", reader.at, end)
+        reader.at = end + 1
         return name
 
     def _set_flags(self, start: int) -> bool:
         """Parse `i-s:` or `i-s)`. Return True if the flags apply to the rest of the outer group."""
-        flags: Flags = self.flags.copy()
+        reader = self._reader
+        flags: Flags = reader.flags.copy()
         value = True
         last = ""
         while True:
-            letter = self.peek()
+            letter = reader.peek()
             if not letter:
-                self.fail("unclosed group", start, start + 1)
-            self.at += 1
+                reader.fail("unclosed group", start, start + 1)
+            reader.at += 1
             if letter == ":" or letter == ")":
                 if last == "-":
-                    self.fail("dangling flag negation operator", self.at - 2, self.at - 1)
+                    reader.fail("dangling flag negation operator", reader.at - 2, reader.at - 1)
                 if letter == ")" and not last:
-                    self.fail("repetition operator missing expression", start + 1, start + 2)
-                self.flags = flags
+                    reader.fail("repetition operator missing expression", start + 1, start + 2)
+                reader.flags = flags
                 return letter == ")"
             if letter == "-":
                 if not value:
-                    self.fail("flag negation operator repeated", self.at - 1, self.at)
+                    reader.fail("flag negation operator repeated", reader.at - 1, reader.at)
                 value = False
             elif letter in _FLAGS:
                 setattr(flags, _FLAGS[letter], value)
             else:
-                self.fail("unrecognized flag", self.at - 1, self.at)
+                reader.fail("unrecognized flag", reader.at - 1, reader.at)
             last = letter
