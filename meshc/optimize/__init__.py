@@ -5,7 +5,7 @@ unboxing                replaces persistent collections with native ones
 loop_variables          keeps the state of a self tail call in local variables
 unwrap_results          returns `Ok` and `Some` payloads without the wrapper
 lazy_split              splits long strings lazily
-inline_comprehensions   turns comprehensions into loops on CPython 3.11; `hot_code` finds them
+inline_comprehensions   turns comprehensions into loops on CPython 3.11
 inline_send             inlines the mailbox append of `send` in loops
 dict_updates            map and set updates as statements on a dict, for several passes
 

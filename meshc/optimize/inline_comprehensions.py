@@ -16,11 +16,12 @@ from __future__ import annotations
 import ast
 import sys
 from collections import Counter
+from collections.abc import Iterator
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.facts import Changing, Method
-from meshc.lower.pyast.queries import contains_walrus, is_unobservable
+from meshc.lower.pyast.queries import contains_walrus, is_unobservable, loaded_names
 from meshc.lower.pyast.rewriting import (
     assigned,
     contains,
@@ -30,7 +31,6 @@ from meshc.lower.pyast.rewriting import (
     stored_names,
 )
 from meshc.lower.pyast.walking import parts_of, walk
-from meshc.optimize.hot_code import repeated_functions, repeated_parts
 
 ARE_CALLED = sys.version_info < (3, 12)
 """Whether this Python version compiles comprehensions to functions."""
@@ -54,7 +54,7 @@ def inline_comprehensions(module: ModuleContext, body: Statements) -> None:
     if not ARE_CALLED or module.entries:
         return
     functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
-    repeated = repeated_functions(body)
+    repeated = _repeated_functions(body)
     for name, function in functions.items():
         nodes = walk(function)
         if any(isinstance(n, _COMPREHENSIONS) for n in nodes) and not any(
@@ -123,7 +123,7 @@ class _Rewriter:
         assert isinstance(made, _COMPREHENSIONS)
         if depth + len(made.generators) > _MAX_LOOP_DEPTH:
             return False
-        if not is_repeated and not contains(repeated_parts(made), _COMPREHENSIONS):
+        if not is_repeated and not contains(_repeated_parts(made), _COMPREHENSIONS):
             return False
         # Its variables become locals of the function, so they must not be used anywhere else.
         own = Counter(node.id for node in walk(made) if isinstance(node, ast.Name))
@@ -234,3 +234,43 @@ def _with_part(value: ast.expr, old: ast.expr, new: ast.expr) -> ast.expr:
             left.pop() if node is old and left else node if isinstance(node, ast.Lambda) else None
         ),
     )
+
+
+def _repeated_functions(body: Statements) -> set[str]:
+    """Return the names of the functions that may run many times.
+
+    These are the recursive functions, the functions called from a loop or closure, and all their
+    transitive callees. Only there does it pay to trade code size for fewer calls.
+    """
+    functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
+    named = {
+        name: loaded_names(function) & functions.keys() for name, function in functions.items()
+    }
+    found = {name for name in functions if name in named[name]}
+    for function in functions.values():
+        for part in _repeated_parts(function):
+            found |= loaded_names(part) & functions.keys()
+    waiting = list(found)
+    for name in waiting:
+        waiting += named[name] - found
+        found |= named[name]
+    return found
+
+
+def _repeated_parts(whole: ast.AST) -> Iterator[ast.AST]:
+    """Yield the subtrees of `whole` that may run many times per execution of `whole`."""
+    left = [whole]
+    while left:
+        match node := left.pop():
+            case ast.For(_, items, body):
+                left.append(items)
+                yield from body
+            case ast.ListComp() | ast.DictComp():
+                first, *others = node.generators
+                left.append(first.iter)
+                yield from (*first.ifs, *others)
+                yield from (part for part in parts_of(node) if isinstance(part, ast.expr))
+            case ast.While() | ast.Lambda():
+                yield node
+            case _:
+                left += parts_of(node)

@@ -22,5 +22,4 @@ shapes             shapes and their unification
 inference          infers the shapes of Python statements, expressions and collection operations
 stdlib_summaries   the shapes of standard library calls
 rewrite            applies the result
-extend_idiom       turns a loop that only appends into `extend`
 """

@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from meshc.lower.checks.bounds import item_at
 from meshc.lower.constants import module_constant
 from meshc.lower.core import Lowerer, ModuleContext, Statements
+from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.facts import Changing, Method, Operation, Storage
 from meshc.lower.pyast.queries import (
     contains_walrus,
@@ -29,7 +30,6 @@ from meshc.lower.pyast.rewriting import (
     with_parts,
 )
 from meshc.lower.pyast.walking import parts_of, walk
-from meshc.optimize.unboxing.extend_idiom import as_extension
 from meshc.optimize.unboxing.inference import CONSUMING, IN_PLACE, SHARING, infer_shapes, plain_name
 from meshc.optimize.unboxing.shapes import (
     ITERATED,
@@ -121,7 +121,7 @@ class _Rewriter:
                 out.append(self.py.if_(self.test(test), self.block(then), self.block(orelse)))
             case ast.For(_, items, body, _):
                 loop = replace(node, iter=self.iterable(items, body), body=self.block(body))
-                out.append(as_extension(self.py, loop) or loop)
+                out.append(_as_extension(self.py, loop) or loop)
             case ast.FunctionDef():
                 # Mutate the node, because portable functions are recorded by node identity.
                 node.body = self.block(node.body)
@@ -668,3 +668,27 @@ def _is_length(value: ast.expr) -> bool:
 
 def _is_equivalent(one: ast.expr, other: ast.expr) -> bool:
     return ast.dump(one) == ast.dump(other)
+
+
+def _as_extension(py: AstBuilder, loop: ast.For) -> ast.stmt | None:
+    """Return the `extend` call that is equivalent to a loop that only appends, or None.
+
+    `for node in fresh: queue.append(node)` becomes `queue.extend(fresh)`.
+    """
+    [first, *others] = loop.body
+    call = first.value if isinstance(first, ast.Expr) else None
+    if others or loop.orelse or not isinstance(call, ast.Call):
+        return None
+    function, target = call.func, loop.target
+    if not (isinstance(function, Changing) and function.attr == "append"):
+        return None
+    if not (
+        isinstance(target, ast.Name) and len(call.args) == 1 and is_name(call.args[0], target.id)
+    ):
+        return None
+    if not isinstance(function.value, ast.Name) or mentions(loop.iter, function.value.id):
+        return None
+    before = py.move_to(loop)
+    made = py.change(function.value, "extend", [as_python(loop.iter)])
+    py.back(before)
+    return made

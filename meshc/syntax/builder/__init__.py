@@ -9,7 +9,6 @@ expressions        operators, calls and literals
 testing            the syntax of test files
 processes          actors, services and supervisors
 items              statements and all other definitions
-stray_statements   rejects leftovers that happen to parse as statements
 """
 
 from meshc.syntax.builder import blocks, expressions, items, patterns, processes, testing

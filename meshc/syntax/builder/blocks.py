@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from parsimonious.nodes import Node
 
 from meshc.syntax.builder.context import RULES, TreeBuilder, rule
-from meshc.syntax.builder.stray_statements import check_stray_words
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tree import (
     Arm,
@@ -17,11 +19,13 @@ from meshc.syntax.tree import (
     Expr,
     For,
     If,
+    Import,
     Name,
     Param,
     Pattern,
     Receive,
     Span,
+    Statement,
     While,
 )
 
@@ -52,7 +56,7 @@ def build_statements(cx: TreeBuilder, at: int, lines: list[Node]) -> Block:
         where = cx.ends[at - 1] if at else cx.starts[at]
         return Block(Span(where, where), ())
     if any(s.__class__ in (Call, Name) for s in statements):
-        check_stray_words(cx.text, statements, cx.problems)
+        _check_stray_words(cx.text, statements, cx.problems)
     return Block(Span(cx.starts[first.start], cx.ends[last.end - 1]), tuple(statements))
 
 
@@ -94,6 +98,45 @@ def _bare_span(cx: TreeBuilder, n: Node) -> Span:
     while cx.kinds[end - 1] in (_NL, _SEMI):
         end -= 1
     return Span(cx.starts[n.start], cx.ends[end - 1])
+
+
+def _check_stray_words(text: str, statements: Sequence[Statement], problems: SyntaxErrors) -> None:
+    """Report `from A import f as g` and `clustered(work) fn …`.
+
+    The first would parse as an import and two names. The second is the obsolete form of `@cluster`.
+    Statement separators are optional, so the grammar alone does not reject these forms.
+    """
+    for at, statement in enumerate(statements):
+        following = statements[at + 1] if at + 1 < len(statements) else None
+        adjacent = following is not None and not any(
+            separator in text[statement.span.end : following.span.start] for separator in "\n\r;"
+        )
+        if isinstance(statement, Import):
+            if adjacent and isinstance(following, Name) and following.name == "as":
+                module = ".".join(statement.path)
+                message = "expected a module name after `as`"
+                advice = f"write `import {module} as Name`"
+                if statement.names is not None:
+                    message = "an imported name cannot be renamed"
+                    advice += ", and qualify the name with `Name.`"
+                problems.report(
+                    message,
+                    following.span.start,
+                    following.span.end,
+                    label="`as` renames a module",
+                    help=advice,
+                )
+            continue
+        callee = statement.callee if isinstance(statement, Call) else statement
+        if isinstance(callee, Name) and callee.name == "clustered":
+            if callee is statement and not adjacent:
+                continue
+            problems.report(
+                "the `clustered` declaration has been removed",
+                callee.span.start,
+                callee.span.end,
+                help="write `@cluster pub fn …` or `@cluster(N) pub fn …`",
+            )
 
 
 # ------------------------------------------------------------ closures

@@ -1,6 +1,5 @@
 """The HTML documentation generator for `meshc doc --html`.
 
-guide_sources   finds the installed Markdown documents
 library         pages for the standard library's modules
 project         pages for a project's modules, from their `##` comments
 highlight       syntax highlighting of Mesh code

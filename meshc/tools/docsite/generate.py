@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import re
 import shutil
+import sys
 from html import escape
 from importlib.resources import files
 from pathlib import Path
 from typing import Final
 
+import meshc
 from meshc.confinement import writable
-from meshc.tools.docsite.guide_sources import documents
 from meshc.tools.docsite.library import library_section
 from meshc.tools.docsite.markdown import rendered
 from meshc.tools.docsite.page import Entry, Page, Section, render_page, search_index
@@ -38,6 +39,8 @@ _LEAD: Final = (
 _PROGRAM: Final = re.compile(r'<figure class="mesh">.*?</figure>\s*<figure.*?</figure>', re.DOTALL)
 
 _NUMBER: Final = re.compile(r"(?<=/)\d+-")
+
+_INSTALLED = Path("share", "doc", "mesh-lang-py")
 
 
 def write_site(directory: Path, title: str, modules: list[TypedModule]) -> int:
@@ -139,3 +142,11 @@ def _document(path: Path, urls: dict[Path, str]) -> Page:
         for heading in text.headings
     ]
     return page
+
+
+def documents() -> Path | None:
+    """Return the `docs` directory of the checkout or of the installed package, if there is one."""
+    for directory in (Path(meshc.__file__).parents[1] / "docs", Path(sys.prefix) / _INSTALLED):
+        if (directory / "guide" / "README.md").is_file():
+            return directory.resolve()
+    return None

@@ -4,7 +4,6 @@ solver                      the checker's context: bounds, their resolution and 
 rule_table                  the `@rule` registry of typing rules, by node class
 errors                      labels and suggestions for type errors
 origins                     labels that show where the types of a mismatch come from
-to_string_hints             suggestions for values that cannot be interpolated
 traits, json                the types that have each built-in trait
 impl_lookup                 finds traits by name and impls by type
 impl_selection              selects among several impls for one type constructor
@@ -17,7 +16,6 @@ fields, iteration, tuples   the types of fields, items and tuple components
 type_arguments              widens type arguments that receive the pids of different services
 value_restriction           the type variables that a `let` of a computed value cannot generalize
 preload_columns             the column types of `Repo.preload` rows
-callback_arity              callbacks of variable arity
 dynamic_dispatch            methods that are dispatched on the run-time class
 default_evidence            the type arguments for which such a method would need type evidence
 stdlib_signatures           the types of standard library functions

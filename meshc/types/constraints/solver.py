@@ -29,7 +29,6 @@ from meshc.types.constraints.errors import (
     service_help,
 )
 from meshc.types.constraints.origins import Origins
-from meshc.types.constraints.to_string_hints import to_string_help
 from meshc.types.environment.declarations import (
     ActorInfo,
     GlobalInfo,
@@ -40,12 +39,12 @@ from meshc.types.environment.declarations import (
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import Ref
-from meshc.types.environment.traits import ImplInfo
+from meshc.types.environment.traits import ImplInfo, head_of
 from meshc.types.terms import unify as unification
 from meshc.types.terms.print import show_inside, show_pair
 from meshc.types.terms.schemes import generalise, instantiate, instantiate_mapped
 from meshc.types.terms.subtypes import are_related
-from meshc.types.terms.term import Bound, Scheme, TCon, TFun, TVar, Type, prune
+from meshc.types.terms.term import STRING, Bound, Scheme, TCon, TFun, TVar, Type, children, prune
 from meshc.types.terms.unify import Failure, Triggered, lower_level
 from meshc.types.typed import TypedModule
 
@@ -62,6 +61,8 @@ JSON_REMEDIES = (
     "to validate the String and embed it, add an annotation: `let document :: Json = text`",
 )
 """The help for E0068."""
+
+_MAX_QUOTED_LENGTH = 30
 
 
 class Context:
@@ -280,7 +281,7 @@ class Context:
         """Return help on converting the value at `span` to the `expected` type."""
         written = self.source.text[span.start : span.end]
         return (
-            to_string_help(self.world, expected, found, written)
+            _to_string_help(self.world, expected, found, written)
             or number_help(expected, written)
             or conversion_help(expected, found)
         )
@@ -569,3 +570,41 @@ class Pin(Constraint):
     def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
         if self.blocks:
             super().attach(cx, variable, span)
+
+
+def _to_string_help(world: GlobalEnv, expected: Type, found: Type, written: str) -> list[str]:
+    """Return help on converting a value to a String if its type lacks Display and Debug.
+
+    `written` is the source text of the value.
+    """
+    if prune(expected) != STRING:
+        return []
+    declared = _declared(found)
+    unprintable = [con for con in declared if not _has_text(world, con)]
+    if not unprintable:
+        return []
+    if all("Json" in (world.derives(con) or ()) for con in declared):
+        shown = written if len(written) <= _MAX_QUOTED_LENGTH and "\n" not in written else "…"
+        return [f"use `Json.encode({shown})` to convert it to JSON"]
+    names = " and ".join(f"`{name}`" for name in dict.fromkeys(con.name for con in unprintable))
+    return [
+        f'add `Display` to the `deriving(…)` clause of {names}, and use interpolation: `"${{…}}"`'
+    ]
+
+
+def _declared(type_: Type) -> list[TCon]:
+    """Return the user-defined types that occur in `type_`."""
+    known = prune(type_)
+    own = [known] if isinstance(known, TCon) and known.module is not None else []
+    return own + [con for part in children(known) for con in _declared(part)]
+
+
+def _has_text(world: GlobalEnv, con: TCon) -> bool:
+    derives = world.derives(con)
+    head = head_of(con)
+    assert head is not None
+    return (
+        derives is None
+        or bool(derives & {"Display", "Debug"})
+        or any(world.traits.impls(trait, head) for trait in ("Display", "Debug"))
+    )

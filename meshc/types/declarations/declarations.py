@@ -23,7 +23,6 @@ from meshc.types.declarations.annotations import (
     type_variables,
     written_type,
 )
-from meshc.types.declarations.builtin_redeclaration import is_built_in, is_reordered
 from meshc.types.declarations.derived import check_conversions
 from meshc.types.declarations.duplicates import check_duplicates
 from meshc.types.declarations.services import declare_services
@@ -75,8 +74,8 @@ def _declare_types(cx: Context) -> None:
             structs.append(struct)
             cx.typed.structs.append(Struct(item, ref, derives))
         elif isinstance(item, tree.SumDef):
-            if is_built_in(item):
-                if is_reordered(item):
+            if _is_built_in(item):
+                if _is_reordered(item):
                     cx.reordered_sums[item.name] = item.name_span
                 continue
             variables = type_variables(item.type_params)
@@ -201,6 +200,50 @@ def _derived_span(cx: Context, item: tree.StructDef | tree.SumDef, trait: str) -
     clause = cx.source.text.rfind("deriving", start, end)
     found = re.compile(rf"\b{trait}\b").search(cx.source.text, clause, end)
     return Span(*found.span()) if clause >= 0 and found is not None else item.name_span
+
+
+def _is_built_in(definition: tree.SumDef) -> bool:
+    """Return whether `definition` redeclares `Option`, `Result` or `Ordering`.
+
+    `type Option<T> do Some(T) None end` repeats the built-in definition. Such a declaration is
+    treated as the built-in type, and works with `T?`, `?` and the standard library. A declaration
+    with other variants, or one that derives a trait such as `Json`, defines a new type.
+
+    A private `Option` or `Result` may list its variants in another order. Only `Ord` can observe
+    the order, so the module cannot use that trait for the type (`Context.reordered_sums`).
+    """
+    if definition.name not in ("Option", "Result", "Ordering"):
+        return False
+    built_in = BUILT_IN_SUMS[definition.name]
+    if len(definition.type_params) != len(built_in.variables):
+        return False
+    if not set(definition.deriving or ()) <= LIBRARY_TYPES[definition.name].traits:
+        return False
+    if _is_reordered(definition) and (definition.public or definition.name == "Ordering"):
+        return False
+    built_in_variants = [
+        (name, tuple(built_in.variables.index(part) for part in variant.payload))
+        for name, variant in built_in.variants.items()
+    ]
+    declared_variants = [
+        (variant.name, tuple(_parameter(definition, written) for _, written in variant.fields))
+        for variant in definition.variants
+    ]
+    return sorted(built_in_variants) == sorted(declared_variants)
+
+
+def _is_reordered(definition: tree.SumDef) -> bool:
+    """Return whether a redeclaration lists the variants in another order than the built-in type."""
+    names = [variant.name for variant in definition.variants]
+    return names != list(BUILT_IN_SUMS[definition.name].variants)
+
+
+def _parameter(definition: tree.SumDef, written: tree.TypeExpr) -> int:
+    """Return the index of the type parameter that `written` names, or -1 for any other type."""
+    if not isinstance(written, tree.TypeName) or written.args or len(written.path) != 1:
+        return -1
+    name = written.path[0]
+    return definition.type_params.index(name) if name in definition.type_params else -1
 
 
 # ---------------------------------------------------------------- values

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Literal
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
 from meshc.syntax.tree import Span
+from meshc.syntax.walk import children
 from meshc.types.constraints.coercions import coerce, widen_variable
 from meshc.types.constraints.errors import Origin, labelled, pid_annotation
 from meshc.types.constraints.rule_table import infer
@@ -24,7 +26,6 @@ from meshc.types.environment.scopes import Env, ExitPoint, Frame
 from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.patterns import pattern_bindings
 from meshc.types.expressions.reserved_names import binds_constant
-from meshc.types.expressions.unused_shadowing import check_read
 from meshc.types.expressions.unused_values import (
     UNUSED,
     check_effect,
@@ -69,7 +70,7 @@ def infer_statements(
             assert isinstance(statement, tree.Let)
             type_ = infer_let(cx, env, statement)
             if env.parent is not None:
-                check_read(cx, env.parent, statements, at)
+                _check_read(cx, env.parent, statements, at)
         elif cls is tree.Return:
             assert isinstance(statement, tree.Return)
             type_ = infer_return(cx, env, statement)
@@ -306,3 +307,42 @@ def tail_span(node: tree.Node) -> Span:
 
 def is_never(type_: Type) -> bool:
     return prune(type_) is NEVER
+
+
+def _check_read(cx: Context, outer: Env, statements: Sequence[tree.Statement], at: int) -> None:
+    """Warn if the `let` at `statements[at]` is unused and shadows a variable of `outer` (W0004).
+
+    Such a binding is usually an attempt to assign to the outer variable, which is immutable.
+    """
+    let = statements[at]
+    assert isinstance(let, tree.Let)
+    pattern = let.pattern
+    if not isinstance(pattern, tree.PName) or outer.lookup(pattern.name) is None:
+        return
+    name = pattern.name
+    if name.startswith("_") or any(
+        _reads(statements[i], name) for i in range(at + 1, len(statements))
+    ):
+        return
+    cx.error(
+        "W0004",
+        f"`{name}` is never read, and the outer `{name}` is unchanged",
+        pattern.span,
+        label="this creates a new variable that is local to its block",
+        helps=[
+            "variables are immutable: return the new value from the block, or accumulate it "
+            "with `List.reduce` or recursion"
+        ],
+        warning=True,
+    )
+
+
+def _reads(node: tree.Node, name: str) -> bool:
+    """Return whether `name` occurs in `node`, even where it refers to an inner rebinding."""
+    pending = [node]
+    while pending:
+        found = pending.pop()
+        if isinstance(found, tree.Name) and found.name == name:
+            return True
+        pending.extend(children(found))
+    return False

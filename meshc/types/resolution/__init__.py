@@ -1,6 +1,6 @@
 """Resolution of names, methods and conversions at their use sites.
 
-names                         names of values and functions
+names                         names of values and functions, including `default()`
 unknown_names                 diagnostics for undefined names
 ambiguous_names               diagnostics for names with two meanings
 shared_variants               variants with the same name, selected by the expected type
@@ -9,9 +9,8 @@ methods_by_receiver           method lookup on a known type or a type parameter
 methods_by_name               `Shape.area(shape)`, `T.make()`
 trait_methods                 impl selection, shared by both kinds of method lookup
 operators                     `a + b` on user-defined types
-conversions, default_calls    `into()`, `?` and `default()`, resolved by the expected type
+conversions                   `into()` and `?`, resolved by the expected type
 derived_functions             `Type.from_json(text)`
-stream_bytes                  `Http.stream_bytes` with a callback that takes text
 arguments                     checks of arguments against parameters
 json_arguments                String and Json arguments for parameters that declare neither
 process_callbacks             callbacks that run in another process and may receive messages

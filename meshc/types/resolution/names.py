@@ -15,14 +15,16 @@ from functools import partial
 from typing import get_args
 
 from meshc.syntax import tree
-from meshc.types.constraints.impl_lookup import find_trait
-from meshc.types.constraints.solver import Context
+from meshc.types.constraints.bytes_like import DataBound
+from meshc.types.constraints.impl_lookup import find_trait, impls_for
+from meshc.types.constraints.impl_selection import when_decided
+from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import (
     flat_alias,
     library_function,
     library_module,
 )
-from meshc.types.constraints.traits import ARITHMETIC
+from meshc.types.constraints.traits import ARITHMETIC, require
 from meshc.types.constraints.tuples import TUPLE_FUNCTIONS, tuple_function
 from meshc.types.declarations.annotations import (
     alias_instance,
@@ -31,7 +33,14 @@ from meshc.types.declarations.annotations import (
     find_type,
 )
 from meshc.types.declarations.declarations import exported_value, qualified_variant
-from meshc.types.dictionaries.passing import use_generic, use_library, use_local
+from meshc.types.dictionaries.built_in_defaults import built_in_default
+from meshc.types.dictionaries.passing import (
+    dictionary_parameter,
+    use_generic,
+    use_library,
+    use_local,
+    when_type_known,
+)
 from meshc.types.environment.declarations import (
     ActorInfo,
     AliasInfo,
@@ -49,7 +58,7 @@ from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.name_priority import is_low_priority, is_low_priority_module
 from meshc.types.environment.refs import LibraryRef, LocalRef, local_keys
 from meshc.types.environment.scopes import Env
-from meshc.types.resolution import default_calls as defaults
+from meshc.types.environment.traits import ImplInfo
 from meshc.types.resolution.conversions import conversion_function
 from meshc.types.resolution.derived_functions import (
     static_member,
@@ -58,13 +67,12 @@ from meshc.types.resolution.derived_functions import (
 from meshc.types.resolution.methods_by_name import free_method, method_of_parameter, static_method
 from meshc.types.resolution.sendable import note_sent
 from meshc.types.resolution.shared_variants import defer_variant, variant_for
-from meshc.types.resolution.stream_bytes import stream_bytes
 from meshc.types.resolution.typed_monitors import TYPED_MONITORS
 from meshc.types.resolution.unknown_names import (
     report_no_member,
     report_undefined,
 )
-from meshc.types.terms.term import ERROR, Scheme, TCon, TFun, TVar, Type, prune
+from meshc.types.terms.term import ERROR, INT, STRING, Scheme, TCon, TFun, TVar, Type, prune
 from meshc.types.typed import RemoteOperation
 from meshrt.library.types import LIBRARY_TYPES
 
@@ -73,6 +81,10 @@ _OPERATIONS = frozenset({*(f"{t}.{t.lower()}" for t in ARITHMETIC.values()), "Ne
 
 # These functions have their own typing rule, because their parameters depend on the target.
 _ONLY_CALLED = frozenset(f"Node.{operation}" for operation in get_args(RemoteOperation))
+
+_BYTES = TCon("Bytes")
+
+_DEFAULT = "default"
 
 
 def value_of_name(
@@ -109,8 +121,8 @@ def value_of_name(
             count, type_ = later
             cx.refs[node] = LocalRef(local_keys(name, count)[1])
             return use_local(cx, node, type_)
-        if name == defaults.NAME:
-            return defaults.use_default(cx, node, arity)
+        if name == _DEFAULT:
+            return _use_default(cx, node, arity)
         method = _bare_method(cx, node, hint, arity)
         if method is not None:
             return method
@@ -341,7 +353,7 @@ def member(
             return method
     elif isinstance(value, LibraryInfo) and value.function.name == "Http.stream_bytes":
         if (arity or _expected_arity(hint)) in (None, 2):
-            return stream_bytes(cx, node)
+            return _stream_bytes(cx, node)
     elif isinstance(value, LibraryInfo) and value.function.name in _OPERATIONS:
         # The impl determines the result type of `Mul.mul(a, b)`, as it does for `a * b`.
         value = None
@@ -399,15 +411,15 @@ def _qualified_method(
         found = static_method(cx, node, type_, arity)
         if found is not None:
             return found
-        if node.name == defaults.NAME and qualifier in LIBRARY_TYPES and info is None:
-            use = defaults.use_default(cx, node, arity)
+        if node.name == _DEFAULT and qualifier in LIBRARY_TYPES and info is None:
+            use = _use_default(cx, node, arity)
             cx.unify(use, TFun((), type_), node.span)
             return use
     trait = find_trait(cx, (qualifier,))
     if trait is None or node.name not in trait.methods:
         return None
-    if trait.key == "Default" and node.name == defaults.NAME:
-        return defaults.use_default(cx, node, arity)
+    if trait.key == "Default" and node.name == _DEFAULT:
+        return _use_default(cx, node, arity)
     if arity is None:
         arity = len(trait.methods[node.name].type.params)
     return free_method(cx, node, [trait], arity)
@@ -427,3 +439,83 @@ def _member_value(cx: Context, qualifier: str, name: str) -> Value | None:
         return function
     value = qualified_variant(cx, qualifier, name) or static_member(cx, qualifier, name) or exported
     return Unresolved() if value is None and qualifier in cx.scope.unresolved else value
+
+
+def _stream_bytes(cx: Context, node: tree.Field) -> Type:
+    """Return the type of `Http.stream_bytes/2`. The type of the callback selects the function.
+
+    The function used to be an alias of `Http.stream`. It still is if the callback takes a String.
+    """
+    piece = cx.fresh()
+
+    def resume(known: Type) -> None:
+        is_text = known == STRING
+        info = library_function("Http.stream" if is_text else "Http.stream_bytes", 2)
+        assert info is not None
+        cx.refs[node] = LibraryRef(info.function)
+        wanted = STRING if is_text else _BYTES
+        failure = cx.unify(wanted, piece, node.span)
+        if failure is not None:
+            cx.mismatch(failure, wanted, piece, node.span)
+
+    def default() -> None:
+        # A callback that only interpolates its argument, or calls its methods, expects text.
+        variable = prune(piece)
+        bounds = variable.bounds if isinstance(variable, TVar) else None
+        uses = [bound for bound in bounds or () if bound is not waiting and not bound.is_weak]
+        takes_bytes = not uses or any(isinstance(use, DataBound) for use in uses)
+        resume(_BYTES if takes_bytes else STRING)
+
+    waiting = Deferred(piece, (), resume, default)
+    cx.open.append(waiting)
+    cx.bound(piece, waiting, node.span)
+    return TFun((INT, TFun((piece,), STRING)), INT)
+
+
+def _use_default(cx: Context, node: tree.Name | tree.Field, arity: int | None) -> Type:
+    """Return the type of an unshadowed `default`, or of `Default.default`.
+
+    `arity` is the argument count if the name is being called. Each use is deferred until its type
+    is known, and then resolves to that type's own function, so later passes need no special
+    handling. If the type cannot be inferred, that is an error and not a silent zero.
+    """
+    if arity:
+        return TFun((), ERROR)
+    result = cx.fresh()
+
+    def resume(known: Type) -> None:
+        if not require(cx, known, "Default", node.span) or not isinstance(known, TCon):
+            return
+        impls = partial(impls_for, cx, "Default", known)
+        when_decided(cx, (known,), impls, partial(call, known), node.span)
+
+    def call(known: TCon, impls: list[ImplInfo]) -> None:
+        overload = impls[0].method(_DEFAULT, 0) if len(impls) == 1 else None
+        if overload is not None:
+            cx.refs[node] = overload.ref
+            cx.unify(use_generic(cx, node, overload), TFun((), known), node.span)
+            return
+        function = built_in_default(known)
+        if function is not None:
+            cx.refs[node] = function
+
+    owner = cx.owner
+
+    def default() -> None:
+        parameter = dictionary_parameter(owner, result, "Default", _DEFAULT)
+        if parameter is not None:
+            cx.refs[node] = parameter
+            return
+        cx.error(
+            "E0006",
+            "cannot infer the type of this default value",
+            node.span,
+            label="type annotation needed",
+            helps=["annotate it: `let value :: Int = default()`"]
+            if owner is None or not owner.clauses or not owner.clauses[0].type_params
+            else ["annotate it; a type parameter of the function needs `where T: Default`"],
+        )
+        cx.unify(result, ERROR, node.span)
+
+    when_type_known(cx, node, result, "Default", resume, default)
+    return TFun((), result)
