@@ -17,6 +17,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from itertools import count
+from math import inf
 
 from meshc.source import Source
 from meshc.syntax.tree import Span
@@ -312,24 +313,7 @@ def resolve(type_: Type, memo: dict[int, Type] | None = None) -> Type:
 
     `memo` extends the sharing across calls. It is keyed by `id`, so it must not outlive the types.
     """
-    type_ = prune(type_)
-    if not children(type_):
-        return type_
-    done: dict[int, Type] = {} if memo is None else memo
-    stack: list[Type] = [type_]
-    while stack:
-        top = stack[-1]
-        if id(top) in done:
-            stack.pop()
-            continue
-        parts = [prune(part) for part in children(top)]
-        waiting = [part for part in parts if children(part) and id(part) not in done]
-        if waiting:
-            stack.extend(waiting)
-            continue
-        stack.pop()
-        done[id(top)] = rebuilt(top, tuple(done.get(id(part), part) for part in parts))
-    return done[id(type_)]
+    return _replace_variables(type_, {}, {} if memo is None else memo, inf)
 
 
 def rebuilt(type_: Type, parts: tuple[Type, ...]) -> Type:
@@ -359,13 +343,22 @@ def substitute(type_: Type, mapping: dict[TVar, Type]) -> Type:
 
     Raise TypeTooLarge if the result exceeds the size limit.
     """
+    return _replace_variables(type_, mapping, {}, _MAX_TYPE_SIZE)
+
+
+def _replace_variables(
+    type_: Type, mapping: dict[TVar, Type], done: dict[int, Type], max_size: float
+) -> Type:
+    """Replace the bound variables in `type_` with their types, and the free ones by `mapping`.
+
+    `done` holds the results for compound subterms by `id`. Raise TypeTooLarge if it grows beyond
+    `max_size` entries. The loop uses no recursion, because types can be nested very deeply.
+    """
     type_ = prune(type_)
     if type_.__class__ is TVar:
         return mapping.get(type_, type_)
-    parts = children(type_)
-    if not parts:
+    if not children(type_):
         return type_
-    done: dict[int, Type] = {}
     stack: list[Type] = [type_]
     while stack:
         top = stack[-1]
@@ -383,6 +376,6 @@ def substitute(type_: Type, mapping: dict[TVar, Type]) -> Type:
             for part in pruned
         )
         done[id(top)] = rebuilt(top, replaced)
-        if len(done) > _MAX_TYPE_SIZE:
+        if len(done) > max_size:
             raise TypeTooLarge
     return done[id(type_)]
