@@ -12,6 +12,7 @@ import marshal
 import pickle
 import sys
 from collections.abc import Callable
+from importlib import import_module
 from time import thread_time
 from types import BuiltinFunctionType, CellType, CodeType, FunctionType
 from typing import Any, Final
@@ -121,16 +122,25 @@ def _function(function: FunctionType) -> Any:
         return _global_function, (module, function.__name__)
     if not is_portable(function):
         raise NotPortable(f"the function {function.__qualname__}")
+    return reduce_closure(function)
+
+
+def reduce_closure(function: FunctionType) -> Any:
+    """Implement `Pickler.reducer_override` for a function that is copied as code and variables.
+
+    The copy uses the globals of the module of the same name where it is deserialized. The caller
+    decides whether the function may run there.
+    """
     code = function.__code__
     written = _written.get(id(code))
     if written is None:
         written = _written[id(code)] = code, marshal.dumps(code)
     cells = function.__closure__
     # Captured values may refer to the function itself, so they are restored after its creation.
-    made = written[1], module, 0 if cells is None else len(cells)
+    made = written[1], function.__globals__["__name__"], 0 if cells is None else len(cells)
     captured = [cell.cell_contents for cell in cells or ()]
     state = captured, function.__defaults__, function.__kwdefaults__
-    return _new_function, made, state, None, None, complete_function
+    return _new_function, made, state, None, None, _complete_function
 
 
 def _is_portable_stdlib(function: FunctionType) -> bool:
@@ -157,11 +167,11 @@ def _new_function(written: bytes, module: str, cells: int) -> FunctionType:
     code = _read.get(written)
     if code is None:
         code = _read[written] = marshal.loads(written)
-    names = sys.modules[module].__dict__
+    names = vars(import_module(module))
     return FunctionType(code, names, None, None, tuple(CellType() for _ in range(cells)))
 
 
-def complete_function(function: FunctionType, state: tuple[Any, ...]) -> None:
+def _complete_function(function: FunctionType, state: tuple[Any, ...]) -> None:
     """Set the captured values and the default arguments of a deserialized function."""
     captured, function.__defaults__, function.__kwdefaults__ = state
     for cell, value in zip(function.__closure__ or (), captured, strict=True):

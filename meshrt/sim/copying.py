@@ -8,11 +8,10 @@ nothing.
 from __future__ import annotations
 
 import io
-import marshal
 import pickle
 import sys
 from importlib import import_module
-from types import CellType, FunctionType
+from types import FunctionType
 from typing import Any, Final
 
 from meshrt.values import Panic
@@ -35,17 +34,7 @@ class _Pickler(pickle.Pickler):
         if getattr(sys.modules.get(value.__module__), value.__name__, None) is value:
             return NotImplemented
         self.closures.append(value)
-        # A captured value may refer to the function, so the variables are set after its creation.
-        made = marshal.dumps(value.__code__), value.__globals__["__name__"]
-        captured = [cell.cell_contents for cell in value.__closure__ or ()]
-        state = captured, value.__defaults__, value.__kwdefaults__
-        return _new_function, made, state, None, None, self.values.complete_function
-
-
-def _new_function(serialized: bytes, module: str) -> FunctionType:
-    code = marshal.loads(serialized)
-    cells = tuple(CellType() for _ in code.co_freevars)
-    return FunctionType(code, vars(import_module(module)), None, None, cells)
+        return self.values.reduce_closure(value)
 
 
 def _variables(function: FunctionType) -> dict[str, Any]:
