@@ -11,13 +11,12 @@ from scripts.benchmarks.pairs import Times, compare, load
 @pytest.mark.slow
 @pytest.mark.parametrize("name", everyday.PROGRAMS)
 def test_mesh_and_python_versions_return_the_same_result(name: str) -> None:
-    program = everyday.PROGRAMS[name]
-    times = compare(load(program.folder, name), program.quick, 1)
+    times = compare(load(everyday.FOLDER, name), everyday.PROGRAMS[name].quick, 1)
     assert min(times.mesh, times.python) > 0
 
 
 def test_every_program_has_a_size() -> None:
-    assert sorted(path.stem for path in everyday.KNOWN.rglob("*.mpl")) == sorted(everyday.PROGRAMS)
+    assert sorted(path.stem for path in everyday.FOLDER.glob("*.mpl")) == sorted(everyday.PROGRAMS)
 
 
 def test_table_shows_times_ratios_and_summary() -> None:
@@ -36,9 +35,9 @@ def test_table_shows_times_ratios_and_summary() -> None:
 def test_command_runs_a_named_program_and_rejects_an_unknown_one(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    assert everyday.main(["--quick", "--rounds", "1", "queens"]) == 0
+    assert everyday.main(["--quick", "--rounds", "1", "budget_cuts"]) == 0
     shown = capsys.readouterr().out.splitlines()
-    assert len(next(line for line in shown if line.startswith("queens")).split()) == 13
+    assert len(next(line for line in shown if line.startswith("budget_cuts")).split()) == 13
 
     with pytest.raises(SystemExit) as ended:
         everyday.main(["nonsense"])

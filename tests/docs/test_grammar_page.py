@@ -23,13 +23,13 @@ from meshc.syntax.lexer import scan
 from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
 from meshc.syntax.soft_keywords import mark_test_words
 from meshc.syntax.token_kinds import CODE, OPERATOR_LEVELS
+from tests.support import program_corpus
 
 ROOT = Path(__file__).parents[2]
 PAGE = (ROOT / "docs/reference/grammar.md").read_text()
 PROGRAMS = [
     path
-    for folder in ("samples", "tests/programs")
-    for path in sorted((ROOT / folder).rglob("*.mpl"))
+    for path in (*sorted((ROOT / "samples").rglob("*.mpl")), *program_corpus.PROGRAMS)
     if "rejected" not in path.parts and not path.name.endswith(".test.mpl")
 ]
 TESTS = """

@@ -16,6 +16,8 @@ Test cases may be in any directory under `tests/programs`:
 One program in each directory is run a second time, from the code cache. The default tier does this
 in a fifth of the directories. With `--all`, every program also runs in the checked build, which is
 not optimized. The default tier does this for a sample.
+
+The programs in `everyday` have no `.out` files. They have their own, cheaper test.
 """
 
 from __future__ import annotations

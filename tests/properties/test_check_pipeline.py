@@ -21,10 +21,9 @@ from meshc.diagnostics import render, render_json
 from meshc.discovery import InputFile, Inputs, ProjectError
 from meshc.syntax.token_kinds import KEYWORDS, OPERATORS
 from tests.support.cpu_time import scaled
+from tests.support.program_corpus import PROGRAMS
 from tests.support.tiers import examples, slow
 
-ROOT = Path(__file__).parents[2]
-PROGRAMS = sorted((ROOT / "tests" / "programs").rglob("*.mpl"))
 MAX_LINES = 200
 # CPU time on the reference machine. A pass with exponential cost takes minutes.
 SECONDS = 20.0

@@ -6,10 +6,9 @@ Each program in this folder has a Mesh and a Python version, both written for cl
 measures the CPU time of repeated calls of `run` in one process, of the first call in a fresh
 process, and of the whole command (`meshc run` with a warm cache, against `python`).
 
-The compiler was tuned on the programs in this folder, so their results are optimistic. The programs
-in `unseen` are a held-out set that predicts the performance of new code. If you use one of them to
-improve the compiler, move it here and have a person who does not know the compiler write a
-replacement.
+The programs are a held-out set, which predicts the performance of new code. If you use one of them
+to improve the compiler, move it to `tests/programs/everyday`, and have a person who does not know
+the compiler write a replacement.
 """
 
 from __future__ import annotations
@@ -26,36 +25,31 @@ from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.pairs import ROOT, Times, compare, compare_first_calls, load, medians
 
-KNOWN = Path(__file__).parent
-UNSEEN = KNOWN / "unseen"
+FOLDER = Path(__file__).parent
 GOAL = 1.2
 LIMIT = 1.5
 """The target for the median ratio, and the ratio above which a program counts as slow."""
 
 
-class Program(NamedTuple):
-    """A program's folder, and its argument in a full run (`size`) and with `--quick`."""
+class Sizes(NamedTuple):
+    """A program's argument in a full run and with `--quick`."""
 
-    folder: Path
-    size: int
+    full: int
     quick: int
 
 
-def _listed(folder: Path) -> dict[str, Program]:
-    lines = map(str.split, (folder / "sizes.txt").read_text().splitlines())
-    return {name: Program(folder, int(size), int(quick)) for name, size, quick in lines}
-
-
-PROGRAMS = _listed(KNOWN) | _listed(UNSEEN)
+PROGRAMS = {
+    name: Sizes(int(full), int(quick))
+    for name, full, quick in map(str.split, (FOLDER / "sizes.txt").read_text().splitlines())
+}
 
 
 def compare_commands(name: str, size: int, rounds: int) -> Times:
     """Time both versions as whole commands, including startup."""
-    folder = PROGRAMS[name].folder
     # The same command line as in `scripts/meshc`.
     meshc = [sys.executable, "-P", str(ROOT / "meshc" / "__main__.py"), "run"]
-    mesh = [*meshc, str(folder / f"{name}.mpl"), "--", str(size)]
-    python = [sys.executable, str(folder / f"{name}.py"), str(size)]
+    mesh = [*meshc, str(FOLDER / f"{name}.mpl"), "--", str(size)]
+    python = [sys.executable, str(FOLDER / f"{name}.py"), str(size)]
     command.seconds(mesh)
     return medians([partial(command.seconds, side) for side in (mesh, python)], rounds)
 
@@ -65,7 +59,7 @@ def measure(name: str, size: int, rounds: int) -> tuple[Times, Times, Times]:
 
     The last two start a process for each sample, so they use fewer rounds.
     """
-    pair = load(PROGRAMS[name].folder, name)
+    pair = load(FOLDER, name)
     few = 1 + rounds // 6
     return (
         compare(pair, size, rounds),
@@ -120,14 +114,12 @@ def main(arguments: list[str]) -> int:
     if unknown:
         parser.error(f"unknown program: {unknown[0]}")
     print(setting(options.rounds))
-    for title, folder in (("Programs used for tuning", KNOWN), ("Held-out programs", UNSEEN)):
-        results = {
-            name: measure(name, program.quick if options.quick else program.size, options.rounds)
-            for name, program in PROGRAMS.items()
-            if program.folder == folder and name in (options.programs or PROGRAMS)
-        }
-        if results:
-            print(f"\n{title}:\n\n{(markdown if options.markdown else text)(table(results))}")
+    results = {
+        name: measure(name, sizes.quick if options.quick else sizes.full, options.rounds)
+        for name, sizes in PROGRAMS.items()
+        if name in (options.programs or PROGRAMS)
+    }
+    print(f"\n{(markdown if options.markdown else text)(table(results))}")
     return 0
 
 

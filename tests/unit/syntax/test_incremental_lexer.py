@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import random
-from pathlib import Path
 
 import pytest
 
@@ -11,8 +10,8 @@ from meshc.source import Source
 from meshc.syntax import incremental_lexer
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan, scan
+from tests.support.program_corpus import PROGRAMS
 
-PROGRAMS = sorted((Path(__file__).parents[2] / "programs").rglob("*.mpl"))
 FRAGMENTS = (
     *('"', '"""', "${", "}", "#", "#=", "=#", "\n", " ", "(", ":", "::", ".", "|", "not", "type"),
     *("fn f() = 1\n", "\nstruct A do\n", "@", "type :: Int"),

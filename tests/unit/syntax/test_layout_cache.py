@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import random
-from pathlib import Path
 
 import pytest
 
@@ -15,9 +14,9 @@ from meshc.syntax.layout_cache import KnownLayouts
 from meshc.syntax.lexer import scan
 from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tokens import Recovery, Tokens
+from tests.support.program_corpus import PROGRAMS
 from tests.support.tiers import sampled
 
-PROGRAMS = sorted((Path(__file__).parents[2] / "programs").rglob("*.mpl"))
 FRAGMENTS = (
     *(
         '"',

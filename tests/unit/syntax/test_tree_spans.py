@@ -9,13 +9,12 @@ import pytest
 from meshc.source import Source, decode_source
 from meshc.syntax import parse, tree
 from meshc.syntax.walk import children
+from tests.support import program_corpus
 from tests.support.tiers import sampled
 from tests.unit.syntax.tree_dump import parsed
 
 ROOT = Path(__file__).parents[3]
-PROGRAMS = sorted((ROOT / "tests/programs").rglob("*.mpl")) + sorted(
-    (ROOT / "samples").rglob("*.mpl")
-)
+PROGRAMS = program_corpus.PROGRAMS + sorted((ROOT / "samples").rglob("*.mpl"))
 
 
 def check_spans(module: tree.Module, text: str) -> int:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -16,6 +15,7 @@ from meshc.modules.scope import ModuleScope
 from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
+from tests.support.program_corpus import PROGRAMS
 from tests.support.tiers import examples
 
 LINKS = 5000
@@ -107,12 +107,11 @@ def test_oversized_type_is_reported(check: Callable[[str], Any]) -> None:
 
 # ---------------------------------------------------------------- invalid programs
 
-PROGRAMS = Path(__file__).parents[2] / "programs"
 _TOKEN = re.compile(r'\w+|\s+|"[^"\n]*"|[^\w\s]')
 
 
 def _texts() -> Iterator[str]:
-    for path in sorted(PROGRAMS.rglob("*.mpl")):
+    for path in PROGRAMS:
         text = path.read_text()
         if len(text) < 3000:
             yield text
