@@ -1,6 +1,6 @@
 """The on-disk cache of compiled programs.
 
-Each entry is one file in `$XDG_CACHE_HOME/mesh-py`, or `~/.cache/mesh-py` by default. Its name is a
+Each entry is one file in the user's cache directory (see `meshc.cache_directory`). Its name is a
 hash of the compiler's inputs: all source files and their paths, the manifest, the project path as
 given (it appears in code objects and warnings), the compiler's location, the disabled optimizer
 passes, and the Python version.
@@ -22,6 +22,7 @@ import sys
 import time
 
 from meshc.build.program import Program
+from meshc.cache_directory import cache_directory
 from meshc.discovery import Inputs
 from meshrt.system.ownership import is_own
 
@@ -115,30 +116,9 @@ def source_files(*folders: str) -> list[tuple[str, int, int]]:
     return sorted(files)
 
 
-def directory() -> str | None:
-    """Return the cache directory, which is created if necessary.
-
-    Returns None if it cannot be created or belongs to another user. Entries contain code, and
-    eviction deletes files, so another user must not control the directory.
-    """
-    base = os.environ.get("XDG_CACHE_HOME", "")
-    if not os.path.isabs(base):
-        home = os.path.expanduser("~")
-        if not os.path.isabs(home):
-            return None
-        base = os.path.join(home, ".cache")
-    folder = os.path.join(base, "mesh-py")
-    try:
-        if not os.path.lexists(folder):
-            os.makedirs(folder, mode=0o700, exist_ok=True)
-        return folder if is_own(os.lstat(folder)) and is_own(os.stat(folder)) else None
-    except OSError:
-        return None
-
-
 def fetch(key: str) -> Program | None:
     """Return the program cached under `key`, or None if the entry is missing or invalid."""
-    folder = directory()
+    folder = cache_directory()
     entry = None if folder is None else read_entry(folder, key)
     if entry is None:
         return None
@@ -151,7 +131,7 @@ def fetch(key: str) -> Program | None:
 
 def store(key: str, program: Program) -> None:
     """Cache `program` under `key`. I/O errors are ignored."""
-    folder = directory()
+    folder = cache_directory()
     paths = sorted({*loaded_files(), *program.compiler_files})
     stamps = None if folder is None else stable_stamps(paths)
     if folder is not None and stamps is not None:

@@ -18,6 +18,7 @@ from typing import NamedTuple
 
 import meshrt
 from meshc.build import cache
+from meshc.cache_directory import cache_directory
 from meshc.discovery import InputFile
 
 MAX_ENTRIES = 4096
@@ -94,7 +95,7 @@ class ModuleStore:
 
 def _folder() -> str | None:
     """Return the directory of the entries, which is created if necessary, or None."""
-    parent = cache.directory()
+    parent = cache_directory()
     if parent is None:
         return None
     folder = os.path.join(parent, "modules")

@@ -25,6 +25,7 @@ from functools import cache
 from typing import Any
 from zlib import crc32
 
+from meshc.cache_directory import cache_directory
 from meshc.syntax import peg_engine
 from meshc.syntax.token_kinds import CODE, regex_class
 from meshrt.system.ownership import is_own
@@ -163,9 +164,8 @@ def _key() -> str:
 
 def _cache_directories() -> Iterator[str]:
     yield os.path.join(_DIRECTORY, "__pycache__")
-    base = os.environ.get("XDG_CACHE_HOME") or os.path.join(os.path.expanduser("~"), ".cache")
-    if os.path.isabs(base):
-        yield os.path.join(base, "meshc")
+    if (directory := cache_directory()) is not None:
+        yield directory
 
 
 def _load(name: str) -> Any:

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import os
 
-from meshc.build.cache import COMPILER, directory, sources_fingerprint
+from meshc.build.cache import COMPILER, sources_fingerprint
+from meshc.cache_directory import cache_directory
 
 try:  # As in the build cache: hashlib takes ten times as long to import.
     from _blake2 import blake2b
@@ -26,7 +27,7 @@ class FormattedSources:
     def __init__(self, style: str) -> None:
         folders = (os.path.join(COMPILER, part) for part in ("tools/formatter", "syntax"))
         self.seed = blake2b(style.encode() + sources_fingerprint(*folders)).digest()
-        folder = directory()
+        folder = cache_directory()
         self.path = None if folder is None else os.path.join(folder, _NAME)
         self.known = _read(self.path)
         self.new: dict[bytes, None] = {}

@@ -7,7 +7,7 @@ import os
 from collections.abc import Sequence
 from hashlib import sha256
 
-from meshc.build.cache import directory
+from meshc.cache_directory import cache_directory
 from meshc.cli.testing.results import FileResult
 
 Failed = dict[str, list[str]]
@@ -52,4 +52,4 @@ def save_failed(root: str, results: Sequence[FileResult]) -> None:
 
 def _path(root: str) -> str:
     name = sha256(os.fsencode(os.path.abspath(root))).hexdigest()[:16]
-    return os.path.join(directory() or os.devnull, f"failed-tests-{name}")
+    return os.path.join(cache_directory() or os.devnull, f"failed-tests-{name}")

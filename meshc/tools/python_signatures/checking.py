@@ -15,7 +15,7 @@ from hashlib import blake2b
 from importlib.util import find_spec
 from typing import Any, NamedTuple
 
-from meshc.build.cache import directory
+from meshc.cache_directory import cache_directory
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source
 from meshc.syntax import tree
@@ -76,7 +76,7 @@ def _declarations(modules: list[TypedModule]) -> Iterator[_Declared]:
 
 def _cache_path(questions: list[Any], root: str) -> str | None:
     """Return the cache file for these queries and the current state of their packages, or None."""
-    folder = directory()
+    folder = cache_directory()
     if folder is None:
         return None
     names = {

@@ -12,6 +12,7 @@ import pytest
 
 from meshc.build import cache
 from meshc.build.program import Program
+from meshc.cache_directory import cache_directory
 from meshc.discovery import discover
 
 
@@ -122,7 +123,7 @@ def test_unwritable_cache_directory_is_not_an_error(
 def test_cache_is_disabled_without_a_home_directory(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", "relative/is/ignored")
     monkeypatch.setattr(os.path, "expanduser", lambda path: path)
-    assert cache.directory() is None
+    assert cache_directory() is None
     cache.store("k", program())
     assert cache.fetch("k") is None
 

@@ -14,6 +14,7 @@ from meshc.build.fingerprints import Uncacheable
 from meshc.build.incremental import Build
 from meshc.build.module_store import ModuleStore
 from meshc.build.summaries import Links, Reader, Writer, without_tables
+from meshc.cache_directory import cache_directory
 from meshc.optimize.pipeline import ALL_PASSES
 from meshc.source import Source
 from meshc.types.typed import TypedModule
@@ -220,7 +221,7 @@ def test_program_depends_on_the_compiler_files_of_its_cached_modules(
     built(SOURCES)
     monkeypatch.setattr(cache, "loaded_files", list)
     cache.store("key", incremental.compile_program(inputs_of(SOURCES))[0])
-    entry = cache.read_entry(str(cache.directory()), "key")
+    entry = cache.read_entry(str(cache_directory()), "key")
     assert entry is not None
     assert os.path.join(cache.COMPILER, "lower", "module.py") in entry[0]
 

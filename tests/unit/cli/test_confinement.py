@@ -15,6 +15,7 @@ import pytest
 from meshc import ProjectError
 from meshc.build import artifact, cache
 from meshc.build.program import Program
+from meshc.cache_directory import cache_directory
 from meshc.cli import main
 from meshc.confinement import readable, writable
 from meshc.discovery import discover, project_root
@@ -226,7 +227,7 @@ def test_another_users_cache_is_not_used(shared: Path, monkeypatch: pytest.Monke
     os.chown(shared / "mesh-py/key", NOBODY, NOBODY)
     assert cache.fetch("key") is None
     os.chown(shared / "mesh-py", NOBODY, NOBODY)
-    assert cache.directory() is None
+    assert cache_directory() is None
 
 
 TRAP = "open('trap-ran', 'w').close()\nraise ImportError\n"

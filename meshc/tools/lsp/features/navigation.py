@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from meshc.build import cache
+from meshc.cache_directory import cache_directory
 from meshc.tools.ide.name_table import DEFINITION
 from meshc.tools.ide.symbol_info import library_functions, type_of_node
 from meshc.tools.ide.symbols import Occurrence, Symbol
@@ -133,7 +133,7 @@ def _documentation(symbol: Symbol) -> list[dict[str, Any]] | None:
             line = len(lines)
         lines += [f"fn {function.heading}", f"  # {function.doc}"]
         lines += [f"  # Example: {function.example}", ""] if function.example else [""]
-    folder = cache.directory()
+    folder = cache_directory()
     if not lines or folder is None:
         return None
     directory = Path(folder, "library")

@@ -1,0 +1,33 @@
+"""The location of the user's cache directory, which all of the compiler's caches share.
+
+A warm start runs this module, so it imports nothing expensive.
+"""
+
+from __future__ import annotations
+
+import os
+
+from meshrt.system.ownership import is_own
+
+
+def cache_directory() -> str | None:
+    """Return the cache directory, which is created if necessary.
+
+    It is `$XDG_CACHE_HOME/mesh-py`, or `~/.cache/mesh-py` if that variable is not an absolute path.
+
+    Returns None if it cannot be created or belongs to another user. Entries contain code, and
+    eviction deletes files, so another user must not control the directory.
+    """
+    base = os.environ.get("XDG_CACHE_HOME", "")
+    if not os.path.isabs(base):
+        home = os.path.expanduser("~")
+        if not os.path.isabs(home):
+            return None
+        base = os.path.join(home, ".cache")
+    folder = os.path.join(base, "mesh-py")
+    try:
+        if not os.path.lexists(folder):
+            os.makedirs(folder, mode=0o700, exist_ok=True)
+        return folder if is_own(os.lstat(folder)) and is_own(os.stat(folder)) else None
+    except OSError:
+        return None

@@ -1,0 +1,78 @@
+"""The location of the caches, and the files that a failed write leaves behind."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from stat import S_IMODE
+
+import pytest
+
+from meshc.build import artifact, cache
+from meshc.build.program import Program
+from meshc.cli.commands.fmt_cache import FormattedSources
+from meshc.cli.testing.last_failed import save_failed
+from meshc.syntax import grammar
+from meshc.tools.python_signatures import checking
+
+PROGRAM = Program({}, False, ("", ""))
+
+
+@pytest.fixture(autouse=True)
+def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
+    """Provide an empty home and working directory, an unwritable installation and umask 027."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.delenv("XDG_CACHE_HOME", raising=False)
+    monkeypatch.setattr(grammar, "_DIRECTORY", os.devnull)
+    monkeypatch.setattr(grammar, "_key", lambda: "key")
+    umask = os.umask(0o027)
+    yield tmp_path
+    os.umask(umask)
+
+
+def save_formatted_source() -> None:
+    sources = FormattedSources("style")
+    sources.add(b"let a = 1\n")
+    sources.save()
+
+
+CACHES: dict[str, Callable[[], None]] = {
+    "program": lambda: cache.store("key", PROGRAM),
+    "formatter": save_formatted_source,
+    "failed tests": lambda: save_failed(".", []),
+    "grammar": lambda: grammar._store("lean", {}),
+    "signatures": lambda: checking._write(checking._cache_path([], "."), []),
+}
+WRITERS = {**CACHES, "executable": lambda: artifact.write_runnable(PROGRAM, "out")}
+
+
+def files_below(directory: Path) -> list[Path]:
+    return [path for path in directory.rglob("*") if path.is_file()]
+
+
+@pytest.mark.parametrize("name", CACHES)
+@pytest.mark.parametrize("is_absolute", [True, False])
+def test_all_caches_share_one_private_directory(
+    name: str, is_absolute: bool, home: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(home / "base") if is_absolute else "base")
+    CACHES[name]()
+    (path,) = files_below(home)
+    assert path.parent == home / ("base" if is_absolute else ".cache") / "mesh-py"
+    assert S_IMODE(path.parent.stat().st_mode) == 0o700
+
+
+@pytest.mark.parametrize("name", CACHES)
+def test_no_cache_writes_to_another_users_directory(
+    name: str, home: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    directory = home / ".cache" / "mesh-py"
+    directory.mkdir(parents=True)
+    if os.geteuid() == 0:
+        os.chown(directory, 12345, 12345)
+    else:
+        monkeypatch.setattr(os, "geteuid", lambda: os.getuid() + 1)
+    CACHES[name]()
+    assert files_below(home) == []
