@@ -27,6 +27,7 @@ from meshc.build.program import ENTRY_MODULE, Program
 from meshc.confinement import writable
 from meshc.discovery import ProjectError
 from meshrt.module_aliases import alias_code, aliases
+from meshrt.system.atomic_files import write_atomically
 from meshrt.system.ownership import is_shared
 
 _MAIN = """\
@@ -152,18 +153,9 @@ def write_runnable(program: Program, output: str) -> None:
     ).encode("utf-8", "surrogateescape")
     if os.path.isdir(output):
         raise ProjectError(f"cannot write '{output}': a directory with that name exists")
-    temporary = f"{output}.{os.getpid()}.tmp"
     try:
-        # "x" does not follow a link, and `os.replace` replaces the link itself.
-        with open(temporary, "xb") as file:
-            file.write(script + archive.getvalue())
-        umask = os.umask(0)
-        os.umask(umask)
-        os.chmod(temporary, 0o777 & ~umask)
-        os.replace(temporary, output)
+        write_atomically(output, script + archive.getvalue(), 0o777)
     except OSError as error:
-        if os.path.exists(temporary):
-            os.unlink(temporary)
         raise ProjectError(f"cannot write '{output}': {error.strerror or error}") from None
 
 

@@ -172,14 +172,14 @@ def read_entry(folder: str, key: str) -> tuple[Any, ...] | None:
 
 def write_entry(folder: str, key: str, entry: tuple[Any, ...]) -> None:
     """Write an entry atomically. I/O errors are ignored."""
-    temporary = os.path.join(folder, f".{key}.{os.getpid()}")
+    # A warm start writes nothing, and must not import `contextlib`.
+    from meshrt.system.atomic_files import write_atomically
+
     content = marshal.dumps(entry)
     try:
-        with open(temporary, "wb") as file:
-            file.write(_header(key, content) + content)
-        os.replace(temporary, os.path.join(folder, key))
+        write_atomically(os.path.join(folder, key), _header(key, content) + content)
     except OSError:
-        _remove(temporary)
+        return
 
 
 def _header(key: str, content: bytes) -> bytes:

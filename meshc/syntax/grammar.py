@@ -19,7 +19,6 @@ import os
 import pickle
 import re
 import sys
-import tempfile
 from collections.abc import Iterator
 from functools import cache
 from typing import Any
@@ -28,6 +27,7 @@ from zlib import crc32
 from meshc.cache_directory import cache_directory
 from meshc.syntax import peg_engine
 from meshc.syntax.token_kinds import CODE, regex_class
+from meshrt.system.atomic_files import write_atomically
 from meshrt.system.ownership import is_own
 
 _DIRECTORY = os.path.dirname(os.path.abspath(__file__))
@@ -191,15 +191,7 @@ def _store(name: str, rules: peg_engine.Rules) -> None:
     for directory in _cache_directories():
         try:
             os.makedirs(directory, exist_ok=True)
-            handle, temporary = tempfile.mkstemp(prefix=file_name, dir=directory)
-            try:
-                with os.fdopen(handle, "wb") as file:
-                    file.write(data)
-                os.chmod(temporary, _FILE_MODE)
-                os.replace(temporary, os.path.join(directory, file_name))
-            except OSError:
-                os.unlink(temporary)
-                raise
+            write_atomically(os.path.join(directory, file_name), data, _FILE_MODE, use_umask=False)
             return
         except OSError:
             continue

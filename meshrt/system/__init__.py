@@ -10,6 +10,7 @@ forking          closes the runtime's sockets in forked children
 descriptors      file descriptor exhaustion, and the connection limit
 cores            the number of usable CPU cores
 globbing         glob patterns
+atomic_files     replaces a file atomically
 ownership        file ownership checks
 os_errors        the text of OS errors
 os_strings       file names, arguments and environment variables that are not UTF-8

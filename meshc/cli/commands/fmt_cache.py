@@ -7,9 +7,11 @@ style and the formatter's own source code, so a stale entry never matches.
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 
 from meshc.build.cache import COMPILER, sources_fingerprint
 from meshc.cache_directory import cache_directory
+from meshrt.system.atomic_files import write_atomically
 
 try:  # As in the build cache: hashlib takes ten times as long to import.
     from _blake2 import blake2b
@@ -49,13 +51,8 @@ class FormattedSources:
             return
         # Read the file again, because another process may have updated it.
         hashes = [*(_read(self.path) | self.new)][-LIMIT:]
-        temporary = f"{self.path}.{os.getpid()}"
-        try:
-            with open(temporary, "wb") as file:
-                file.write(b"".join(hashes))
-            os.replace(temporary, self.path)
-        except OSError:
-            return
+        with suppress(OSError):
+            write_atomically(self.path, b"".join(hashes))
 
 
 def _read(path: str | None) -> dict[bytes, None]:

@@ -5,10 +5,12 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Sequence
+from contextlib import suppress
 from hashlib import sha256
 
 from meshc.cache_directory import cache_directory
 from meshc.cli.testing.results import FileResult
+from meshrt.system.atomic_files import write_atomically
 
 Failed = dict[str, list[str]]
 """The names of failed tests, keyed by absolute file path. The name `WHOLE` marks a file that did
@@ -40,14 +42,9 @@ def save_failed(root: str, results: Sequence[FileResult]) -> None:
             names.append(WHOLE)
         if names:
             known[path] = names
-    path = _path(root)
-    try:
-        with open(f"{path}.{os.getpid()}", "w", encoding="utf-8") as file:
-            json.dump(known, file)
-        os.replace(file.name, path)
-    except OSError:
-        # The cache is optional, so ignore the error.
-        return
+    # The cache is optional, so ignore errors.
+    with suppress(OSError):
+        write_atomically(_path(root), json.dumps(known).encode())
 
 
 def _path(root: str) -> str:

@@ -23,6 +23,7 @@ from meshc.manifest.lock import LOCK, Locked
 from meshc.manifest.schema import is_name, is_version
 from meshc.tools.packages.archive import MAX_BYTES, pack, unpack
 from meshc.tools.packages.contents import InvalidPackage, install, is_intact, scratch_directory
+from meshrt.system.atomic_files import replacing
 from meshrt.system.redaction import redact_url
 
 SUMS = "SHA256SUMS"
@@ -119,12 +120,10 @@ def fetch_release(
         message = f"the archive of `{name}` {version} does not match the published checksum"
         raise wish.dependency_error(message, "checksum mismatch", f"it came from {registry}")
     files = unpack(data)
-    with scratch_directory(root) as scratch:
-        saved = os.path.join(scratch, "archive")
+    with scratch_directory(root) as scratch, replacing(directory + ARCHIVE, scratch) as saved:
         with open(saved, "xb") as file:
             file.write(data)
         install(files, directory, scratch)
-        os.replace(saved, directory + ARCHIVE)
     return locked
 
 

@@ -11,6 +11,7 @@ import json
 import os
 import sys
 from collections.abc import Iterator
+from contextlib import suppress
 from hashlib import blake2b
 from importlib.util import find_spec
 from typing import Any, NamedTuple
@@ -22,6 +23,7 @@ from meshc.syntax import tree
 from meshc.tools.python_signatures.inspector_client import ask
 from meshc.types.foreign.expressions import expression_of
 from meshc.types.typed import TypedModule
+from meshrt.system.atomic_files import write_atomically
 
 
 class _Declared(NamedTuple):
@@ -117,13 +119,7 @@ def _read(path: str | None) -> list[Any] | None:
 
 
 def _write(path: str | None, answers: list[Any]) -> None:
-    if path is None:
-        return
-    temporary = f"{path}.{os.getpid()}"
-    try:
-        with open(temporary, "w", encoding="utf-8") as file:
-            json.dump(answers, file)
-        os.replace(temporary, path)
-    except OSError:
-        # The cache is optional, so ignore the error.
-        return
+    if path is not None:
+        # The cache is optional, so ignore errors.
+        with suppress(OSError):
+            write_atomically(path, json.dumps(answers).encode())

@@ -7,9 +7,8 @@ to the server.
 
 from __future__ import annotations
 
-import os
 from collections.abc import Awaitable, Callable, Generator
-from contextlib import aclosing, suppress
+from contextlib import aclosing
 from functools import partial
 from typing import Any, Final
 
@@ -21,6 +20,7 @@ from meshrt.process import Process, scheduler, spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.suspending import call
+from meshrt.system.atomic_files import replacing
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -212,18 +212,12 @@ async def download(request: Request, path: str) -> Variant:
 
 
 async def _save(response: httpx2.Response, path: str) -> int:
-    unfinished = f"{path}.{os.getpid()}-{next(NUMBERS)}"
     size = 0
-    try:
+    with replacing(path) as temporary:
         async with (
             aclosing(BodyReader(response)) as reader,
-            await trio.open_file(unfinished, "wb") as file,
+            await trio.open_file(temporary, "xb") as file,
         ):
             while piece := await reader.read():
                 size += await file.write(piece)
-        os.replace(unfinished, path)
-    except BaseException:
-        with suppress(OSError, ValueError):
-            os.unlink(unfinished)
-        raise
     return size

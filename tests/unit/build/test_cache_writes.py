@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import errno
 import os
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from pathlib import Path
 from stat import S_IMODE
 
 import pytest
 
+from meshc import ProjectError
 from meshc.build import artifact, cache
 from meshc.build.program import Program
 from meshc.cli.commands.fmt_cache import FormattedSources
@@ -50,6 +53,31 @@ WRITERS = {**CACHES, "executable": lambda: artifact.write_runnable(PROGRAM, "out
 
 def files_below(directory: Path) -> list[Path]:
     return [path for path in directory.rglob("*") if path.is_file()]
+
+
+@pytest.mark.parametrize("name", WRITERS)
+@pytest.mark.parametrize("failure", [OSError(errno.ENOSPC, "disk full"), KeyboardInterrupt()])
+def test_failed_write_leaves_no_file(
+    name: str, failure: BaseException, home: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    temporaries = []
+
+    def fail(temporary: str, path: str) -> None:
+        temporaries.append(temporary)
+        raise failure
+
+    monkeypatch.setattr(os, "replace", fail)
+    with suppress(KeyboardInterrupt, ProjectError):
+        WRITERS[name]()
+    assert temporaries
+    assert files_below(home) == []
+
+
+@pytest.mark.parametrize("name", WRITERS)
+def test_file_has_the_permissions_of_its_kind(name: str, home: Path) -> None:
+    WRITERS[name]()
+    (path,) = files_below(home)
+    assert S_IMODE(path.stat().st_mode) == {"executable": 0o750, "grammar": 0o644}.get(name, 0o640)
 
 
 @pytest.mark.parametrize("name", CACHES)

@@ -161,8 +161,11 @@ def test_a_link_whose_target_is_too_long_to_resolve_is_rejected(app: Path) -> No
         readable(".", "leak.mpl")
 
 
-def test_the_temporary_file_of_a_build_is_not_written_through_a_link(app: Path) -> None:
-    link(app / f"out.{os.getpid()}.tmp", "../outside/file.mpl")
+def test_the_temporary_file_of_a_build_is_not_written_through_a_link(
+    app: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(os, "urandom", bytes)
+    link(app / ".mesh-0000000000000000.tmp", "../outside/file.mpl")
     with pytest.raises(ProjectError, match="cannot write"):
         artifact.write_runnable(Program({}, False, ("", "")), "out")
 
