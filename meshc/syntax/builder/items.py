@@ -131,7 +131,7 @@ def _fn_def(cx: TreeBuilder, n: Node) -> FunctionDef:
         cx.token_span(name.start),
         bool(public.children),
         _type_params(cx, generics),
-        cx.walk(result.children[0].children[1]) if result.children else None,
+        _result_type(cx, result),
         _bounds(cx, where),
         clause,
         is_expression,
