@@ -9,7 +9,8 @@ import os
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from meshrt.system.terminal import escape_lines, hide_passwords
+from meshrt.system.redaction import hide_passwords
+from meshrt.system.terminal import escape_lines
 
 if TYPE_CHECKING:
     from meshc.diagnostics.diagnostic import Diagnostic

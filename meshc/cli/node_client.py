@@ -22,7 +22,7 @@ from meshrt.node.wire.cookies import (
     read_cookie,
 )
 from meshrt.node.wire.peer_log import printable
-from meshrt.system.terminal import CLEAR_SCREEN, escape_controls, hide_passwords
+from meshrt.system.terminal import CLEAR_SCREEN, escape_controls
 
 
 def cookie_source(options: argparse.Namespace, target: str) -> Callable[[], str]:
@@ -110,17 +110,8 @@ def exit_on_interrupt() -> None:
 
 
 def json_text(answer: object, *, indent: int | None = None, sort_keys: bool = False) -> str:
-    """Return a node's response as JSON and a newline, with the passwords in URLs hidden."""
-    return json.dumps(_redacted(answer), indent=indent, sort_keys=sort_keys) + "\n"
-
-
-def _redacted(value: object) -> object:
-    # Redaction of the encoded text could remove a quote or a backslash.
-    if isinstance(value, dict):
-        return {key: _redacted(each) for key, each in value.items()}
-    if isinstance(value, list | tuple):
-        return [_redacted(each) for each in value]
-    return hide_passwords(value) if isinstance(value, str) else value
+    """Return a node's response as JSON and a newline."""
+    return json.dumps(answer, indent=indent, sort_keys=sort_keys) + "\n"
 
 
 def failure(command: str, text: str) -> int:

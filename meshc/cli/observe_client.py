@@ -12,7 +12,6 @@ from typing import Any
 
 from meshrt.node.admin_client import AdminRequestError, query_subject
 from meshrt.observe.runtime_metrics import REFRESH_TIMEOUT
-from meshrt.system.terminal import hide_passwords
 
 _STACK_DEPTH = 100
 # This bound excludes NaN and the infinities, which are not JSON, and keeps sums finite.
@@ -158,7 +157,7 @@ def _validated(reply: object, shape: object, target: str) -> dict[str, Any]:
 
 
 def _conformed(value: Any, shape: Any) -> Any:
-    """Return `value` without unknown fields and URL passwords, or raise ValueError."""
+    """Return `value` without unknown fields, or raise ValueError."""
     match shape, value:
         case (FunctionType(), _):
             return shape(value)
@@ -174,7 +173,7 @@ def _conformed(value: Any, shape: Any) -> Any:
             fields = shape | _RULES if shape is _CHILD and "children" in value else shape
             return {key: _conformed(value.get(key), each) for key, each in fields.items()}
         case (_, str()) if shape is str:
-            return hide_passwords(value)
+            return value
         case (_, int() | float()) if shape in (type(value), float) and abs(value) < _MAX_NUMBER:
             return value
     raise ValueError

@@ -7,7 +7,8 @@ import sys
 from collections.abc import Iterable, Mapping
 
 from meshc import ProjectError
-from meshrt.system.terminal import escape_controls, hide_passwords, safe_line
+from meshrt.system.redaction import hide_passwords
+from meshrt.system.terminal import escape_controls, safe_line
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

@@ -8,7 +8,8 @@ from typing import Any
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.diagnostics.text import clamp
 from meshc.source import Source, Span
-from meshrt.system.terminal import escape_controls, hide_passwords
+from meshrt.system.redaction import hide_passwords
+from meshrt.system.terminal import escape_controls
 
 
 def render_json(diagnostic: Diagnostic) -> str:

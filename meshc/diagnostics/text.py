@@ -15,7 +15,8 @@ from dataclasses import dataclass
 
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source, Span
-from meshrt.system.terminal import cell_width, escape_controls, hide_passwords, is_control, styled
+from meshrt.system.redaction import hide_passwords
+from meshrt.system.terminal import cell_width, escape_controls, is_control, styled
 
 _TAB = 4
 _BAR_WIDTH = 4  # Width of the column for multi-line labels.

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from meshc import ProjectError
 from meshc.confinement import readable
 from meshc.manifest.schema import REVISIONS, Dependency, is_commit, is_name, is_version
-from meshrt.system.terminal import hide_passwords
+from meshrt.system.redaction import hide_passwords
 
 LOCK = "mesh.lock"
 FORMAT = 1

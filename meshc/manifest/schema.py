@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from meshc import ProjectError
 from meshc.source import Source, Span
-from meshrt.system.terminal import hide_passwords
+from meshrt.system.redaction import hide_passwords
 
 if TYPE_CHECKING:
     from meshc.diagnostics.diagnostic import Diagnostic

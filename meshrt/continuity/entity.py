@@ -31,7 +31,6 @@ from meshrt.entities.runtime import current_driver
 from meshrt.entities.store.interface import Message
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.run_state import per_run
-from meshrt.system.terminal import safe_line
 from meshrt.values import entity_error
 
 if TYPE_CHECKING:
@@ -219,7 +218,7 @@ def _log(key: str, record: Record) -> None:
     if error in (NO_CONNECTION, rules.undefined(record.work)):
         log.write(
             "error",
-            safe_line(f"the clustered work `{key}` was rejected: {error}"),
+            f"the clustered work `{key}` was rejected: {error}",
             logger="mesh.node",
         )
 

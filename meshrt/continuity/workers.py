@@ -28,7 +28,6 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.core.trio_call import exit_of
-from meshrt.system.terminal import safe_line
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -115,7 +114,7 @@ class Workers:
                 text = f"the clustered work `{key}` was rejected: it did not finish within "
                 log.write(
                     "error",
-                    safe_line(f"{text}{self._drain_time} ms (MESH_CLUSTER_DRAIN_MS)"),
+                    f"{text}{self._drain_time} ms (MESH_CLUSTER_DRAIN_MS)",
                     logger="mesh.node",
                 )
         if not self._driver.writer.error:

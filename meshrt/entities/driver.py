@@ -39,7 +39,6 @@ from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.timers import Timer
-from meshrt.system.terminal import safe_line
 
 # The number of turns that one event runs before other processes get the CPU.
 _TURNS: Final = 256
@@ -120,7 +119,7 @@ class Driver:
         self._logged = {line: at for line, at in self._logged.items() if now - at < _LOG_INTERVAL}
         if text not in self._logged:
             self._logged[text] = now
-            log.write("warning", safe_line(f"entities: {text}"), logger="mesh.entities")
+            log.write("warning", f"entities: {text}", logger="mesh.entities")
 
     # The writer's task.
 

@@ -24,7 +24,6 @@ from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
 from meshrt.process.core.trio_call import quiescence_of
-from meshrt.system.terminal import safe_line
 from meshrt.values import Err, Variant
 from meshrt.values.panic import Panic
 
@@ -122,7 +121,7 @@ def _log_delay(title: str, body: Process) -> None:
             f"entities: the release of {title} is delayed: its process has exited, but a Python "
             "call, file access or SQL statement of that process is still running"
         )
-        log.write("warning", safe_line(text), logger="mesh.entities")
+        log.write("warning", text, logger="mesh.entities")
 
     timer = scheduler.timers.start(time.monotonic() + _LOG_DELAY, warn)
     when_quiescent(body, lambda _body: scheduler.timers.cancel(timer))

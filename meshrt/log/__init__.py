@@ -26,7 +26,8 @@ from meshrt.log.handler import (
     set_level,
 )
 from meshrt.system.log_settings import LEVELS, is_json
-from meshrt.system.terminal import escape_controls, redacted, safe_line
+from meshrt.system.redaction import redact_data, redacted
+from meshrt.system.terminal import escape_controls, safe_line
 
 __all__ = ["CONTEXT", "PREFIX", "configure", "report", "report_exit", "set_level", "write"]
 
@@ -35,12 +36,15 @@ __mesh_preemptible__ = True
 PREFIX: Final = "[mesh-rt] "
 """The prefix of the reports of servers and clients in the text format."""
 
+_PROGRAM_LOGGER: Final = "mesh.app"
 
-def write(level: str, text: str, fields: str = "{}", logger: str = "mesh.app") -> None:
+
+def write(level: str, text: str, fields: str = "{}", logger: str = _PROGRAM_LOGGER) -> None:
     """Log `text` with a timestamp, if `logger` accepts `level`.
 
     `level` is `debug`, `info`, `warning` or `error`. `fields` is the text of a JSON object. Any
-    other JSON value, and text that is not JSON, becomes the field `value`.
+    other JSON value, and text that is not JSON, becomes the field `value`. Only the program's own
+    records, whose logger is `mesh.app`, are not redacted.
     """
     if not is_enabled(get_logger(logger), LEVELS[level]):
         return
@@ -49,9 +53,13 @@ def write(level: str, text: str, fields: str = "{}", logger: str = "mesh.app") -
     except JsonSyntaxError:
         tree = fields
     own = tree if isinstance(tree, dict) else {"value": tree}
+    if logger != _PROGRAM_LOGGER:
+        text, own = redacted(text), redact_data(own)
     members = context() | without_reserved_names(own)
     line = json_line(level, logger, text, members) if is_json() else text_line(level, text, own)
-    _emit(level, logger, text, members, line)
+    _emit(
+        level, logger, text if logger == _PROGRAM_LOGGER else escape_controls(text), members, line
+    )
 
 
 def report(

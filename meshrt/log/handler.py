@@ -18,8 +18,9 @@ from typing import Any, Final
 
 from meshrt.log.formats import json_line, text_line
 from meshrt.system.log_settings import LEVELS, STANDALONE, is_json, read_levels
+from meshrt.system.redaction import redacted
 from meshrt.system.stdio import ERROR, queue_error_line
-from meshrt.system.terminal import redacted, safe_line
+from meshrt.system.terminal import safe_line
 
 CONTEXT: Final[dict[str, Callable[[], dict[str, Any]]]] = {}
 """Functions of higher layers that return fields for each record, such as `pid` and `trace_id`.

@@ -27,21 +27,25 @@ from meshrt.node.wire.messages import (
 )
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.terms import TermCodec
+from meshrt.system.redaction import hide_passwords, redact_data
 
 
 class AdminRequestError(Exception):
     """A failed admin query. The message is suitable for display to the user."""
 
+    def __init__(self, message: str) -> None:
+        super().__init__(hide_passwords(message))
+
 
 def query_status(target: str, cookie: str, timeout: float) -> dict[str, Any]:
     """Return the status of the node `target`, with a timeout in seconds.
 
-    The result has the fields of a `StatusReply`, with records as dicts and pids as strings. Raises
-    `AdminRequestError`.
+    The result has the fields of a `StatusReply`, with records as dicts and pids as strings. It
+    is redacted. Raises `AdminRequestError`.
     """
     reply = _query_node(target, cookie, timeout, StatusRequest(1))
     assert isinstance(reply, StatusReply)
-    found = asdict(reply)
+    found: dict[str, Any] = redact_data(asdict(reply))
     for entry in found["names"]:
         pid = entry["pid"]
         entry["pid"] = f"<{pid['node']}.{pid['number']}.{pid['creation']}>"
@@ -53,7 +57,7 @@ def query_subject(
 ) -> dict[str, Any]:
     """Query the node `target` about `subject` (see `admin_server.QUERY_HANDLERS`).
 
-    Returns the decoded JSON. Raises `AdminRequestError`.
+    Returns the decoded and redacted JSON. Raises `AdminRequestError`.
     """
     call = Call(1, 0, subject, 2, "(String, Int)", "String", (key, limit))
     reply = _query_node(target, cookie, timeout, call)
@@ -61,7 +65,7 @@ def query_subject(
     if not reply.ok:
         raise AdminRequestError(f"{target}: {reply.text}")
     with suppress(ValueError, TypeError, RecursionError):
-        if isinstance(found := json.loads(reply.value), dict):
+        if isinstance(found := redact_data(json.loads(reply.value)), dict):
             return found
     raise AdminRequestError(f"{target} sent an invalid reply")
 

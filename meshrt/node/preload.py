@@ -39,7 +39,6 @@ _ALWAYS: Final = (
     # Logging and crash reports. `traceback` imports the other three on first use.
     "meshrt.log",
     "meshrt.observe.crash_context",
-    "meshrt.system.redaction",
     "traceback",
     "ast",
     "tokenize",

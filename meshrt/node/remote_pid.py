@@ -15,6 +15,7 @@ from meshrt.node.wire.outbox import NO_OUTBOX, SMALL_TERM
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, local
 from meshrt.process.core.reason import KINDS, PROGRAM_END, Kind, Reason
+from meshrt.system.redaction import abbreviate
 
 if TYPE_CHECKING:
     from collections.abc import Generator
@@ -194,9 +195,7 @@ def text_to_wire(text: str) -> str:
 @lru_cache(maxsize=1)
 def _fitting(text: str) -> str:
     # Cached, because the same reason is sent to every link and monitor.
-    if len(text) > MAX_REASON_LENGTH:
-        text = text[: MAX_REASON_LENGTH - 1] + "…"
-    return text.encode(errors="replace").decode()
+    return abbreviate(text, MAX_REASON_LENGTH).encode(errors="replace").decode()
 
 
 def shutdown_timeout(reason: WireReason) -> int | None:

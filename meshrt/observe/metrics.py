@@ -11,10 +11,12 @@ from __future__ import annotations
 import re
 from bisect import bisect_left
 from collections.abc import Mapping
-from itertools import accumulate, pairwise
+from itertools import accumulate, chain, pairwise
 from math import inf
+from operator import add
 from typing import Any, Final
 
+from meshrt.system.redaction import hide_passwords
 from meshrt.values.panic import Panic
 
 Labels = tuple[str, ...]
@@ -122,11 +124,19 @@ class Metric:
         The keys are `name`, `kind`, `help`, `labels` (names), `buckets` (bounds) and `series`, a
         list of `[label values, value]`. The value of a histogram is `{"counts": …, "sum": …}`. The
         counts are cumulative: one for each bound, and then the total.
+
+        Label values are redacted. Series that differ only in their credentials are added up.
         """
-        values = self.series | {
-            labels: self.series.get(labels, 0) + value
-            for labels, value in (collected or {}).items()
-        }
+        values: dict[Labels, Any] = {}
+        value: Any
+        for labels, value in chain(self.series.items(), (collected or {}).items()):
+            key = tuple(map(hide_passwords, labels))
+            if key not in values:
+                values[key] = value
+            elif self.kind == "histogram":
+                values[key] = [*map(add, values[key], value)]
+            else:
+                values[key] += value
         series: list[list[Any]] = [[list(labels), values[labels]] for labels in sorted(values)]
         if self.kind == "histogram":
             for entry in series:
@@ -134,7 +144,7 @@ class Metric:
         return {
             "name": self.name,
             "kind": self.kind,
-            "help": self.help,
+            "help": hide_passwords(self.help),
             "labels": list(self.labels),
             "buckets": list(self.buckets),
             "series": series,

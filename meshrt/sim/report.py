@@ -10,7 +10,8 @@ from collections.abc import Iterator, Sequence
 from meshrt.repl.pretty import shown
 from meshrt.sim import diagram
 from meshrt.sim.results import Event, Fault, Result
-from meshrt.system.terminal import escape_controls, escape_lines, hide_passwords
+from meshrt.system.redaction import hide_passwords
+from meshrt.system.terminal import escape_controls, escape_lines
 
 
 def describe(

@@ -11,7 +11,8 @@ from meshrt.library.functions import mesh
 from meshrt.std import test
 from meshrt.std.prelude import print_text
 from meshrt.std.test import SETTINGS, Record
-from meshrt.system.terminal import escape_controls, hide_passwords, styled
+from meshrt.system.redaction import hide_passwords
+from meshrt.system.terminal import escape_controls, styled
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

@@ -2,28 +2,98 @@
 
 URLs are not parsed, because error messages mostly quote the URLs that a parser has rejected.
 Ambiguous text is hidden: a message that lacks a host name is better than a leaked password.
+
+Each sink redacts its text in one place, so the code that produces the text does not have to:
+
+    log records and crash reports    `meshrt.log`
+    spans                            `meshrt.observe.tracing.spans.take_finished`
+    metric labels                    `meshrt.observe.metrics.Metric.snapshot`
+    admin tools and the dashboard    `meshrt.node.admin_client`
+
+A sink cannot recognize a URL that was cut before its `@`. Shorten text with `abbreviate` or
+`redacted`, and never with a slice.
+
+Every program loads this module, so it imports `re` only when it meets a URL.
 """
 
 from __future__ import annotations
 
-import re
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from re import Match
+    from typing import Any
+
+MAX_LINE = 16_384
+"""The default limit of `redacted`, in characters."""
+
+# The number of characters after a limit that are searched for the rest of a URL.
+_MARGIN = 1024
 
 # An `&` belongs to the value unless another parameter follows. A closing quote does not.
-_SECRET_PARAMETER = re.compile(
-    r"""([?&;][\w.-]{0,40}(?:password|passwd|pwd|secret|token|api[_-]?key)=)"""
-    r"""(?:[^\s&"'`]|&(?![\w.-]{1,40}=)|["'`](?![,.:;)\]]{0,3}(?:\s|$)))+""",
-    re.IGNORECASE,
+_SECRET_PARAMETER = (
+    r"""(?i)([?&;][\w.-]{0,40}(?:password|passwd|pwd|secret|token|api[_-]?key)=)"""
+    r"""(?:[^\s&"'`]|&(?![\w.-]{1,40}=)|["'`](?![,.:;)\]]{0,3}(?:\s|$)))+"""
 )
 # A word. If it ends in `//user:text`, where the text is not a port, the password may contain
 # spaces, so the word extends to a nearby `@` on the same line.
-_WORD = re.compile(
+_WORD = (
     r"""(?:[^\s/]|/(?!/[^\s/:@\[]*:(?![0-9]+\b)[^\s@]{1,200}[ \t][^\n@]{0,200}@))++"""
     r"""(?://[^\n@]*@\S*)?"""
 )
-_AUTHORITY = re.compile(r"//++(?=([^/?#]*))")
-_HOST_AND_PORT = re.compile(r"(?:localhost|[\w-]+(?:\.[\w-]+)+):[0-9]{1,5}|\[[\w:.%]+\](?::\d+)?")
-_WITHOUT_SCHEME = re.compile(r"""(?:\w+=)?["'`(<]*+(?=[\w.%+-]+:[^@])""")
+_AUTHORITY = r"//++(?=([^/?#]*))"
+_HOST_AND_PORT = r"(?:localhost|[\w-]+(?:\.[\w-]+)+):[0-9]{1,5}|\[[\w:.%]+\](?::\d+)?"
+_WITHOUT_SCHEME = r"""(?:\w+=)?["'`(<]*+(?=[\w.%+-]+:[^@])"""
 _TOKEN_SCHEMES = ("http:", "https:", "ws:", "wss:")
+
+
+def hide_passwords(text: str, *, keep_length: bool = False) -> str:
+    """Apply `redact_url` to arbitrary text, if it contains a URL with `//`."""
+    return redact_url(text, keep_length=keep_length) if "//" in text else text
+
+
+def redact_data(value: Any) -> Any:
+    """Apply `hide_passwords` to every string in nested lists, tuples and dicts, including keys.
+
+    Call this before the data is encoded. Redaction of JSON could remove a quote or a backslash.
+    """
+    if isinstance(value, dict):
+        return {redact_data(key): redact_data(item) for key, item in value.items()}
+    if isinstance(value, list | tuple):
+        return type(value)([redact_data(item) for item in value])
+    # A subclass of `str` keeps its type if it contains no URL.
+    return hide_passwords(value) if isinstance(value, str) else value
+
+
+def redacted(text: str, limit: int = MAX_LINE) -> str:
+    """Return a message without the passwords of URLs.
+
+    A message of more than `limit` characters is truncated, with a count of the omitted characters.
+    """
+    start, omitted = _redact_start(text, limit)
+    return start + (f"… ({omitted} more characters)" if omitted else "")
+
+
+def abbreviate(text: str, limit: int) -> str:
+    """Return `text` unchanged if it has at most `limit` characters.
+
+    Otherwise redact it, and cut it to at most `limit` characters, of which the last is `…`.
+    """
+    if len(text) <= limit:
+        return text
+    start, omitted = _redact_start(text, limit)
+    return start[: limit - 1] + "…" if omitted else start
+
+
+def _redact_start(text: str, limit: int) -> tuple[str, int]:
+    """Return at most `limit` characters of the redacted text, and the number of omitted ones."""
+    # The bound prevents a huge message from stalling other processes.
+    searched = limit + _MARGIN
+    if len(text) <= searched:
+        hidden = hide_passwords(text)
+    else:
+        # The search may stop inside a long password, so assume that its `@` comes next.
+        hidden = hide_passwords(text[:searched] + "@").removesuffix("@")
+    return hidden[:limit], max(0, len(hidden) - limit) + max(0, len(text) - searched)
 
 
 def redact_url(text: str, *, keep_length: bool = False) -> str:
@@ -37,29 +107,34 @@ def redact_url(text: str, *, keep_length: bool = False) -> str:
     With `keep_length`, each hidden character becomes one `*`, so that columns stay aligned.
     The time is linear in the length of `text`.
     """
+    import re
 
     def hide(found: str, start: int, end: int) -> str:
         return found[:start] + "*" * (end - start if keep_length else 3) + found[end:]
 
-    def redact_word(match: re.Match[str]) -> str:
+    def redact_word(match: Match[str]) -> str:
         word = match[0]
         end = word.rfind("@")
         start = _find_credentials(word[:end]) if end > 0 else None
         return word if start is None else hide(word, start, end)
 
-    text = _SECRET_PARAMETER.sub(lambda match: hide(match[0], len(match[1]), len(match[0])), text)
-    return _WORD.sub(redact_word, text) if "@" in text else text
+    text = re.sub(
+        _SECRET_PARAMETER, lambda match: hide(match[0], len(match[1]), len(match[0])), text
+    )
+    return re.sub(_WORD, redact_word, text) if "@" in text else text
 
 
 def _find_credentials(text: str) -> int | None:
     """Return the index at which credentials start in `text`, which precedes a word's last `@`."""
-    prefix = _WITHOUT_SCHEME.match(text.partition("//")[0])
+    import re
+
+    prefix = re.match(_WITHOUT_SCHEME, text.partition("//")[0])
     if prefix:
         return prefix.end()
-    for match in _AUTHORITY.finditer(text):
+    for match in re.finditer(_AUTHORITY, text):
         authority = match[1]
         is_complete = match.end(1) == len(text)
-        if ":" in authority and (is_complete or not _HOST_AND_PORT.fullmatch(authority)):
+        if ":" in authority and (is_complete or not re.fullmatch(_HOST_AND_PORT, authority)):
             return match.end()
         scheme = text[max(0, match.start() - 6) : match.start()].lower()
         if (is_complete or "@" in authority) and scheme.endswith(_TOKEN_SCHEMES):

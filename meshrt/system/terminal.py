@@ -6,11 +6,10 @@ the text around it (CVE-2021-42574). Every program loads this module, so it does
 
 from __future__ import annotations
 
+from meshrt.system.redaction import MAX_LINE, redacted
+
 CLEAR_SCREEN = "\x1b[H\x1b[2J"
 ERASE_TO_END_OF_LINE = "\x1b[K"
-
-MAX_LINE = 16_384
-"""The default limit of `safe_line`, in characters."""
 
 _ESCAPES = {
     chr(code): f"\\u{code:04x}"
@@ -52,32 +51,9 @@ def escape_lines(text: str) -> str:
     return escape_controls(text, keep="\n\t")
 
 
-def hide_passwords(text: str, *, keep_length: bool = False) -> str:
-    """Apply `redact_url` to arbitrary text, if it contains a URL with `//`."""
-    if "//" not in text:
-        return text
-    from meshrt.system.redaction import redact_url
-
-    return redact_url(text, keep_length=keep_length)
-
-
 def safe_line(text: str, limit: int = MAX_LINE) -> str:
     """Return `redacted(text, limit)` as one line without control characters."""
     return escape_controls(redacted(text, limit))
-
-
-def redacted(text: str, limit: int = MAX_LINE) -> str:
-    """Return a message without the passwords of URLs.
-
-    A message of more than `limit` characters is truncated, with a count of the omitted characters.
-    """
-    # The bound prevents a huge message from stalling other processes. The margin lets the search
-    # see the whole of a password that crosses the limit.
-    searched = limit + 1024
-    hidden = hide_passwords(text[:searched])
-    line = hidden[:limit]
-    missing = len(hidden) - len(line) + max(0, len(text) - searched)
-    return line + (f"… ({missing} more characters)" if missing else "")
 
 
 def cell_width(char: str) -> int:

@@ -17,6 +17,7 @@ Lines with `-` belong to the left value, lines with `+` to the right value, and 
 
 from __future__ import annotations
 
+from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
 from meshrt.values import List, Map, Queue, Set, Struct, Variant, equal, inspect
 from meshrt.values.structural import OWN_EQUALITY
@@ -265,5 +266,6 @@ def _text(value: Any) -> str:
 
 def _cut(text: str, start: int = 0) -> str:
     before = "…" if start else ""
-    text = text[start:]
+    # The test runner could not recognize a URL that is cut. The caret needs the same length.
+    text = hide_passwords(text, keep_length=True)[start:]
     return before + (text if len(text) <= _WIDTH else text[: _WIDTH - 1] + "…")

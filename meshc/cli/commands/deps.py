@@ -23,7 +23,7 @@ from meshc.tools.packages.registry import (
     restore_release,
     without_credentials,
 )
-from meshrt.system.terminal import hide_passwords
+from meshrt.system.redaction import hide_passwords
 
 
 def install(directory: str, *, update: bool = False, registry: str | None = None) -> int:

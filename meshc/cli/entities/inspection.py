@@ -12,6 +12,7 @@ from meshrt.entities.admin import messages, states
 from meshrt.entities.rules.checksums import MISMATCH, is_intact
 from meshrt.entities.store.interface import Key, encode_key
 from meshrt.entities.store.tables import SqlStore
+from meshrt.system.redaction import hide_passwords
 
 
 async def list_entities(store: SqlStore, options: argparse.Namespace) -> Report:
@@ -104,7 +105,9 @@ async def upgrade(store: SqlStore, options: argparse.Namespace) -> Report:
         report["types"].append(
             count._asdict() | {"upgraded": upgraded, "hosted": count.type in hosted}
         )
-        report["failed"] += [address(each) | {"error": each.error} for each in failures]
+        report["failed"] += [
+            address(each) | {"error": hide_passwords(each.error)} for each in failures
+        ]
     return report
 
 

@@ -25,6 +25,7 @@ from meshrt.entities.admin import deletion, messages, package
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.store.interface import encode_key
 from meshrt.entities.store.tables import SqlStore
+from meshrt.system.redaction import hide_passwords
 
 
 async def retry(store: SqlStore, options: argparse.Namespace) -> Report:
@@ -117,7 +118,9 @@ async def delete(store: SqlStore, options: argparse.Namespace) -> Report:
     if work.kept or options.json:
         kept = islice(work.kept.items(), options.limit)
         report["kept"] = len(work.kept)
-        report["failed"] = [{"key": key_value(key), "error": error} for key, error in kept]
+        report["failed"] = [
+            {"key": key_value(key), "error": hide_passwords(error)} for key, error in kept
+        ]
     return report
 
 

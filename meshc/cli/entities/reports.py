@@ -10,6 +10,7 @@ from meshrt.calendar.civil import from_microseconds
 from meshrt.calendar.iso8601 import format_instant
 from meshrt.entities.admin.messages import Pending
 from meshrt.entities.store.interface import Key, decode_key
+from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
 
 Report = dict[str, Any]
@@ -46,7 +47,7 @@ def message_row(message: Pending, *, with_address: bool = False) -> Report:
         "status": message.status,
         "due": _due(message.due),
         "attempts": message.attempts,
-        "error": message.error or None,
+        "error": hide_passwords(message.error) or None,
     }
 
 

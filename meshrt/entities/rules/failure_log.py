@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import Final
 
 from meshrt.entities.store.interface import Address, decode_key
+from meshrt.system.redaction import abbreviate
 
 # Each entity type gets this many lines in each interval of this many seconds.
 _LINES: Final = 10
@@ -55,6 +56,5 @@ def key_text(key: bytes) -> str:
 def entity_name(address: Address) -> str:
     """Return the name of an entity in a message, such as `Account("ann")`."""
     name, key = address[0].removeprefix("Main."), key_text(address[1])
-    if len(key) > _MAX_KEY_LENGTH:
-        key = key[:_MAX_KEY_LENGTH] + "…"
+    key = abbreviate(key, _MAX_KEY_LENGTH + 1)
     return f"{name}({key})" if key else name

@@ -32,6 +32,7 @@ from meshrt.process.behaviours.job import owners
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
+from meshrt.system.redaction import abbreviate
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
 
@@ -329,8 +330,7 @@ class Turn:
 
     def fail(self, text: str, status: int = PANICKED) -> None:
         """Discard the turn's effects, and make its outcome a failure."""
-        if len(text) > _MAX_TEXT:
-            text = text[: _MAX_TEXT - 1] + "…"
+        text = abbreviate(text, _MAX_TEXT)
         self.status, self.data, self.cast_bytes = status, text.encode(errors="replace"), 0
         self.after, self.casts, self.timers, self.effects = self.before, (), None, None
         self.has_value = self.deletes = self.changes_row = self.keeps_reply = False

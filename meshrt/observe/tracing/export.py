@@ -15,14 +15,16 @@ from typing import Any, Final
 import trio
 from opentelemetry import trace
 from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
+from opentelemetry.sdk.resources import Resource
 from opentelemetry.sdk.trace import Event, ReadableSpan, TracerProvider
 from opentelemetry.sdk.trace.export import SpanExportResult
 from opentelemetry.sdk.trace.sampling import Decision
 from opentelemetry.sdk.util.instrumentation import InstrumentationScope
 
 from meshrt.observe.runtime_metrics import SPANS_DROPPED
-from meshrt.observe.tracing.spans import FINISHED, Span
+from meshrt.observe.tracing.spans import FINISHED, Span, take_finished
 from meshrt.process.core.scheduler import scheduler
+from meshrt.system.redaction import redact_data
 
 # The export holds the interpreter lock, so it is limited to one batch in each interval of seconds.
 _BATCH: Final = 500
@@ -57,6 +59,8 @@ class Exporter:
 
     def __init__(self) -> None:
         self._provider = TracerProvider(shutdown_on_exit=False)
+        resource = self._provider.resource
+        self._resource = Resource(redact_data(dict(resource.attributes)), resource.schema_url)
         self._exporter = OTLPSpanExporter()
         self._stopping = threading.Event()
         self._is_over = False
@@ -86,7 +90,7 @@ class Exporter:
             self._send_batch()
 
     def _send_batch(self) -> None:
-        spans = [FINISHED.popleft() for _ in range(min(len(FINISHED), _BATCH))]
+        spans = take_finished(_BATCH)
         if not spans:
             return
         result = self._exporter.export([self._readable(span) for span in spans])
@@ -96,20 +100,20 @@ class Exporter:
                 token.run_sync_soon(SPANS_DROPPED.add, (), len(spans))
 
     def _readable(self, span: Span) -> ReadableSpan:
-        attributes = {_valid(name): _valid(each) for name, each in (span.attributes or {}).items()}
+        attributes: dict[str, Any] = dict(span.attributes or {})
         if span.queue_time is not None:
             attributes["mesh.queue_time"] = span.queue_time / 1e9
         status, events = trace.Status(), []
         if span.error is not None:
-            status = trace.Status(trace.StatusCode.ERROR, _valid(span.error))
+            status = trace.Status(trace.StatusCode.ERROR, span.error)
             if span.exception:
-                fields = {"exception.type": span.exception, "exception.message": _valid(span.error)}
+                fields = {"exception.type": span.exception, "exception.message": span.error}
                 events.append(Event("exception", fields, span.end))
         return ReadableSpan(
-            _valid(span.name),
+            span.name,
             _context(span, span.id),
             _context(span, span.parent_id) if span.parent_id else None,
-            self._provider.resource,
+            self._resource,
             attributes,
             events,
             kind=trace.SpanKind(span.kind),
@@ -133,8 +137,3 @@ def _context(span: Span, span_id: int) -> trace.SpanContext:
     # The `tracestate` is omitted: the SDK logs each invalid one, which any client could trigger.
     trace_id, is_sampled, _ = span.trace
     return trace.SpanContext(trace_id, span_id, False, trace.TraceFlags(int(is_sampled)))
-
-
-def _valid(value: Any) -> Any:
-    """Replace the surrogates in a string, because protobuf would reject the whole batch."""
-    return value.encode(errors="replace").decode() if isinstance(value, str) else value

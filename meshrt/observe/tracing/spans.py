@@ -24,6 +24,7 @@ from meshrt.observe.runtime_metrics import SPANS_DROPPED
 from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
+from meshrt.system.redaction import abbreviate, hide_passwords
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 # The values of the SDK's `SpanKind`.
@@ -57,7 +58,7 @@ class Span:
         trace: The trace's identifier, whether it is sampled, and its `tracestate`.
         parent_id: The identifier of the parent span, or 0.
         start, end: Unix times in nanoseconds. `end` is 0 until the span is queued or dropped. After
-            that, the span never changes, because the export reads it in another thread.
+            that, only `take_finished` changes the span, because it runs in another thread.
         error: The description of a failure, or None.
         exception: The type of the exception that caused `error`, or "".
     """
@@ -170,7 +171,28 @@ hooks: Final = _Hooks()
 
 def clip(text: str) -> str:
     """Abbreviate a long string, and mark that with an ellipsis."""
-    return text if len(text) <= _MAX_TEXT else text[: _MAX_TEXT - 1] + "…"
+    return abbreviate(text, _MAX_TEXT)
+
+
+def take_finished(limit: int) -> list[Span]:
+    """Remove at most `limit` spans from `FINISHED`, and return them with all their text redacted.
+
+    Every span leaves the program through this function. The export calls it in its own thread.
+    """
+    spans = [FINISHED.popleft() for _ in range(min(len(FINISHED), limit))]
+    for span in spans:
+        span.name = _exportable(span.name)
+        span.error = span.error and _exportable(span.error)
+        span.attributes = {
+            _exportable(name): _exportable(value) if isinstance(value, str) else value
+            for name, value in (span.attributes or {}).items()
+        }
+    return spans
+
+
+def _exportable(text: str) -> str:
+    # Protobuf would reject the whole batch because of a surrogate.
+    return hide_passwords(text).encode(errors="replace").decode()
 
 
 def _parent(trace: tuple[int, bool, str], span_id: int) -> Span:

@@ -39,7 +39,6 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import STARTED, spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.core.system_messages import DOWN, SystemMessage
-from meshrt.system.terminal import safe_line
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 __all__ = [
@@ -274,7 +273,7 @@ def _exited(
     if child is not None and plan.start:
         names = ", ".join(each.name for each in plan.start)
         text = f"supervisor {state.name} restarts {names}: {child.name} {pid} exited: {reason.text}"
-        log.write("info", safe_line(text), logger="mesh.supervisor")
+        log.write("info", text, logger="mesh.supervisor")
     yield from _execute(me, state, plan)
 
 
@@ -409,7 +408,7 @@ def _await_remote_exits(me: Process, pids: dict[int, Pid], ms: int) -> Generator
         me.unwatch(ref)
         log.write(
             "warning",
-            safe_line(f"the remote child {pid} did not confirm its shutdown"),
+            f"the remote child {pid} did not confirm its shutdown",
             logger="mesh.supervisor",
         )
 
@@ -425,7 +424,7 @@ def _escalate(state: SupervisorState, reason: Reason) -> None:
     """Log an error and exit with `reason`, after the children have been stopped."""
     log.write(
         "error",
-        safe_line(f"supervisor {state.name} gave up: {reason.text}"),
+        f"supervisor {state.name} gave up: {reason.text}",
         logger="mesh.supervisor",
     )
     raise ExitSignal(reason)

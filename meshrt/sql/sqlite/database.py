@@ -16,7 +16,7 @@ from typing import Any, Final
 from meshrt.sql.sqlite.numbers import InexactNumber, exact_numbers
 from meshrt.sql.sqlite.statement_scanner import Statement, statement
 from meshrt.system.os_strings import to_os
-from meshrt.system.terminal import hide_passwords
+from meshrt.system.redaction import hide_passwords
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.sql_strings import NULL, Blob
 

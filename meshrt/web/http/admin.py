@@ -15,6 +15,7 @@ from meshrt.observe.timing import enable_timing
 from meshrt.process import Process, Suspending
 from meshrt.sockets.listener import announce
 from meshrt.sockets.reactor import current_reactor
+from meshrt.system.redaction import redact_data
 from meshrt.values.panic import StartupFailure
 from meshrt.web.http.connection import HttpConnection, Server
 from meshrt.web.http.request_parser import Request, RequestParser
@@ -69,7 +70,7 @@ def _healthz(_request: Request) -> Response:
 
 def _readyz(me: Process, _request: Request) -> Generator[Any, Any, Response]:
     status, failing = yield from readiness(me)
-    body = json.dumps({"status": status, "failing": failing}, separators=(",", ":"))
+    body = json.dumps({"status": status, "failing": redact_data(failing)}, separators=(",", ":"))
     return Response(200 if status == "ready" else 503, body, (_NO_STORE,))
 
 

@@ -13,7 +13,6 @@ import pytest
 from meshc.build.pipeline import analyse_program
 from meshc.cli import main
 from meshc.cli.github_annotations import annotation_of
-from meshc.cli.node_client import json_text
 from meshc.diagnostics import Diagnostic, render, render_json
 from meshc.discovery import discover
 from meshc.source import Source, Span
@@ -57,14 +56,6 @@ def test_error_message_escapes_and_redacts_an_argument(
     output = capsys.readouterr().err
     assert_harmless(output)
     assert "secret" not in output
-
-
-def test_json_reply_of_a_node_is_redacted() -> None:
-    answer = {"records": ({"error": f'{URL}?token=a" {HOSTILE}', "attempt": 1},)}
-    text = json_text(answer)
-    assert_harmless(text)
-    error = f'https://***@host/a.git?token=***" {HOSTILE}'
-    assert json.loads(text) == {"records": [{"error": error, "attempt": 1}]}
 
 
 def test_sqlite_error_hides_the_password_of_a_url() -> None:

@@ -1,0 +1,151 @@
+"""No sink shows the password of a URL, even if the text is cut inside the password."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Generator
+from typing import Any
+
+import pytest
+
+from meshc.cli.entities.reports import message_row
+from meshrt import log
+from meshrt.entities.admin.messages import Pending
+from meshrt.entities.rules.failure_log import entity_name
+from meshrt.entities.rules.protocol import Request
+from meshrt.entities.rules.serialization import encode_term
+from meshrt.entities.rules.turn import Turn
+from meshrt.entities.store.interface import encode_key
+from meshrt.node import admin_client
+from meshrt.node.remote_pid import MAX_REASON_LENGTH, text_to_wire
+from meshrt.node.wire.messages import CallReply, NameStatus, PidTriple, StatusReply
+from meshrt.observe.health import CHECKS, Check
+from meshrt.observe.metrics import Metric
+from meshrt.observe.tracing.spans import Span, clip, parse_context, take_finished
+from meshrt.process import run
+from meshrt.process.core.run_state import clear_run_state
+from meshrt.python.convert import Mismatch, wrong
+from meshrt.system.redaction import abbreviate, redacted
+from meshrt.testing.diff import difference
+from meshrt.values.panic import Panic
+from meshrt.web.http import admin
+
+URL = "postgres://app:canary@db/shop"
+HIDDEN = "postgres://***@db/shop"
+
+
+@pytest.fixture(autouse=True)
+def _clean_state() -> Generator[None, None, None]:
+    clear_run_state()
+    yield
+    clear_run_state()
+
+
+def test_span_hides_passwords_in_its_name_attributes_and_error() -> None:
+    parent = parse_context("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")
+    assert parent is not None
+    span = Span(parent, URL)
+    span.set(URL, URL)
+    span.set("status", 500)
+    span.fail(Panic(f"{URL} \udc80"))
+    span.finish()
+    [exported] = take_finished(10)
+    assert (exported.name, exported.error) == (HIDDEN, f"{HIDDEN} ?")
+    assert exported.attributes == {HIDDEN: HIDDEN, "status": 500}
+
+
+@pytest.mark.parametrize("log_format", ["text", "json"])
+def test_only_the_programs_own_log_records_show_passwords(
+    log_format: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_LOG_FORMAT", log_format)
+    fields = json.dumps({"urls": [URL], "ms": 1.5})
+    log.write("error", URL, fields, logger="mesh.entities")
+    log.write("error", URL, fields)
+    runtime, program = capsys.readouterr().err.splitlines()
+    assert (runtime.count(HIDDEN), program.count(URL)) == (2, 2)
+    assert "1.5" in runtime
+
+
+def test_series_that_differ_only_in_their_passwords_are_added_up() -> None:
+    other = (URL.replace("canary", "other"),)
+    counter = Metric("counter", "a", URL, ("url",))
+    counter.add((URL,))
+    snapshot = counter.snapshot({other: 2})
+    assert (snapshot["help"], snapshot["series"]) == (HIDDEN, [[[HIDDEN], 3]])
+    histogram = Metric("histogram", "b", "", ("url",), (1.0,))
+    histogram.observe((URL,), 0.5)
+    histogram.observe(other, 2.0)
+    assert histogram.snapshot()["series"] == [[[HIDDEN], {"counts": [1, 2], "sum": 2.5}]]
+
+
+def test_readyz_hides_the_password_in_the_name_of_a_check(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("meshrt.observe.health._phase", lambda: "")
+    bodies = []
+
+    def main(me: Any) -> Generator[Any, Any, None]:
+        CHECKS[URL] = Check(lambda: False)
+        bodies.append((yield from admin._readyz(me, None)).body)
+
+    assert run(main) == 0
+    assert json.loads(bodies[0])["failing"] == [HIDDEN]
+
+
+def test_admin_tools_receive_no_password_from_a_node(monkeypatch: pytest.MonkeyPatch) -> None:
+    names = (NameStatus(URL, PidTriple("a@b:1", 1, 1)),)
+    replies = [
+        StatusReply(1, "a@b:1", 1, 0, 0, (), (), names, 1, 0, 0, 0),
+        CallReply(1, True, json.dumps({URL: [f'{URL}?token=canary" x', 1]}), ""),
+        CallReply(1, False, None, URL),
+    ]
+    monkeypatch.setattr(admin_client, "_query_node", lambda *_arguments: replies.pop(0))
+    assert admin_client.query_status("a@b:1", "", 1)["names"][0]["name"] == HIDDEN
+    query = ("process", "", 1, "node", "", 1)
+    assert admin_client.query_subject(*query) == {HIDDEN: [f'{HIDDEN}?token=***" x', 1]}
+    with pytest.raises(admin_client.AdminRequestError) as failure:
+        admin_client.query_subject(*query)
+    assert str(failure.value) == f"node: {HIDDEN}"
+
+
+def test_failed_message_is_listed_without_the_password_in_its_error() -> None:
+    message = Pending(1, "A", encode_key("k"), 0, None, "add", encode_term(()), 1, URL, "retrying")
+    assert message_row(message)["error"] == HIDDEN
+
+
+def failed_turn(text: str) -> str:
+    turn = Turn(None, Request(*[b""] * len(Request._fields)), 0)
+    turn.fail(text)
+    return turn.data.decode()
+
+
+def mismatch(text: str) -> str:
+    with pytest.raises(Mismatch) as failure:
+        wrong(text, "Int")
+    return str(failure.value)
+
+
+@pytest.mark.parametrize(
+    ("shorten", "limit"),
+    [
+        pytest.param(clip, 2048, id="span"),
+        pytest.param(redacted, 16_384, id="log"),
+        pytest.param(text_to_wire, MAX_REASON_LENGTH, id="remote exit reason"),
+        pytest.param(failed_turn, 4096, id="entity turn"),
+        pytest.param(lambda text: entity_name(("A", encode_key(text))), 80, id="entity key"),
+        pytest.param(mismatch, 40, id="Python value"),
+        pytest.param(lambda text: str(difference(text, "")), 100, id="diff"),
+    ],
+)
+@pytest.mark.parametrize("repeats", [3, 1000])
+def test_text_that_is_cut_inside_a_password_does_not_show_it(
+    shorten: Callable[[str], str], limit: int, repeats: int
+) -> None:
+    text = shorten(" " * (limit - 25) + URL.replace("canary", "canary" * repeats))
+    assert "postgres://***" in text
+    assert "canary" not in text
+
+
+def test_long_text_without_credentials_is_only_cut() -> None:
+    assert abbreviate(URL, len(URL)) == URL
+    assert abbreviate("http://host/" + "a" * 5000, 15) == "http://host/aa…"
+    assert redacted("http://host/" + "a" * 5000, 12) == "http://host/… (5000 more characters)"
