@@ -1,13 +1,8 @@
-"""The loader, which imports and starts a compiled program.
+"""The loader, which makes a compiled program importable.
 
 Mesh modules are Python modules in the package `mesh` (`Types.User` is `mesh.types__user`), so
 imports, tracebacks and debuggers work as for any Python code. A finder on `sys.meta_path` serves
 them from memory. A built program contains ordinary `.pyc` files, which it reads at start-up.
-
-The entry module defines `__mesh_main__`. If the program uses no processes, that function is called
-directly, and neither the scheduler nor Trio is imported, because start-up dominates the run time of
-a short program. Other programs run under `meshrt.process.run`, which passes the main process to
-`__mesh_main__`.
 
 Every program imports this module, so it imports only modules that are already loaded.
 """
@@ -19,9 +14,7 @@ import os
 import sys
 from _frozen_importlib import ModuleSpec  # `importlib.machinery` is slower to import.
 
-from meshrt.system.gc_tuning import set_collector
 from meshrt.system.log_settings import STANDALONE, is_json, read_levels
-from meshrt.system.recursion_limit import allow_recursion
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -35,9 +28,6 @@ NAME_ATTRIBUTE = "__mesh_package__"
 
 EVALUATING_LETS: list[None] = []
 """A mutable flag that is non-empty while entities must wait for the top-level `let`s."""
-
-# The recursion limit. Frames of compiled code use no C stack, so only memory bounds their number.
-_DEPTH = 1_000_000
 
 
 class ProgramFinder:
@@ -165,69 +155,3 @@ def start_logging() -> bool:
 
         configure()
     return valid
-
-
-def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool = True) -> int:
-    """Import the module `entry`, run its `main`, and return the exit status.
-
-    The status is 1 if `main` panics or returns `Err`, which is also reported. It is 130 after
-    Ctrl-C, and `status` after `exit(status)`. Only a SystemExit from Python code with a non-integer
-    code propagates.
-
-    With `halt`, a running node does not prevent the exit: the program stops once `main` has
-    returned and all actors are idle. Without `admin`, the program ignores `MESH_ADMIN` and
-    `MESH_NODES`. With `MESH_NODES`, the function returns in the launcher and in each node.
-    """
-    if not start_logging():
-        return 1
-    if not uses_processes:
-        allow_recursion(_DEPTH)
-        set_collector()
-    try:
-        # The variable is removed, because a program that a node starts must not launch nodes too.
-        if admin and (nodes := os.environ.pop("MESH_NODES", "")):
-            from meshrt.launcher.supervisor import launch
-
-            if (status := launch(nodes)) is not None:
-                return status
-        __import__(entry)
-        main = sys.modules[entry].__dict__["__mesh_main__"]
-        if uses_processes:
-            from meshrt.process import run
-
-            return run(main, halt=halt, admin=admin)
-        result = main()
-        if result is not None:
-            from meshrt.crash.report import check_end
-
-            check_end(result, None, of_main=True)
-        return 0
-    except KeyboardInterrupt:
-        return 130
-    except SystemExit as request:
-        if request.code.__class__ is int:
-            return request.code
-        if request.code is None or not is_json():
-            raise
-        from meshrt.log import report_exit
-
-        report_exit(request.code)
-        return 1
-    except Exception as failure:
-        if failure.__class__.__name__ == "BdbQuit":
-            # The user has quit the debugger.
-            return 1
-        from meshrt.crash.report import report
-
-        report(failure)
-        return 1
-
-
-def finish(status: int) -> int:
-    """Flush standard output and return `status`. Exit quietly if the stream is broken."""
-    try:
-        sys.stdout.flush()
-    except (OSError, ValueError, AttributeError):
-        # Python would otherwise report the same error during its shutdown.
-        os._exit(status or 1)
-    return status

@@ -43,7 +43,8 @@ if sys.version_info[:2] != BUILT_FOR:
         % (BUILT_FOR + (sys.executable,) + tuple(sys.version_info[:2]))
     )
 try:
-    from meshrt.loader import finish, install_built, start
+    from meshrt.loader import install_built
+    from meshrt.program import finish, start
 except ImportError as problem:
     sys.exit(
         "error: %s cannot load the Mesh runtime (%s); install it there with pip, or set "

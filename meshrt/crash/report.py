@@ -18,7 +18,6 @@ import os
 import sys
 import time
 from contextlib import suppress
-from importlib import import_module
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
 
 from meshrt.crash.history import CrashHistory
@@ -49,9 +48,6 @@ _FIRST, _LAST = 20, 5
 
 # The number of characters of each line that the history keeps.
 _KEPT_LENGTH = 4000
-
-# This belongs to a higher layer, so it is loaded by name, at the first crash of a process.
-_CONTEXT = "meshrt.observe.crash_context"
 
 # If MESH_CRASH=full is set, messages that start like this are followed by Python's traceback.
 _INTERNAL = "internal error"
@@ -93,6 +89,20 @@ class Context(NamedTuple):
     state: str = ""
     supervisor: str = ""
     waiting: int = 0
+
+
+class Hooks:
+    """Operations of higher layers, which `meshrt.program` provides.
+
+    Attributes:
+        describe_process: Return the context of a failure in the running process, first with names
+            only, and then with values if the second argument is true.
+    """
+
+    describe_process: Callable[[BaseException, bool], tuple[Context, Context]] | None = None
+
+
+hooks: Final = Hooks()
 
 
 def export_panic(failure: BaseException) -> tuple[str, tuple[str, int], list[str]]:
@@ -137,10 +147,10 @@ def _report(failure: BaseException, summary: str, file: str, line: int) -> None:
     mode = crash_mode()
     stack = _stack_trace(failure)
     named = shown = Context()
-    if HISTORY.call_later is not None:
-        # Even the import can fail, if no file descriptor is left. The crash is still reported.
+    if HISTORY.call_later is not None and hooks.describe_process is not None:
+        # Even its import can fail, if no file descriptor is left. The crash is still reported.
         with suppress(Exception):
-            named, shown = import_module(_CONTEXT).describe(failure, mode == "full")
+            named, shown = hooks.describe_process(failure, mode == "full")
     cause = getattr(failure, "crash_site", "")
     details = _details(shown, stack, cause)
     text, full_text = (

@@ -24,6 +24,9 @@ from meshrt.system.descriptors import is_exhausted
 if TYPE_CHECKING:
     from meshrt.multicore.fork_server import ForkServer, Worker
 
+# The lazy imports of this module, for `meshrt.node.preload`.
+__mesh_preload__ = ("meshrt.multicore.fork_server", "meshrt.multicore.serialization")
+
 # The time for which a worker may continue with a cancelled batch, in seconds.
 _GRACE: Final = 0.02
 

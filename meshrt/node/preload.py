@@ -4,8 +4,9 @@ An import opens a file, so it fails while clients hold all file descriptors. In 
 tasks, that failure would stop the program. A node therefore imports these modules when it starts.
 Programs that start no node do not pay for them.
 
-The imports of the library functions that the program uses are read from their bytecode. The others
-are listed here, and `tests/structure/test_node_imports.py` checks that the lists are complete.
+The imports of the library functions that the program uses are read from their bytecode. Those of
+every node are listed here. A module that only some programs load lists its own in
+`__mesh_preload__`. `tests/structure/test_node_imports.py` checks that the lists are complete.
 """
 
 from __future__ import annotations
@@ -45,15 +46,6 @@ _ALWAYS: Final = (
     "unicodedata",
 )
 
-# The lazy imports of modules that only some programs load.
-_IF_LOADED: Final = {
-    "meshrt.multicore.driver": ("meshrt.multicore.fork_server", "meshrt.multicore.serialization"),
-    "meshrt.regex.pattern": ("meshrt.regex.pike_vm", "meshrt.regex.re_fast_path", "re2"),
-    "meshrt.sql.pool": ("meshrt.sql.pool_transaction",),
-    "meshrt.sql.row_decoding": ("meshrt.sql.timestamps",),
-    "meshrt.web.websocket.client": ("meshrt.web.client.pool",),
-}
-
 
 def preload() -> None:
     """Import the modules that a running node may need."""
@@ -68,10 +60,10 @@ def preload_library() -> None:
     for name, module in list(sys.modules.items()):
         if name.startswith("mesh."):
             _preload_library_functions(vars(module).values(), seen)
-    for name, needed in _IF_LOADED.items():
-        if name in sys.modules:
-            for each in needed:
-                _load(each)
+    for name, module in list(sys.modules.items()):
+        if name.startswith("meshrt."):
+            for dependency in vars(module).get("__mesh_preload__", ()):
+                _load(dependency)
 
 
 def _load(module: str, names: tuple[str, ...] = ()) -> None:

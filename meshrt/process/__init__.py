@@ -13,9 +13,6 @@ compiled code. Trio is imported when a program runs, not when this package is im
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any
-
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import (
     NULL_PID,
@@ -51,7 +48,6 @@ __all__ = [
     "current",
     "local",
     "register_functions",
-    "run",
     "scheduler",
     "spawn",
     "spawn_link",
@@ -59,13 +55,3 @@ __all__ = [
     "spawn_value_link",
     "terminating",
 ]
-
-
-def run(main: Callable[..., Any], *, halt: bool = False, admin: bool = False) -> int:
-    """Run `main(process)` as process 1 until the program stops, and return the exit status.
-
-    See `meshrt.process.lifecycle.run`.
-    """
-    from meshrt.process import lifecycle
-
-    return lifecycle.run(main, halt=halt, admin=admin)

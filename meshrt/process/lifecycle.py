@@ -23,7 +23,6 @@ import sys
 import threading
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager, suppress
-from importlib import import_module
 from time import monotonic
 from types import FrameType
 from typing import Any, Final
@@ -53,18 +52,9 @@ from meshrt.system.gc_tuning import set_collector
 from meshrt.system.log_settings import STANDALONE
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.system.stalled_output import discard_when_stalled
-from meshrt.system.tracing_switch import ENDPOINT_VARIABLES
 
 # The recursion limit for processes, in calls.
 _DEPTH: Final = 150_000
-
-# Optional parts of the runtime, each with the environment variables that enable it. They belong to
-# higher layers, so they are loaded by name, like plugins. Each has a function `install()`.
-_PLUGINS: Final = {
-    "meshrt.observe.tracing.startup": ENDPOINT_VARIABLES,
-    "meshrt.observe.log_context": ("MESH_LOG_FORMAT",),
-    "meshrt.observe.mailbox_watch": ("MESH_MAILBOX_WARN",),
-}
 
 # The timeout of the `before_shutdown` hooks. It is shorter than the grace period of an init system.
 _FINISHING_SECONDS: Final = 10.0
@@ -82,9 +72,11 @@ SUPERVISED: Final[list[None]] = []
 class _Program:
     """One run of a program."""
 
-    def __init__(self, main: Callable[..., Any], halt: bool, admin: bool) -> None:
+    def __init__(
+        self, main: Callable[..., Any], halt: bool, before_main: Callable[[], None] | None
+    ) -> None:
         self.main = main
-        self.admin = admin
+        self.before_main = before_main
         self.process: Process | None = None
         self.halt = halt
         self.status = 0
@@ -111,9 +103,8 @@ class _Program:
             async with trio.open_nursery() as around:
                 around.start_soon(dispatch)
                 async with trio.open_nursery() as scheduler.nursery:
-                    if self.admin and (address := os.environ.get("MESH_ADMIN")):
-                        # This is loaded by name, because it belongs to a higher layer.
-                        import_module("meshrt.web.http.admin").open_port(address)
+                    if self.before_main is not None:
+                        self.before_main()
                     scheduler.main = self.process = spawn(self.main)
                     entity_hooks.program_started()
                     await self.ended.wait()
@@ -273,20 +264,27 @@ async def _call(hook: Callable[[], Awaitable[object]]) -> None:
         report(failure)
 
 
-def run(main: Callable[..., Any], *, halt: bool = False, admin: bool = False) -> int:
+def run(
+    main: Callable[..., Any],
+    *,
+    halt: bool,
+    install: Callable[[], None],
+    before_main: Callable[[], None] | None,
+) -> int:
     """Run `main(process)` as process 1 until the program stops, and return the exit status.
 
     `main` is an ordinary function or a generator function. The status is 0 on success, 1 if `main`
     crashed, 130 after SIGINT and 143 after SIGTERM. With `halt`, holds do not keep the program
-    alive. With `admin`, the run opens the admin port if `MESH_ADMIN` is set.
+    alive.
+
+    `meshrt.program.run` passes in the higher layers: `install` is called before Trio starts, when
+    the state of the previous run is gone, and `before_main` is called under Trio.
     """
-    program = _Program(main, halt, admin)
+    program = _Program(main, halt, before_main)
     _reset()
     log.configure()
     per_run(HISTORY).call_later = _call_later
-    for module, variables in _PLUGINS.items():
-        if any(variable in os.environ for variable in variables):
-            import_module(module).install()
+    install()
     async_stdio.install()
     thread_offload.install()
     try:

@@ -18,10 +18,10 @@ import trio
 from trio.lowlevel import TrioToken
 
 from meshrt.observe import log_context
-from meshrt.process import run as run_processes
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.thread_preemption import Ticker
+from meshrt.program import run as run_processes
 
 R = TypeVar("R")
 

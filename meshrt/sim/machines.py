@@ -29,7 +29,7 @@ SPARE: Final[list[Isolate]] = []
 
 # The modules that every machine needs.
 _RUNTIME: Final = (
-    *("meshrt.loader", "meshrt.process.lifecycle", "meshrt.process.core.trio_call"),
+    *("meshrt.program", "meshrt.process.lifecycle", "meshrt.process.core.trio_call"),
     *("meshrt.observe.interception", "meshrt.observe.value_preview"),
     "meshrt.multicore.serialization",
 )
@@ -106,10 +106,10 @@ def boot(machine: Machine) -> None:
 
 
 def _run_program() -> None:
-    """Run the program of the current incarnation, as the loader does in production."""
+    """Run the program of the current incarnation, as `meshrt.program.start` does in production."""
     from meshrt.loader import start_logging
-    from meshrt.process import run
     from meshrt.process.core.entity_hooks import entity_hooks
+    from meshrt.program import run
 
     incarnation = sim.running
     entity_hooks.is_testing = incarnation.name == TEST

@@ -33,6 +33,9 @@ if TYPE_CHECKING:
 
     Opener = Callable[[Process, float], Generator[Any, Any, Variant]]
 
+# The lazy imports of this module, for `meshrt.node.preload`.
+__mesh_preload__ = ("meshrt.sql.pool_transaction",)
+
 # Seconds of idle time after which a connection gets a health check before use. A close by the
 # server is detected anyway, but a connection that a router has silently dropped is not.
 _HEALTH_CHECK_AFTER: Final = 5.0

@@ -22,6 +22,9 @@ if TYPE_CHECKING:
 
     Parse = Callable[[str], Any]
 
+# The lazy imports of this module, for `meshrt.node.preload`.
+__mesh_preload__ = ("meshrt.sql.timestamps",)
+
 __mesh_preemptible__ = True
 
 BOOLS = {

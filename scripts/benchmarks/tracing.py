@@ -22,8 +22,9 @@ from typing import Any
 
 from meshrt.observe.tracing.services import traced_client
 from meshrt.observe.tracing.spans import CURRENT, FINISHED, MAX_QUEUED, parse_context
-from meshrt.process import Process, run
+from meshrt.process import Process
 from meshrt.process.behaviours.service import Service
+from meshrt.program import run
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.web.__main__ import TASKS, measure, serving

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import ast
 import shutil
 import subprocess
 import sys
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -32,6 +34,38 @@ def lint_imports(directory: Path) -> subprocess.CompletedProcess[str]:
 def test_all_contracts_hold() -> None:
     done = lint_imports(ROOT)
     assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_no_module_imports_a_higher_layer_by_name() -> None:
+    """The contracts cannot see a module name that reaches `import_module` as a string."""
+    settings = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["importlinter"]
+    depths = {
+        f"{contract['containers'][0]}.{name.strip()}": depth
+        for contract in settings["contracts"]
+        if contract.get("exhaustive")
+        for depth, layer in enumerate(contract["layers"])
+        for name in layer.split("|")
+    }
+    violations = []
+    for path in [*ROOT.glob("meshc/**/*.py"), *ROOT.glob("meshrt/**/*.py")]:
+        text = path.read_text()
+        if "import_module(" not in text and "__import__(" not in text:
+            continue
+        package, child, *_ = path.relative_to(ROOT).with_suffix("").parts
+        importer = f"{package}.{child}"
+        for node in ast.walk(ast.parse(text)):
+            if isinstance(node, ast.Constant) and isinstance(node.value, str):
+                target = ".".join(node.value.split(".")[:2])
+                # A prefix such as "meshrt.std." only selects among the loaded modules.
+                if target not in depths or target == importer or node.value.endswith("."):
+                    continue
+                if target.startswith(f"{package}."):
+                    is_upward = depths[target] <= depths[importer]
+                else:
+                    is_upward = package == "meshrt"
+                if is_upward:
+                    violations.append(f"{path.relative_to(ROOT)}:{node.lineno}: {node.value}")
+    assert violations == []
 
 
 @pytest.mark.slow

@@ -38,7 +38,7 @@ _FORKABLE_OPTIONS = {
 }
 _PRELOADED = (
     *("meshc.cli.arguments", "meshc.cli.commands.run", "meshc.cli.compile", "meshc.cli.report"),
-    *("meshrt.loader", "meshrt.process.lifecycle", "meshrt.node.wire.self_signed"),
+    *("meshrt.program", "meshrt.process.lifecycle", "meshrt.node.wire.self_signed"),
     *("meshrt.node.wire.dialling", "meshrt.node.state.cluster", "glob", "resource"),
 )
 _INT = struct.Struct("i")

@@ -32,8 +32,9 @@ from meshc.tools.repl.shell import BANNER, Backend, Shell
 from meshrt.loader import install
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire.cookies import NoCookie
-from meshrt.process import Process, run
+from meshrt.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.program import run
 from meshrt.repl.evaluation import Evaluator, Job, Outcome
 from meshrt.repl.process_queries import answer
 from meshrt.repl.tracing import Tracer

@@ -57,7 +57,8 @@ def run(
 
 def start_program(program: Program, path: str, program_arguments: list[str], halt: bool) -> int:
     """Start a compiled program in this process."""
-    from meshrt.loader import finish, install, start
+    from meshrt.loader import install
+    from meshrt.program import finish, start
     from meshrt.system.crash_mode import show_values_by_default
 
     if "debugpy" in sys.modules:

@@ -1,4 +1,4 @@
-"""The start of tracing, which `meshrt.process.lifecycle` loads as a plugin."""
+"""The start of tracing, which `meshrt.program` calls."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from meshrt.observe.tracing.spans import CURRENT, RANDOM, RateLimit, await_in, h
 from meshrt.process.behaviours import job
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
-from meshrt.system.tracing_switch import ENDPOINT_VARIABLES, is_tracing
+from meshrt.system.tracing_switch import ENDPOINT_VARIABLES
 from meshrt.values.panic import StartupFailure
 
 _plain_trio: Final = Process.trio
@@ -23,8 +23,6 @@ _plain_trio: Final = Process.trio
 
 def install() -> None:
     """Start the export, and trace jobs and Trio calls. Raises `StartupFailure`."""
-    if not is_tracing():
-        return
     variable = next(filter(os.environ.get, ENDPOINT_VARIABLES))
     if not re.match(r"https?://[^/:?#\s]", os.environ[variable]):
         _reject(f"{variable} must be a URL, such as http://localhost:4318")

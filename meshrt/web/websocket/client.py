@@ -41,6 +41,9 @@ from meshrt.web.websocket.connection_ids import HIGH_WATER_MARK, PEERS, encode, 
 from meshrt.web.websocket.frames import LOST, MESSAGE, CloseFrame, Inbox, memory_size
 from meshrt.web.websocket.options import Options
 
+# The lazy imports of this module, for `meshrt.node.preload`.
+__mesh_preload__ = ("meshrt.web.client.pool",)
+
 HANDSHAKE: Final = 30.0
 """The timeout for the opening handshake, in seconds."""
 

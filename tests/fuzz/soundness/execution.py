@@ -19,6 +19,7 @@ from trio.testing import MockClock
 
 from meshc.build.program import ENTRY_MODULE, Program
 from meshrt import loader
+from meshrt.program import finish, start
 from tests.support.cpu_time import scaled
 
 _MAX_OUTPUT_BYTES = 1 << 20
@@ -119,5 +120,5 @@ def _run(program: Program, cpu_seconds: float, clock_users: list[dict[str, objec
         names["monotonic"] = clock.current_time
     trio.run = partial(_TRIO_RUN, clock=clock)
     loader.install(program.codes)
-    status = loader.start(ENTRY_MODULE, uses_processes=program.uses_processes, admin=False)
-    return loader.finish(status)
+    status = start(ENTRY_MODULE, uses_processes=program.uses_processes, admin=False)
+    return finish(status)

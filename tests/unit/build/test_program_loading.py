@@ -10,7 +10,8 @@ from types import CodeType
 
 import pytest
 
-from meshrt.loader import install, start
+from meshrt.loader import install
+from meshrt.program import start
 
 
 @pytest.fixture(autouse=True)
@@ -80,7 +81,7 @@ def test_panic_is_reported_on_one_line(
 
 def test_exception_in_native_code_is_reported_at_the_mesh_call_site() -> None:
     script = (
-        "from meshrt.loader import install, start\n"
+        "from meshrt.loader import install\nfrom meshrt.program import start\n"
         'text = \'__mesh__ = "Main"\\ndef __mesh_main__():\\n\\n    int("no number")\'\n'
         "install({'mesh.main': compile(text, 'shop/main.mpl', 'exec')})\n"
         "raise SystemExit(start('mesh.main', uses_processes=False))"

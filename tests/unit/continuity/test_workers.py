@@ -13,11 +13,12 @@ from meshrt.continuity.entity import CHECK_INTERVAL, Records
 from meshrt.continuity.record import COMPLETED, LOST, REJECTED, RUNNING, WAITING, Record
 from meshrt.entities import runtime
 from meshrt.entities.testing import advance
-from meshrt.process import Process, run, spawn
+from meshrt.process import Process, spawn
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.spawning import FUNCTIONS
+from meshrt.program import run
 from tests.support.blocked_call import BlockedCall
 
 Steps = Generator[Any, Any, Any]

@@ -8,7 +8,8 @@ from typing import Any
 import pytest
 
 from meshrt.entities.errors import EntityCallFailed
-from meshrt.process import Process, run
+from meshrt.process import Process
+from meshrt.program import run
 
 Steps = Generator[Any, Any, Any]
 

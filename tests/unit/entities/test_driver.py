@@ -17,12 +17,13 @@ from meshrt.entities.rules.client import Call
 from meshrt.entities.rules.serialization import UnreadableState, encode_term
 from meshrt.entities.rules.turn import Turn, defer_effect
 from meshrt.entities.store.interface import StoreUnavailable, encode_key
-from meshrt.process import Process, run, spawn
+from meshrt.process import Process, spawn
 from meshrt.process.behaviours import job
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.process import NULL_PID
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
+from meshrt.program import run
 from meshrt.std import entity
 from meshrt.values import Ok, Panic, entity_error
 from tests.unit.entities.driving import Steps, failure_of, increment, result_of

@@ -14,8 +14,9 @@ from meshrt.entities import lease_driver, runtime
 from meshrt.entities.lease_driver import hold, run_while_member
 from meshrt.entities.store.opening import configured_store
 from meshrt.entities.store.sqlite import SqliteStore
-from meshrt.process import Process, Suspending, run, spawn
+from meshrt.process import Process, Suspending, spawn
 from meshrt.process.core.reason import KILLED
+from meshrt.program import run
 from meshrt.values import Err, Ok
 from tests.support.blocked_call import BlockedCall
 

@@ -13,10 +13,10 @@ from meshrt.node.driver import Node
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.messages import Message, PidTriple, Send
 from meshrt.node.wire.outbox import NO_OUTBOX
-from meshrt.process import run
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
+from meshrt.program import run
 
 Steps = Generator[Any, Any, None]
 

@@ -22,10 +22,11 @@ from meshrt.entities.errors import EntityCallFailed
 from meshrt.node import api
 from meshrt.node import metrics as node_metrics
 from meshrt.observe import collection, health, runtime_metrics, timing
-from meshrt.process import Process, run, scheduler, spawn
+from meshrt.process import Process, scheduler, spawn
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.suspending import Suspending, call
+from meshrt.program import run
 from meshrt.sockets.reactor import current_reactor
 from meshrt.sql import pool
 from meshrt.web.http.connection import HttpConnection, Server

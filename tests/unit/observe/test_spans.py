@@ -13,12 +13,12 @@ from meshrt.observe.runtime_metrics import SPANS_DROPPED
 from meshrt.observe.tracing import spans, startup
 from meshrt.observe.tracing.services import traced_client
 from meshrt.observe.tracing.spans import CURRENT, FINISHED, SERVER, Span, parse_context, run_in
-from meshrt.process import run
 from meshrt.process.behaviours import job
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import Service, call_within
 from meshrt.process.core.run_state import clear_run_state
 from meshrt.process.core.suspending import Suspending
+from meshrt.program import run
 from meshrt.values.panic import StartupFailure
 
 VALID = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
@@ -158,7 +158,8 @@ def test_nothing_is_imported_if_tracing_is_off() -> None:
     script = """
 import sys, meshrt.std.trace, meshrt.continuity.api, meshrt.python.thread, meshrt.sql.sqlite.session
 import meshrt.web.http.server, meshrt.web.websocket.server, meshrt.web.client.streams
-meshrt.process.run(lambda me: None)
+import meshrt.program
+meshrt.program.run(lambda me: None)
 print([name for name in sys.modules if "observe.tracing" in name or "opentelemetry" in name])
 """
     assert subprocess.check_output([sys.executable, "-c", script], text=True) == "[]\n"

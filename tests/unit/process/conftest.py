@@ -58,7 +58,7 @@ def program(
     """
 
     def start(source: str, *, halt: bool = False, **given: Any) -> RunResult:
-        from meshrt.process import run
+        from meshrt.program import run
 
         names = load(source)
         names.update(given)

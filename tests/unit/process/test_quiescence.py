@@ -11,12 +11,13 @@ import pytest
 import trio
 import trio.testing
 
-from meshrt.process import Process, Suspending, run, spawn
+from meshrt.process import Process, Suspending, spawn
 from meshrt.process.behaviours import job
 from meshrt.process.core.quiescence import await_quiescence, is_quiescent, when_quiescent
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.trio_call import exit_of
 from meshrt.process.scheduling import thread_offload
+from meshrt.program import run
 from meshrt.python import asyncio as asyncio_calls
 from meshrt.python.threaded_context_managers import managed
 from meshrt.sql.sqlite.session import connect

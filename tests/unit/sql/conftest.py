@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.process import run
+from meshrt.program import run
 from tests.support.postgres.databases import connect
 
 

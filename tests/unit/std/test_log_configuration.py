@@ -37,7 +37,7 @@ def test_invalid_entry_is_rejected(entry: str, monkeypatch: pytest.MonkeyPatch) 
 
 
 def test_invalid_format_stops_the_program_before_it_is_imported() -> None:
-    code = "from meshrt.loader import start; raise SystemExit(start('this', uses_processes=False))"
+    code = "from meshrt.program import start; raise SystemExit(start('this', uses_processes=False))"
     done = python(code, MESH_LOG_FORMAT="xml")
     assert (done.returncode, done.stdout) == (1, "")
     assert done.stderr == "MESH_LOG_FORMAT must be `text` or `json`, not `xml`\n"

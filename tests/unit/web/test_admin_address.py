@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from meshrt.process import run
+from meshrt.program import run
 from meshrt.web.http.admin import parse_address
 
 

@@ -1,0 +1,139 @@
+"""Program start-up: assembles the runtime that a program needs, and runs its `main`.
+
+The entry module defines `__mesh_main__`. If the program uses no processes, that function is called
+directly, and neither the scheduler nor Trio is imported, because start-up dominates the run time of
+a short program. Other programs run under `run`, which passes the main process to `__mesh_main__`.
+
+The scheduler knows nothing of the layers above it. This module connects it to tracing, the log's
+context, mailbox warnings, the context of crashes and the admin port. It imports each of them only
+if the program needs it.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+
+from meshrt.loader import start_logging
+from meshrt.system.gc_tuning import set_collector
+from meshrt.system.log_settings import is_json
+from meshrt.system.recursion_limit import allow_recursion
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from typing import Any
+
+    from meshrt.crash.report import Context
+
+# The recursion limit. Frames of compiled code use no C stack, so only memory bounds their number.
+_DEPTH = 1_000_000
+
+
+def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool = True) -> int:
+    """Import the module `entry`, run its `main`, and return the exit status.
+
+    The status is 1 if `main` panics or returns `Err`, which is also reported. It is 130 after
+    Ctrl-C, and `status` after `exit(status)`. Only a SystemExit from Python code with a non-integer
+    code propagates.
+
+    With `halt`, a running node does not prevent the exit: the program stops once `main` has
+    returned and all actors are idle. Without `admin`, the program ignores `MESH_ADMIN` and
+    `MESH_NODES`. With `MESH_NODES`, the function returns in the launcher and in each node.
+    """
+    if not start_logging():
+        return 1
+    if not uses_processes:
+        allow_recursion(_DEPTH)
+        set_collector()
+    try:
+        # The variable is removed, because a program that a node starts must not launch nodes too.
+        if admin and (nodes := os.environ.pop("MESH_NODES", "")):
+            from meshrt.launcher.supervisor import launch
+
+            if (status := launch(nodes)) is not None:
+                return status
+        __import__(entry)
+        main = sys.modules[entry].__dict__["__mesh_main__"]
+        if uses_processes:
+            return run(main, halt=halt, admin=admin)
+        result = main()
+        if result is not None:
+            from meshrt.crash.report import check_end
+
+            check_end(result, None, of_main=True)
+        return 0
+    except KeyboardInterrupt:
+        return 130
+    except SystemExit as request:
+        if request.code.__class__ is int:
+            return request.code
+        if request.code is None or not is_json():
+            raise
+        from meshrt.log import report_exit
+
+        report_exit(request.code)
+        return 1
+    except Exception as failure:
+        if failure.__class__.__name__ == "BdbQuit":
+            # The user has quit the debugger.
+            return 1
+        from meshrt.crash.report import report
+
+        report(failure)
+        return 1
+
+
+def run(main: Callable[..., Any], *, halt: bool = False, admin: bool = False) -> int:
+    """Run `main(process)` as process 1 until the program stops, and return the exit status.
+
+    With `admin`, the run opens the admin port if `MESH_ADMIN` is set. See
+    `meshrt.process.lifecycle.run` for `main`, `halt` and the status. Raises `StartupFailure` if
+    tracing cannot start.
+    """
+    from meshrt.process import lifecycle
+
+    before_main = _open_admin_port if admin else None
+    return lifecycle.run(main, halt=halt, install=_install_observers, before_main=before_main)
+
+
+def _install_observers() -> None:
+    from meshrt.crash.report import hooks
+    from meshrt.system.tracing_switch import is_tracing
+
+    hooks.describe_process = _describe_process
+    if is_tracing():
+        from meshrt.observe.tracing import startup
+
+        startup.install()
+    if "MESH_LOG_FORMAT" in os.environ:
+        from meshrt.observe import log_context
+
+        log_context.install()
+    if "MESH_MAILBOX_WARN" in os.environ:
+        from meshrt.observe import mailbox_watch
+
+        mailbox_watch.install()
+
+
+def _describe_process(failure: BaseException, with_values: bool) -> tuple[Context, Context]:
+    from meshrt.observe.crash_context import describe
+
+    return describe(failure, with_values)
+
+
+def _open_admin_port() -> None:
+    if address := os.environ.get("MESH_ADMIN"):
+        from meshrt.web.http.admin import open_port
+
+        open_port(address)
+
+
+def finish(status: int) -> int:
+    """Flush standard output and return `status`. Exit quietly if the stream is broken."""
+    try:
+        sys.stdout.flush()
+    except (OSError, ValueError, AttributeError):
+        # Python would otherwise report the same error during its shutdown.
+        os._exit(status or 1)
+    return status
