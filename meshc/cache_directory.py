@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 
 from meshrt.system.ownership import is_own
+from meshrt.system.settings import XDG_CACHE_HOME
 
 
 def cache_directory() -> str | None:
@@ -18,7 +19,7 @@ def cache_directory() -> str | None:
     Returns None if it cannot be created or belongs to another user. Entries contain code, and
     eviction deletes files, so another user must not control the directory.
     """
-    base = os.environ.get("XDG_CACHE_HOME", "")
+    base = XDG_CACHE_HOME.get()
     if not os.path.isabs(base):
         home = os.path.expanduser("~")
         if not os.path.isabs(home):

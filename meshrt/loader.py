@@ -14,7 +14,8 @@ import os
 import sys
 from _frozen_importlib import ModuleSpec  # `importlib.machinery` is slower to import.
 
-from meshrt.system.log_settings import STANDALONE, is_json, read_levels
+from meshrt.system import settings
+from meshrt.system.log_settings import STANDALONE
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -141,17 +142,11 @@ def package_name() -> str:
     return getattr(sys.modules.get(PACKAGE), NAME_ATTRIBUTE, "")
 
 
-def start_logging() -> bool:
-    """Prepare logging for a Mesh program. Report an invalid setting and return False for it."""
+def start_logging() -> None:
+    """Prepare logging for a Mesh program."""
     STANDALONE[:] = [None]
-    try:
-        read_levels()
-        valid = True
-    except ValueError:
-        valid = False
-    if is_json() or not valid:
+    if settings.is_json():
         # Python modules can warn or log while the program imports them.
         from meshrt.log import configure
 
         configure()
-    return valid

@@ -15,8 +15,8 @@ import os
 import sys
 
 from meshrt.loader import start_logging
+from meshrt.system import settings
 from meshrt.system.gc_tuning import set_collector
-from meshrt.system.log_settings import is_json
 from meshrt.system.recursion_limit import allow_recursion
 
 TYPE_CHECKING = False
@@ -33,24 +33,26 @@ _DEPTH = 1_000_000
 def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool = True) -> int:
     """Import the module `entry`, run its `main`, and return the exit status.
 
-    The status is 1 if `main` panics or returns `Err`, which is also reported. It is 130 after
-    Ctrl-C, and `status` after `exit(status)`. Only a SystemExit from Python code with a non-integer
-    code propagates.
+    The status is 1 if a setting is invalid, or if `main` panics or returns `Err`. The reason is
+    reported. The status is 130 after Ctrl-C, and `status` after `exit(status)`. Only a SystemExit
+    from Python code with a non-integer code propagates.
 
     With `halt`, a running node does not prevent the exit: the program stops once `main` has
     returned and all actors are idle. Without `admin`, the program ignores `MESH_ADMIN` and
     `MESH_NODES`. With `MESH_NODES`, the function returns in the launcher and in each node.
     """
-    if not start_logging():
+    if not check_program_settings():
         return 1
+    start_logging()
     if not uses_processes:
         allow_recursion(_DEPTH)
         set_collector()
     try:
-        # The variable is removed, because a program that a node starts must not launch nodes too.
-        if admin and (nodes := os.environ.pop("MESH_NODES", "")):
+        if admin and (nodes := settings.NODES.get()):
             from meshrt.launcher.supervisor import launch
 
+            # A program that a node starts must not launch nodes too.
+            settings.NODES.unset()
             if (status := launch(nodes)) is not None:
                 return status
         __import__(entry)
@@ -68,7 +70,7 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool =
     except SystemExit as request:
         if request.code.__class__ is int:
             return request.code
-        if request.code is None or not is_json():
+        if request.code is None or not settings.is_json():
             raise
         from meshrt.log import report_exit
 
@@ -82,6 +84,27 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool =
 
         report(failure)
         return 1
+
+
+def check_program_settings() -> bool:
+    """Return whether a Mesh program's settings are valid. Report the error or the warnings."""
+    try:
+        level, messages = "warning", settings.check()
+    except settings.InvalidSetting as error:
+        level, messages = "error", [str(error)]
+    for message in messages:
+        from meshrt.log import report_at_startup
+
+        report_at_startup(level, message)
+    return level != "error"
+
+
+def check_host_settings() -> None:
+    """Raise `InvalidSetting` if a Python host has an invalid setting. Log the warnings."""
+    for message in settings.check():
+        from meshrt.log import report
+
+        report("warning", settings.LOGGER, message, prefix="Mesh warning: ")
 
 
 def run(main: Callable[..., Any], *, halt: bool = False, admin: bool = False) -> int:
@@ -106,14 +129,14 @@ def _install_observers() -> None:
         from meshrt.observe.tracing import startup
 
         startup.install()
-    if "MESH_LOG_FORMAT" in os.environ:
+    if settings.LOG_FORMAT.is_set():
         from meshrt.observe import log_context
 
         log_context.install()
-    if "MESH_MAILBOX_WARN" in os.environ:
+    if limit := settings.MAILBOX_WARN.get():
         from meshrt.observe import mailbox_watch
 
-        mailbox_watch.install()
+        mailbox_watch.install(limit)
 
 
 def _describe_process(failure: BaseException, with_values: bool) -> tuple[Context, Context]:
@@ -123,10 +146,10 @@ def _describe_process(failure: BaseException, with_values: bool) -> tuple[Contex
 
 
 def _open_admin_port() -> None:
-    if address := os.environ.get("MESH_ADMIN"):
+    if address := settings.ADMIN.get():
         from meshrt.web.http.admin import open_port
 
-        open_port(address)
+        open_port(*address)
 
 
 def finish(status: int) -> int:

@@ -9,6 +9,8 @@ from __future__ import annotations
 
 import sys
 
+from meshrt.system.settings import InvalidSetting
+
 INTERRUPTED = 130
 
 
@@ -26,6 +28,10 @@ def main(argv: list[str] | None = None) -> int:
         return execute(arguments)
     except KeyboardInterrupt:
         return INTERRUPTED
+    except InvalidSetting as error:
+        from meshc.cli.report import Reporter
+
+        return Reporter(no_color=True).failure(str(error))
     except OSError as failure:
         return _write_error(failure)
     except Exception as error:
@@ -40,18 +46,18 @@ def _write_error(failure: OSError) -> int:
         return _internal_error(failure)
     from meshc.cli.report import Reporter
 
-    return Reporter().failure(failure.strerror or str(failure))
+    return Reporter(no_color=True).failure(failure.strerror or str(failure))
 
 
 def _internal_error(error: Exception) -> int:
     """Report an internal compiler error in one line, or re-raise it if MESH_CRASH=full."""
-    import os
+    from meshrt.system.crash_mode import shows_tracebacks
 
-    if os.environ.get("MESH_CRASH") == "full":
+    if shows_tracebacks():
         raise error
     from meshc.cli.report import Reporter, internal_error_text
 
-    return Reporter().failure(internal_error_text(error))
+    return Reporter(no_color=True).failure(internal_error_text(error))
 
 
 def _plain_run(arguments: list[str]) -> tuple[str, list[str], bool] | None:

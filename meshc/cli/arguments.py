@@ -12,6 +12,8 @@ from typing import Any, NoReturn
 
 from meshc import __version__
 from meshc.cli.parser import USAGE_ERROR, Parser, UsageError
+from meshc.cli.report import Reporter
+from meshrt.system import settings
 
 COMMANDS = (
     *("run", "check", "build", "test", "fmt", "verify", "repl", "explain", "doc", "lsp"),
@@ -50,6 +52,9 @@ def execute(arguments: list[str]) -> int:
             mistake = f"unrecognized arguments: {' '.join(unknown)}"
             parser.error(mistake, advice if name == "run" else "")
         options.program_arguments = program_arguments
+        # The loader checks the settings of `run`, and reports them in the program's log format.
+        if name != "run" and not _check_settings(json=getattr(options, "json", False)):
+            return 1
         try:
             status: int = command.execute(options)
             return status
@@ -57,6 +62,18 @@ def execute(arguments: list[str]) -> int:
             parser.error(str(misuse))
     except SystemExit as leaving:
         return leaving.code if isinstance(leaving.code, int) else USAGE_ERROR
+
+
+def _check_settings(*, json: bool) -> bool:
+    """Return whether the settings are valid. Report the error or the warnings."""
+    reporter = Reporter(json=json, no_color=True)
+    try:
+        for warning in settings.check():
+            reporter.status(f"warning: {warning}")
+    except settings.InvalidSetting as error:
+        reporter.failure(str(error))
+        return False
+    return True
 
 
 def _command(name: str) -> tuple[Any, Parser]:

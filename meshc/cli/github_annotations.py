@@ -6,9 +6,9 @@ https://docs.github.com/actions/reference/workflows-and-actions/workflow-command
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
+from meshrt.system import settings
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_lines
 
@@ -16,11 +16,6 @@ if TYPE_CHECKING:
     from meshc.diagnostics.diagnostic import Diagnostic
 
 _KINDS = {"error": "error", "warning": "warning", "hint": "notice"}
-
-
-def wants_annotations(environment: Mapping[str, str]) -> bool:
-    """Return whether meshc is running in GitHub Actions."""
-    return bool(environment.get("GITHUB_ACTIONS"))
 
 
 def annotation(path: str, line: int, message: str, kind: str = "error", **place: int | str) -> str:
@@ -47,7 +42,7 @@ def annotation_of(found: Diagnostic) -> str:
 
 def _in_repository(path: str) -> str:
     """Return `path` relative to the repository root, since a step may run in a subdirectory."""
-    root = os.environ.get("GITHUB_WORKSPACE")
+    root = settings.GITHUB_WORKSPACE.get()
     whole = os.path.abspath(path)
     if root and os.path.commonpath([whole, os.path.abspath(root)]) == os.path.abspath(root):
         return os.path.relpath(whole, root)

@@ -13,15 +13,14 @@ from collections.abc import Callable, Sequence
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire import names
 from meshrt.node.wire.cookies import (
-    COOKIE,
-    COOKIE_FILE,
     CookieFiles,
     NoCookie,
-    cookie_from,
+    configured_cookie,
     local_cookie_path,
     read_cookie,
 )
 from meshrt.node.wire.peer_log import printable
+from meshrt.system.settings import CLUSTER_COOKIE, CLUSTER_COOKIE_FILE
 from meshrt.system.terminal import CLEAR_SCREEN, escape_controls
 
 
@@ -38,11 +37,13 @@ def cookie_source(options: argparse.Namespace, target: str) -> Callable[[], str]
     elif options.cookie is not None:
         cookie, path = options.cookie, ""
     else:
-        cookie, path = cookie_from(os.environ), os.environ.get(COOKIE_FILE, "")
+        cookie, path = configured_cookie(), CLUSTER_COOKIE_FILE.get()
         if cookie is None and (path := _launcher_cookie_file(target)):
             cookie = read_cookie(path)
     if cookie is None or not cookie.strip():
-        raise NoCookie(f"no cookie: set {COOKIE} or {COOKIE_FILE}, or pass --cookie-file PATH")
+        raise NoCookie(
+            f"no cookie: set {CLUSTER_COOKIE} or {CLUSTER_COOKIE_FILE}, or pass --cookie-file PATH"
+        )
     if not path:
         return lambda: cookie
     # If the previous cookie no longer works either, the failed query reports that.

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import os
 import sys
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 
 from meshc import ProjectError
+from meshrt.system import settings
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls, safe_line
 
@@ -33,7 +33,7 @@ class Reporter:
         self.annotates = annotates
         self._shown: set[str] = set()
         self.terminal = _is_terminal()
-        self.color = not json and not no_color and wants_colour(os.environ, self.terminal)
+        self.color = not json and not no_color and wants_colour(self.terminal)
 
     def diagnostics(self, found: Iterable[Diagnostic]) -> None:
         """Print diagnostics, skipping duplicates."""
@@ -100,20 +100,20 @@ class Reporter:
             _write(safe_line(line) + "\n")
 
 
-def wants_colour(environment: Mapping[str, str], terminal: bool) -> bool:
+def wants_colour(terminal: bool) -> bool:
     """Return whether to use colours.
 
     In order of precedence: MESH_COLOR=always|never, a non-empty NO_COLOR, a non-empty FORCE_COLOR,
     and whether the output is a terminal.
     """
-    choice = environment.get("MESH_COLOR")
-    if choice in ("always", "never"):
+    choice = settings.COLOR.get()
+    if choice != "auto":
         return choice == "always"
-    if environment.get("NO_COLOR"):
+    if settings.NO_COLOR.is_set():
         return False
-    if environment.get("FORCE_COLOR"):
+    if settings.FORCE_COLOR.is_set():
         return True
-    return terminal and environment.get("TERM") != "dumb"
+    return terminal and settings.TERM.get() != "dumb"
 
 
 def _is_terminal() -> bool:

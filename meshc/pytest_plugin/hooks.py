@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
 import pytest
 
 from meshc.sim_options import add_sim_options, sim_options
+from meshrt.system import settings
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -26,11 +28,16 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Reject conflicting options."""
+    """Reject conflicting options and invalid settings, and warn of unknown settings."""
     try:
         sim_options(config.option, None)
+        warnings = settings.check()
     except ValueError as error:
         raise pytest.UsageError(str(error)) from None
+    # The controller of pytest-xdist has the same environment as its workers.
+    if not hasattr(config, "workerinput"):
+        for warning in warnings:
+            print(f"Mesh warning: {warning}", file=sys.stderr)
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Collector | None:
@@ -69,7 +76,8 @@ def mesh_cluster(mesh: Any, tmp_path_factory: pytest.TempPathFactory) -> Iterato
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(entity_hooks, "is_testing", False)
-        patch.setenv("MESH_STORE", f"sqlite:{tmp_path_factory.mktemp('mesh-store') / 'store.db'}")
+        store = tmp_path_factory.mktemp("mesh-store") / "store.db"
+        patch.setenv(settings.STORE.name, f"sqlite:{store}")
         cluster = Cluster()
         try:
             yield cluster

@@ -25,6 +25,7 @@ from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.trio_call import exit_of
+from meshrt.system.settings import InvalidSetting
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import NONE, Err, Ok, Panic, Some, entity_error
 from meshrt.values.structs.continuity import (
@@ -62,7 +63,7 @@ def start(from_environment: bool) -> None:
     """
     try:
         workers = _workers.value = Workers(current_driver())
-    except ValueError as error:
+    except InvalidSetting as error:
         raise Panic(str(error)) from None
     waiting = [workers.gate, *([spawn(_start_up, workers)] if from_environment else [])]
 

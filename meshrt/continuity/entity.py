@@ -10,7 +10,6 @@ idempotent, so a caller may repeat a call whose outcome it does not know.
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable, Generator
 from functools import partial
 from math import inf
@@ -25,20 +24,17 @@ from meshrt.entities.definition import EntityType
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import encode_term
-from meshrt.entities.rules.settings import integer_setting
 from meshrt.entities.rules.turn import current_turn, defer_effect
 from meshrt.entities.runtime import current_driver
 from meshrt.entities.store.interface import Message
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.run_state import per_run
+from meshrt.system.settings import CLUSTER_RETENTION_MS
 from meshrt.values import entity_error
 
 if TYPE_CHECKING:
     from meshrt.entities.driver import Driver
     from meshrt.process.core.process import Process
-
-RETENTION: Final = 24 * 3600 * 1000
-"""The default time for which a finished record is kept, in milliseconds."""
 
 CHECK_INTERVAL: Final = 2500
 """The longest time between two checks of an unfinished record, in milliseconds."""
@@ -56,11 +52,6 @@ State = tuple[Any, ...]
 
 Reply = tuple[str, Record | None, str]
 """The outcome of a submission or "", the record or None, and the node that owns the record."""
-
-
-def retention() -> int:
-    """Return the milliseconds for which a finished record is kept. Raises ValueError."""
-    return integer_setting(os.environ, "MESH_CLUSTER_RETENTION_MS", RETENTION, 1)
 
 
 class Records:
@@ -185,7 +176,9 @@ def _check(_me: object, state: State) -> State:
         current_turn("check").delete()
         return state
     members = current_driver().host.membership.members
-    checked = rules.check(record, members, _is_hosted(record.work), _now(), retention())
+    checked = rules.check(
+        record, members, _is_hosted(record.work), _now(), CLUSTER_RETENTION_MS.get()
+    )
     if checked is record:
         _schedule(record)
     return _store(state, checked)
@@ -231,7 +224,7 @@ def _schedule(record: Record) -> None:
         current_turn("check").cancel("check")
         return
     if record.finished:
-        delay = retention()
+        delay = CLUSTER_RETENTION_MS.get()
     elif record.phase == LOST:
         # The wait began with the eviction, which is usually earlier than this check.
         waited = max(monotonic() - _gone_at.get(record.member, inf), 0)

@@ -7,7 +7,6 @@ other node offers it.
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable, Generator
 from itertools import count as numbers
 from time import monotonic
@@ -26,6 +25,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.process.core.trio_call import exit_of
+from meshrt.system.settings import CLUSTER_ANSWER_MS
 from meshrt.values import Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Response
@@ -33,9 +33,6 @@ from meshrt.web.http.response import Response
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
     from meshrt.web.http.request_parser import Request
-
-TIMEOUT: Final = 5000
-"""The default timeout of a request in milliseconds. `MESH_CLUSTER_ANSWER_MS` overrides it."""
 
 # The name, arity, signature and result type under which peers call `_handle`.
 _FUNCTION: Final = ("HTTP.clustered", 3, "(String, Bool, Request)", "Response")
@@ -86,7 +83,7 @@ def _forward(
     """Run the handler on the nodes in their order for the request. Respond with 503 on failure."""
     key = f"http-route::{handler}::{next(_numbers)}"
     own, values = api.self_name(), http_codec.request_to_wire(request)
-    deadline = monotonic() + _timeout()
+    deadline = monotonic() + CLUSTER_ANSWER_MS.seconds()
     for node in ranked(key, [own, *_peers(handler)]):
         arguments = (handler, node == own, values)
         reply = yield from api.call(me, node, max(deadline - monotonic(), 0), _FUNCTION, arguments)
@@ -103,12 +100,6 @@ def _forward(
     log_event("rejected", key, node=node, error=error)
     # The panic message is for operators and must not reach the client.
     return Response(503, f'{{"error":"{error.partition(":")[0]}"}}', (http_codec.named(key),))
-
-
-def _timeout() -> float:
-    """Return the timeout of a request in seconds. An invalid setting is ignored."""
-    text = os.environ.get("MESH_CLUSTER_ANSWER_MS", "").strip()
-    return (int(text) if text.isascii() and text.isdigit() and int(text) else TIMEOUT) / 1000
 
 
 @preemptible_in_callback

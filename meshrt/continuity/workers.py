@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Generator, Iterable
 from functools import partial
 from math import inf
@@ -13,11 +12,10 @@ from typing import TYPE_CHECKING, Any, Final
 import trio
 
 from meshrt import log
-from meshrt.continuity.entity import Records, retention
+from meshrt.continuity.entity import Records
 from meshrt.continuity.record import RUNNING, Record
 from meshrt.crash.report import check_end
 from meshrt.entities.lease_driver import run_while_member
-from meshrt.entities.rules.settings import integer_setting
 from meshrt.entities.runtime import TYPES
 from meshrt.node.remote_pid import text_to_wire
 from meshrt.process.cluster_functions import DECLARED
@@ -28,6 +26,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.core.trio_call import exit_of
+from meshrt.system.settings import CLUSTER_DRAIN_MS, CLUSTER_RETENTION_MS
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -42,9 +41,6 @@ if _IS_TRACING:
 
 START_DELAY: Final = 5000
 """The milliseconds after which a node runs work even if its `main` shows no sign of being ready."""
-
-DRAIN_TIME: Final = 30_000
-"""The default milliseconds for which a shutdown waits for work that must not be repeated."""
 
 # The seconds for which a shutdown waits until the ends of all attempts are stored.
 _REPORT_TIMEOUT: Final = 10.0
@@ -62,8 +58,8 @@ class Workers:
     """
 
     def __init__(self, driver: Driver) -> None:
-        self._retention = retention() / 1000
-        self._drain_time = integer_setting(os.environ, "MESH_CLUSTER_DRAIN_MS", DRAIN_TIME, 0)
+        self._retention = CLUSTER_RETENTION_MS.seconds()
+        self._drain_time = CLUSTER_DRAIN_MS.get()
         self.records = Records(driver, self._offer)
         self.gate = spawn(await_main, START_DELAY)
         self.takeovers = 0

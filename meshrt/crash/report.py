@@ -14,14 +14,13 @@ the report is `Error: e`.
 
 from __future__ import annotations
 
-import os
 import sys
 import time
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
 
 from meshrt.crash.history import CrashHistory
-from meshrt.system.crash_mode import MODES, crash_mode
+from meshrt.system.crash_mode import crash_mode, shows_tracebacks
 from meshrt.system.stdio import write_error
 from meshrt.system.terminal import safe_line
 from meshrt.values.builtin import Err
@@ -165,8 +164,6 @@ def _report(failure: BaseException, summary: str, file: str, line: int) -> None:
     if mode == "short":
         _write(summary, [], fields)
         return
-    if (os.environ.get("MESH_CRASH") or mode) not in MODES:
-        details.append(f"  note: MESH_CRASH must be one of {', '.join(MODES)}")
     fields |= {"stack": [each.strip() for each in stack], "caused_by": cause}
     fields |= {"last_message": shown.message, "state": shown.state, "supervisor": shown.supervisor}
     _write(summary, details, fields | {"process": shown.definition.split(" ", 1)[-1]})
@@ -369,7 +366,7 @@ def _stack_trace(failure: BaseException) -> list[str]:
     lines = [f"  in {title(code, at)} at {code.co_filename}:{line}" for code, at, line in stack]
     if left_out > 0:
         lines.insert(_FIRST, f"  … {left_out} more")
-    if os.environ.get("MESH_CRASH") == "full":
+    if shows_tracebacks():
         is_unexpected = message_of(failure).startswith((_INTERNAL, _PYTHON, _KEY))
         exception = failure if is_unexpected else failure.__cause__
         if exception is not None:

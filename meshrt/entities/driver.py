@@ -6,7 +6,6 @@ timers. Each is handled synchronously and ends with `_drive`, so the state needs
 
 from __future__ import annotations
 
-import os
 import secrets
 import time
 from collections.abc import Awaitable, Callable, Generator, Mapping
@@ -102,7 +101,7 @@ class Driver:
         self._processes: dict[Turn, Process] = {}
         # The ids of the stored messages whose turns have exited but are not quiescent.
         self._lingering: set[int] = set()
-        self._is_node = not entity_hooks.is_testing and is_configured(os.environ)
+        self._is_node = not entity_hooks.is_testing and is_configured()
         self._sessions: dict[str, object] = {}
         self._logged: dict[str, float] = {}
         self._expiry: Timer | None = None

@@ -8,7 +8,6 @@ A program that is configured as a node joins the store only while its node runs.
 
 from __future__ import annotations
 
-import os
 import time
 from collections.abc import Iterator
 from contextlib import suppress
@@ -30,6 +29,7 @@ from meshrt.process.core.commit_hook import defer_until_commit
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
+from meshrt.system.settings import InvalidSetting
 from meshrt.values.panic import Panic
 
 TYPES: Final[dict[str, Behaviour]] = {}
@@ -77,18 +77,17 @@ def current_driver() -> Driver:
     if driver is not None and not driver.is_stopped:
         return driver
     try:
-        settings = Settings.from_environment(os.environ)
-    except ValueError as error:
+        settings = Settings.from_environment()
+        store = sandbox().store if entity_hooks.is_testing else configured_store()
+    except InvalidSetting as error:
+        # Python code has changed the environment since the check at start-up.
         raise Panic(str(error)) from None
     if driver is None:
         scheduler.before_shutdown(_drain)
         scheduler.at_shutdown(_leave)
     defer_until_commit.value = defer_effect
-    if entity_hooks.is_testing:
-        driver = Driver(TYPES, settings, sandbox().store, sandbox())
-    else:
-        driver = Driver(TYPES, settings, configured_store(), SystemClock())
-    _driver.value = driver
+    clock = sandbox() if entity_hooks.is_testing else SystemClock()
+    driver = _driver.value = Driver(TYPES, settings, store, clock)
     return driver
 
 

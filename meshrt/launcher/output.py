@@ -8,7 +8,7 @@ import select
 from collections import deque
 from contextlib import suppress
 
-from meshrt.system.log_settings import is_json
+from meshrt.system.settings import is_json
 
 # A longer line is split, so that output without newlines cannot exhaust the launcher's memory.
 _MAX_LINE = 1 << 24

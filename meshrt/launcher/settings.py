@@ -6,61 +6,60 @@ import fcntl
 import os
 import re
 import secrets
-from collections.abc import Mapping
 from contextlib import ExitStack
 from dataclasses import replace
 from pathlib import Path
 
 from meshrt.node import bootstrap
-from meshrt.node.bootstrap import BIND, HOST, NAME, PORT, SEED, BadEnvironment, Plan
+from meshrt.node.bootstrap import BadEnvironment, Plan
 from meshrt.node.wire import names
-from meshrt.node.wire.cookies import COOKIE, COOKIE_FILE, cookie_from, local_cookie_path
+from meshrt.node.wire.cookies import configured_cookie, local_cookie_path
+from meshrt.system import settings
 from meshrt.system.cores import usable_cores
-
-MAX_NODES = 128
 
 
 def node_count(text: str) -> int:
-    """Return the number of nodes that `text` requests. Raises ValueError."""
-    if text == "auto":
-        return max(1, min(usable_cores(), MAX_NODES))
-    if not re.fullmatch("[0-9]{1,3}", text) or not 0 < int(text) <= MAX_NODES:
-        raise ValueError(f"must be `auto` or a number from 1 to {MAX_NODES}, not `{text}`")
-    return int(text)
+    """Return the number of nodes that `text`, a valid value of `MESH_NODES`, requests."""
+    return min(usable_cores(), settings.NODES.maximum) if text == "auto" else int(text)
 
 
-def node_plans(environment: Mapping[str, str], host_name: str, count: int) -> list[Plan]:
+def node_plans(host_name: str, count: int) -> list[Plan]:
     """Return the configurations of `count` nodes on consecutive ports.
 
     Their cookie is empty if the environment has none. Raises `BadEnvironment` or `NoCookie`.
     """
-    if any(environment.get(variable, "").strip() for variable in (SEED, NAME, HOST)):
-        first = bootstrap.plan(environment, host_name)
+    if (
+        settings.DISCOVERY_SEED.is_set()
+        or settings.NODE_NAME.is_set()
+        or settings.NODE_HOST.is_set()
+    ):
+        first = bootstrap.plan(host_name)
         part, _, address = first.name.partition("@")
         part, host = part + "-", address.removesuffix(f":{first.port}")
     else:
-        cookie, port = cookie_from(environment) or "", bootstrap.cluster_port(environment)
-        first = Plan("", cookie, "", port, environment.get(COOKIE_FILE, ""))
+        cookie, port = configured_cookie() or "", bootstrap.cluster_port()
+        first = Plan("", cookie, "", port, settings.CLUSTER_COOKIE_FILE.get())
         part, host = "node", "127.0.0.1"
-    if first.port + count > 65536:
-        raise BadEnvironment(f"{PORT} is too high for {count} consecutive ports: {first.port}")
-    if count > 1 and re.fullmatch(r"(\[.*\]|[^:]*):\d+", environment.get(BIND, "").strip()):
-        raise BadEnvironment(f"{BIND} cannot include a port, because each node needs its own")
+    _, admin_port = settings.ADMIN.get() or ("", 0)
+    for setting, port in (settings.CLUSTER_PORT, first.port), (settings.ADMIN, admin_port):
+        if port + count > 65536:
+            raise BadEnvironment(f"{setting} is too high for {count} consecutive ports: {port}")
+    bind = settings.NODE_BIND
+    if count > 1 and re.fullmatch(r"(\[.*\]|[^:]*):\d+", bind.get()):
+        raise BadEnvironment(f"{bind} cannot include a port, because each node needs its own")
     peers = tuple(f"{part}{index + 1}@{host}:{first.port + index}" for index in range(count))
     return [replace(first, name=name, peers=peers) for name in peers]
 
 
-def node_variables(environment: Mapping[str, str], index: int, count: int) -> dict[str, str]:
-    """Return the environment variables to set in node `index`, which counts from 0."""
-    variables = {
-        "MESH_NODE_INDEX": str(index + 1),
-        "MESH_CORES": str(max(1, usable_cores() // count)),
-    }
-    # The node itself reports an invalid address. Port 0 selects a free port in each node.
-    admin = re.fullmatch("(.*:)?([0-9]{1,5})", environment.get("MESH_ADMIN", ""))
-    if admin and int(admin[2]):
-        variables["MESH_ADMIN"] = f"{admin[1] or ''}{int(admin[2]) + index}"
-    return variables
+def set_node_variables(index: int, count: int) -> None:
+    """Change the environment of this OS process to that of node `index`, which counts from 0."""
+    settings.NODE_INDEX.set(str(index + 1))
+    settings.CORES.set(str(max(1, usable_cores() // count)))
+    _, port = settings.ADMIN.get() or ("", 0)
+    # Port 0 selects a free port in each node.
+    if port:
+        host, colon, _ = settings.ADMIN.text().rpartition(":")
+        settings.ADMIN.set(f"{host}{colon}{port + index}")
 
 
 def with_private_cookie(plans: list[Plan], files: ExitStack, removals: ExitStack) -> list[Plan]:
@@ -86,9 +85,12 @@ def with_private_cookie(plans: list[Plan], files: ExitStack, removals: ExitStack
             removals.callback(path.unlink, missing_ok=True)
             os.write(descriptor, cookie.encode())
         except BlockingIOError:
-            text = f"another local cluster uses port {port}. Stop it, or set {PORT} to a free port"
+            text = (
+                f"another local cluster uses port {port}. Stop it, or set "
+                f"{settings.CLUSTER_PORT} to a free port"
+            )
             raise BadEnvironment(text) from None
         except OSError as error:
-            text = f"cannot save the cookie ({error}). Set TMPDIR or {COOKIE}"
+            text = f"cannot save the cookie ({error}). Set TMPDIR or {settings.CLUSTER_COOKIE}"
             raise BadEnvironment(text) from None
     return [replace(plan, cookie=cookie) for plan in plans]

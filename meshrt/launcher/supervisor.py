@@ -22,7 +22,7 @@ from dataclasses import replace
 from meshrt import log
 from meshrt.launcher.output import Output, Pipe
 from meshrt.launcher.restarts import DRAINED, GiveUp, RestartPolicy
-from meshrt.launcher.settings import node_count, node_plans, node_variables, with_private_cookie
+from meshrt.launcher.settings import node_count, node_plans, set_node_variables, with_private_cookie
 from meshrt.node.bootstrap import LAUNCHED, BadEnvironment, Plan
 from meshrt.node.wire.cookies import NoCookie
 from meshrt.process.lifecycle import SUPERVISED
@@ -51,15 +51,14 @@ def launch(setting: str) -> int | None:
     os.close(spare)
     with ExitStack() as files, ExitStack() as removals:
         try:
-            plans = node_plans(os.environ, socket.gethostname(), node_count(setting))
+            plans = node_plans(socket.gethostname(), node_count(setting))
             _allow_more_files(_FILES_PER_NODE * len(plans), files)
             if not plans[0].cookie:
                 plans = with_private_cookie(plans, files, removals)
             status = _Launcher(plans, files).run()
-        except (ValueError, BadEnvironment, NoCookie, OSError) as error:
+        except (BadEnvironment, NoCookie, OSError) as error:
             ERROR.write = write_now
-            subject = "MESH_NODES" if isinstance(error, ValueError) else "cannot run the nodes:"
-            _report("error", f"{subject} {error}")
+            _report("error", f"cannot run the nodes: {error}")
             return 1
         if status is None:
             removals.pop_all()
@@ -259,7 +258,7 @@ def _become(
     for pipe in node.pipes:
         os.dup2(pipe.writer, pipe.target)
     ERROR.write = write_now
-    os.environ.update(node_variables(os.environ, index, len(node.plan.peers)))
+    set_node_variables(index, len(node.plan.peers))
     channel = node.far.dup()
     close_on_fork(channel)
     SHARED_LISTEN.append(PortClient(channel, accept_times, index).listen)

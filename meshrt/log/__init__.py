@@ -23,13 +23,23 @@ from meshrt.log.handler import (
     context,
     get_logger,
     is_enabled,
+    report_at_startup,
     set_level,
 )
-from meshrt.system.log_settings import LEVELS, is_json
 from meshrt.system.redaction import redact_data, redacted
+from meshrt.system.settings import LEVELS, is_json
 from meshrt.system.terminal import escape_controls, safe_line
 
-__all__ = ["CONTEXT", "PREFIX", "configure", "report", "report_exit", "set_level", "write"]
+__all__ = [
+    "CONTEXT",
+    "PREFIX",
+    "configure",
+    "report",
+    "report_at_startup",
+    "report_exit",
+    "set_level",
+    "write",
+]
 
 __mesh_preemptible__ = True
 

@@ -17,8 +17,9 @@ from traceback import format_exception
 from typing import Any, Final
 
 from meshrt.log.formats import json_line, text_line
-from meshrt.system.log_settings import LEVELS, STANDALONE, is_json, read_levels
+from meshrt.system.log_settings import STANDALONE
 from meshrt.system.redaction import redacted
+from meshrt.system.settings import LEVELS, LOG, LOGGER, InvalidSetting, is_json
 from meshrt.system.stdio import ERROR, queue_error_line
 from meshrt.system.terminal import safe_line
 
@@ -80,11 +81,11 @@ def context() -> dict[str, Any]:
 def configure() -> None:
     """Apply the logging settings. Only the first call has an effect."""
     try:
-        levels = read_levels()
-    except ValueError as error:
-        # The loader stops a Mesh program before this point. A Python host keeps running.
+        levels = LOG.get()
+    except InvalidSetting as error:
+        # Python code can set the variable after the check at start-up. Logging must not fail.
         levels = {}
-        queue_error_line(_format_fatal(str(error)))
+        report_at_startup("error", str(error))
     if STANDALONE:
         if all(map(_is_default_handler, logging.root.handlers)):
             logging.root.handlers[:] = [HANDLER]
@@ -137,6 +138,15 @@ def is_enabled(logger: logging.Logger, level: int) -> bool:
     if _MESH.level or logger.level or logger.hasHandlers():
         return logger.isEnabledFor(level)
     return level >= logging.INFO
+
+
+def report_at_startup(level: str, text: str) -> None:
+    """Write an `error` or a `warning` about the settings, as one line in the log's format.
+
+    This does not configure `logging`, because the program's Python modules may still do that.
+    """
+    prefix = "Mesh warning: " if level == "warning" else ""
+    queue_error_line(json_line(level, LOGGER, text, {}) if is_json() else prefix + text)
 
 
 def _format_fatal(text: str) -> str:

@@ -30,8 +30,8 @@ from meshrt.process.core.reason import NORMAL
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.system.gc_tuning import set_collector
-from meshrt.system.log_settings import is_json
 from meshrt.system.recursion_limit import allow_recursion
+from meshrt.system.settings import is_json
 
 # The CPU time limit for serializing results, in seconds. The parent needs as long to decode them.
 _ENCODE_TIMEOUT: Final = 0.1

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 import secrets
 from contextlib import suppress
 from dataclasses import asdict
@@ -12,7 +11,7 @@ from typing import Any
 import trio
 
 from meshrt.node.wire import names
-from meshrt.node.wire.ca_certificates import BadCertificate, authority_from
+from meshrt.node.wire.ca_certificates import BadCertificate, configured_authority
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import TOOL, Connection
 from meshrt.node.wire.dialling import DialFailed, TransportConfig, dial
@@ -112,7 +111,7 @@ async def _ask(
 ) -> StatusReply | CallReply:
     codec = MessageCodec(TermCodec(_no_pid, lambda triple: triple))
     try:
-        authority = authority_from(os.environ)
+        authority = configured_authority()
         context = None if authority is None else authority.client_context()
     except BadCertificate as error:
         raise AdminRequestError(str(error)) from None

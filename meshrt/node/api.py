@@ -6,7 +6,6 @@ messages and sends `Goodbye` to its peers.
 
 from __future__ import annotations
 
-import os
 import socket
 from collections.abc import Callable, Generator
 from typing import Any
@@ -67,7 +66,7 @@ def start_from_env(me: Process, started: Callable[[], object]) -> Generator[Any,
     Returns `Ok(BootstrapStatus)` or `Err(message)`.
     """
     try:
-        wanted = LAUNCHED[0] if LAUNCHED else plan(os.environ, socket.gethostname())
+        wanted = LAUNCHED[0] if LAUNCHED else plan(socket.gethostname())
     except BadEnvironment as error:
         return Err(str(error))
     if not wanted.name:
@@ -86,7 +85,7 @@ def start_from_env(me: Process, started: Callable[[], object]) -> Generator[Any,
     if code == ALREADY_STARTED:
         return Err("this node is already started")
     if code == CANNOT_BIND:
-        return Err(f"cannot listen on {describe_bind(os.environ, wanted.name)}")
+        return Err(f"cannot listen on {describe_bind(wanted.name)}")
     return Err(f"cannot start {wanted.name}: invalid node name, cookie or TLS files")
 
 

@@ -10,23 +10,26 @@ variables, if present, or from the host name, with `MESH_NODE_HOST` as the adver
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from meshrt.node.wire import names
-from meshrt.node.wire.cookies import COOKIE, COOKIE_FILE, NoCookie, cookie_from
+from meshrt.node.wire.cookies import NoCookie, configured_cookie
+from meshrt.system.settings import (
+    CLUSTER_COOKIE,
+    CLUSTER_COOKIE_FILE,
+    CLUSTER_PORT,
+    DISCOVERY_SEED,
+    FLY_APP_NAME,
+    FLY_MACHINE_ID,
+    FLY_PRIVATE_IP,
+    FLY_REGION,
+    NODE_BIND,
+    NODE_HOST,
+    NODE_NAME,
+    InvalidSetting,
+)
 
-SEED = "MESH_DISCOVERY_SEED"
-INTERVAL = "MESH_DISCOVERY_INTERVAL_MS"
-NAME = "MESH_NODE_NAME"
-HOST = "MESH_NODE_HOST"
-PORT = "MESH_CLUSTER_PORT"
-BIND = "MESH_NODE_BIND"
-
-DEFAULT_PORT = 4370
-DEFAULT_INTERVAL = 5.0
-
-_PROVIDER = ("FLY_APP_NAME", "FLY_REGION", "FLY_MACHINE_ID", "FLY_PRIVATE_IP")
+_PROVIDER = (FLY_APP_NAME, FLY_REGION, FLY_MACHINE_ID, FLY_PRIVATE_IP)
 
 
 class BadEnvironment(Exception):
@@ -43,7 +46,7 @@ class Plan:
     name: str = ""
     cookie: str = field(default="", repr=False)
     seed: str = ""
-    port: int = DEFAULT_PORT
+    port: int = CLUSTER_PORT.default
     cookie_file: str = ""
     peers: tuple[str, ...] = ()
 
@@ -52,82 +55,77 @@ LAUNCHED: list[Plan] = []
 """The configuration that the launcher has assigned to this OS process, if any."""
 
 
-def plan(environment: Mapping[str, str], host_name: str) -> Plan:
-    """Read the node configuration from `environment`. Raises `BadEnvironment`.
+def plan(host_name: str) -> Plan:
+    """Read the node configuration from the environment. Raises `BadEnvironment`.
 
     `host_name` is the machine's host name.
     """
-    port = cluster_port(environment)
+    port = cluster_port()
     try:
-        cookie = cookie_from(environment)
+        cookie = configured_cookie()
     except NoCookie as error:
         raise BadEnvironment(str(error)) from None
-    seed = environment.get(SEED, "").strip()
+    seed = DISCOVERY_SEED.get()
     if cookie is None:
-        hints = [hint for hint in (SEED, NAME, HOST, PORT) if environment.get(hint, "").strip()]
+        hints = [
+            hint for hint in (DISCOVERY_SEED, NODE_NAME, NODE_HOST, CLUSTER_PORT) if hint.is_set()
+        ]
         if hints:
-            raise BadEnvironment(f"{hints[0]} is set, but neither {COOKIE} nor {COOKIE_FILE} is")
+            raise BadEnvironment(
+                f"{hints[0]} is set, but neither {CLUSTER_COOKIE} nor {CLUSTER_COOKIE_FILE} is"
+            )
         return Plan(port=port)
     if not seed:
-        raise BadEnvironment(f"a cookie is set, but {SEED} is not set")
-    text = _name(environment, host_name, port)
+        raise BadEnvironment(f"a cookie is set, but {DISCOVERY_SEED} is not set")
+    text = _name(host_name, port)
     try:
         name = names.parse(text)
     except names.InvalidName as error:
         raise BadEnvironment(str(error)) from None
     if name.port != port:
         raise BadEnvironment(
-            f"the port of {text} is {name.port}, but the cluster port is {port} ({PORT})"
+            f"the port of {text} is {name.port}, but the cluster port is {port} ({CLUSTER_PORT})"
         )
-    return Plan(text, cookie, seed, port, environment.get(COOKIE_FILE, ""))
+    return Plan(text, cookie, seed, port, CLUSTER_COOKIE_FILE.get())
 
 
-def is_configured(environment: Mapping[str, str]) -> bool:
-    """Return whether the launcher or `environment` makes this OS process a node."""
-    has_cookie = any(environment.get(variable) for variable in (COOKIE, COOKIE_FILE))
-    has_identity = any(environment.get(variable, "").strip() for variable in (SEED, NAME))
+def is_configured() -> bool:
+    """Return whether the launcher or the environment makes this OS process a node."""
+    has_cookie = CLUSTER_COOKIE.is_set() or CLUSTER_COOKIE_FILE.is_set()
+    has_identity = DISCOVERY_SEED.is_set() or NODE_NAME.is_set()
     return bool(LAUNCHED) or (has_cookie and has_identity)
 
 
-def cluster_port(environment: Mapping[str, str]) -> int:
+def cluster_port() -> int:
     """Return the port that all nodes of the cluster listen on. Raises `BadEnvironment`."""
-    text = environment.get(PORT, "").strip()
-    if not text:
-        return DEFAULT_PORT
-    if not (text.isascii() and text.isdigit() and len(text) <= 5 and 0 < int(text) < 65536):
-        raise BadEnvironment(f"{PORT} is not a number from 1 to 65535: {text}")
-    return int(text)
+    try:
+        return CLUSTER_PORT.get()
+    except InvalidSetting:
+        text = f"{CLUSTER_PORT} is not a number {CLUSTER_PORT.range}: {CLUSTER_PORT.text()}"
+        raise BadEnvironment(text) from None
 
 
-def bind_address(environment: Mapping[str, str], name: names.NodeName) -> names.NodeName:
+def bind_address(name: names.NodeName) -> names.NodeName:
     """Return `name` with the address on which the node listens. Raises `InvalidName`."""
-    address = environment.get(BIND, "").strip()
+    address = NODE_BIND.get()
     return names.bound_to(name, address) if address else name
 
 
-def describe_bind(environment: Mapping[str, str], name: str) -> str:
+def describe_bind(name: str) -> str:
     """Return the address on which the node `name` listens, for an error message."""
-    address = environment.get(BIND, "").strip()
-    return f"{address} ({BIND})" if address else name
+    address = NODE_BIND.get()
+    return f"{address} ({NODE_BIND})" if address else name
 
 
-def discovery_interval(environment: Mapping[str, str]) -> float:
-    """Return the seconds between two DNS lookups of the seed. Invalid values are ignored."""
-    text = environment.get(INTERVAL, "").strip()
-    if text.isascii() and text.isdigit() and int(text) > 0:
-        return int(text) / 1000
-    return DEFAULT_INTERVAL
-
-
-def _name(environment: Mapping[str, str], host_name: str, port: int) -> str:
-    explicit = environment.get(NAME, "").strip()
+def _name(host_name: str, port: int) -> str:
+    explicit = NODE_NAME.get()
     if explicit:
         return explicit
-    provider = [environment.get(variable, "").strip() for variable in _PROVIDER]
+    provider = [variable.get() for variable in _PROVIDER]
     if all(provider):
         *identity, address = provider
         return f"{'-'.join(identity)}@{_bracketed(address)}:{port}"
-    host = environment.get(HOST, "").strip() or host_name
+    host = NODE_HOST.get() or host_name
     return f"{host_name}@{_bracketed(host)}:{port}"
 
 

@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 import socket
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection
 from functools import partial
 from typing import TYPE_CHECKING, Protocol
 
 import trio
 
-from meshrt.node.bootstrap import SEED, BadEnvironment, cluster_port, discovery_interval
+from meshrt.node.bootstrap import BadEnvironment, cluster_port
 from meshrt.node.discovery import Discovery
 from meshrt.node.state.session import Outcome
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.names import NodeName
 from meshrt.node.wire.peer_log import Reporter, log_line
 from meshrt.system.descriptors import real_cause
+from meshrt.system.settings import DISCOVERY_INTERVAL_MS, DISCOVERY_SEED
 
 if TYPE_CHECKING:
     from meshrt.node.state.cluster import Cluster
@@ -168,19 +169,17 @@ class DiscoveryTask:
         self._host.arrived(connection)
 
 
-def discovery_task_from(
-    environment: Mapping[str, str], host: Host, wire: TransportConfig
-) -> DiscoveryTask | None:
+def configured_discovery(host: Host, wire: TransportConfig) -> DiscoveryTask | None:
     """Create the discovery task. Return None if no seed is set or the port is invalid."""
-    seed = environment.get(SEED, "").strip()
+    seed = DISCOVERY_SEED.get()
     if not seed:
         return None
     try:
-        port = cluster_port(environment)
+        port = cluster_port()
     except BadEnvironment as error:
         host.report(f"discovery: {error}")
         return None
-    return DiscoveryTask(host, wire, seed, port, discovery_interval(environment))
+    return DiscoveryTask(host, wire, seed, port, DISCOVERY_INTERVAL_MS.seconds())
 
 
 async def _resolve(seed: str) -> list[str]:

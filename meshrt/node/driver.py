@@ -13,7 +13,6 @@ nodes).
 from __future__ import annotations
 
 import math
-import os
 import secrets
 import time
 from collections.abc import Callable
@@ -24,8 +23,8 @@ import trio
 
 from meshrt import log
 from meshrt.node.admin_server import AdminServer
-from meshrt.node.bootstrap import SEED, bind_address, describe_bind
-from meshrt.node.discovery_task import DiscoveryTask, discovery_task_from, outcome_of
+from meshrt.node.bootstrap import bind_address, describe_bind
+from meshrt.node.discovery_task import DiscoveryTask, configured_discovery, outcome_of
 from meshrt.node.groups import SERVICE, Groups
 from meshrt.node.metrics import measure
 from meshrt.node.pending_requests import Requests
@@ -54,6 +53,7 @@ from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import PROCESSES, Process, local
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import NO_REPLACEMENT, system_message
+from meshrt.system.settings import DISCOVERY_SEED
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Atom
 
@@ -88,7 +88,7 @@ class Node:
         # The OS may preempt this thread between the two clock reads, so take the best of five
         # samples.
         epoch = max(time.time_ns() - int(trio.current_time() * 1e9) for _ in range(5))
-        self.cluster = Cluster(Settings.from_environment(os.environ), self.watch_exit, epoch)
+        self.cluster = Cluster(Settings.from_environment(), self.watch_exit, epoch)
         measure(self.cluster)
         self.find = PROCESSES.get
         self._attended: set[int] = set()
@@ -194,10 +194,10 @@ class Node:
             self.report(f"start: {error}")
             return BAD_NAME
         try:
-            listener = await trio.to_thread.run_sync(bind, bind_address(os.environ, name))
+            listener = await trio.to_thread.run_sync(bind, bind_address(name))
         except (OSError, names.InvalidName) as error:
             why = getattr(error, "strerror", None) or error
-            self.report(f"start: cannot listen on {describe_bind(os.environ, text)}: {why}")
+            self.report(f"start: cannot listen on {describe_bind(text)}: {why}")
             return CANNOT_BIND
         if name.port == 0:
             name = name.with_port(listener.port)
@@ -217,13 +217,13 @@ class Node:
             cookie_files=CookieFiles(cookie_file, cookie, Reporter()) if cookie_file else None,
         )
         self._listener = listener
-        self._expect_peers(name.host, os.environ.get(SEED, "").strip())
+        self._expect_peers(name.host, DISCOVERY_SEED.get())
         self._serving = trio.CancelScope()
         self.started_at = self.now
         self.cluster.start(name.text, creation, self.started_at)
         log.CONTEXT["node"] = lambda: {"node": name.text} if self.cluster.started else {}
         scheduler.hold(HOLD)
-        self.discovery = discovery_task_from(os.environ, self, self._wire)
+        self.discovery = configured_discovery(self, self._wire)
         if self.discovery is not None:
             self.discovery.on_change = self._announce_change
         self.nursery.start_soon(self._serve, self._wire, listener, self._serving)
@@ -517,10 +517,10 @@ class Node:
 
 def _make_credentials() -> tuple[Contexts, Renewable[Contexts] | None]:
     """Return this node's TLS contexts and, with mutual TLS, their source. Raises ValueError."""
-    from meshrt.node.wire.ca_certificates import authority_from
+    from meshrt.node.wire.ca_certificates import configured_authority
     from meshrt.node.wire.self_signed import client_context, make_credentials
 
-    authority = authority_from(os.environ)
+    authority = configured_authority()
     if authority is None:
         return (make_credentials(), client_context()), None
     # A separate rate limit prevents other log lines from suppressing an expiry warning.

@@ -12,7 +12,7 @@ from collections.abc import Collection
 import trio
 
 from meshrt.node.driver import Node
-from meshrt.node.state.settings import JOIN_TIMEOUT
+from meshrt.system.settings import JOIN_TIMEOUT_MS
 
 # The number of missing peers that the log line names.
 _SHOWN = 3
@@ -45,6 +45,6 @@ async def wait_for_peers(node: Node, peers: Collection[str]) -> None:
     if timeout and (late := missing()):
         names = ", ".join(late[:_SHOWN]) + (", …" if len(late) > _SHOWN else "")
         node.report(
-            f"start: continuing without {names} after {timeout:g} s ({JOIN_TIMEOUT}). "
+            f"start: continuing without {names} after {timeout:g} s ({JOIN_TIMEOUT_MS}). "
             "Global names may conflict when they connect"
         )

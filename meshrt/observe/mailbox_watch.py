@@ -6,7 +6,6 @@ messages. This replaces `Process.send` for the duration of the run, so it is fre
 
 from __future__ import annotations
 
-import os
 from collections import deque
 from typing import Any, Final
 
@@ -59,9 +58,7 @@ def _warn(process: Process) -> None:
     )
 
 
-def install() -> None:
-    """Enable the warnings, if the limit is valid, for the rest of the run."""
-    limit = os.environ.get("MESH_MAILBOX_WARN", "")
-    _limit.value = int(limit) if limit.isdecimal() and int(limit) > 0 else None
-    if _limit.value is not None:
-        replace_delivery(_send)
+def install(limit: int) -> None:
+    """Warn of each mailbox that reaches `limit` messages, for the rest of the run."""
+    _limit.value = limit
+    replace_delivery(_send)

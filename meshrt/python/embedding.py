@@ -21,6 +21,7 @@ from meshrt.observe import log_context
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.thread_preemption import Ticker
+from meshrt.program import check_host_settings
 from meshrt.program import run as run_processes
 
 R = TypeVar("R")
@@ -59,7 +60,10 @@ def _reject_forked_child() -> None:
 
 
 def ensure() -> TrioToken:
-    """Return the scheduler's Trio token, starting the scheduler in a thread if necessary."""
+    """Return the scheduler's Trio token, starting the scheduler in a thread if necessary.
+
+    Raises `InvalidSetting`, which is a ValueError, if an environment variable is invalid.
+    """
     global _started, _thread
     _reject_forked_child()
     token = scheduler.token
@@ -70,6 +74,7 @@ def ensure() -> TrioToken:
             return scheduler.token
         # The thread is still starting if Ctrl-C interrupted the caller that started it.
         if _thread is None or _started.done():
+            check_host_settings()
             _started = Future()
             _thread = threading.Thread(target=_run, args=(_started,), name="mesh", daemon=True)
             atexit.unregister(stop)
@@ -148,10 +153,13 @@ def run(function: Callable[..., R], *arguments: Any, stop: Callable[[], object] 
 
     Ctrl-C and SIGTERM stop the processes and exit with status 130 or 143. If `stop` is given, it is
     called first, in a separate thread, and `function` has 10 seconds to return.
+
+    Raises `InvalidSetting`, which is a ValueError, if an environment variable is invalid.
     """
     _reject_forked_child()
     if scheduler.token is not None:
         raise RuntimeError("Mesh processes are already running: call `run` before using them")
+    check_host_settings()
     result: Future[R] = Future()
 
     def work() -> None:

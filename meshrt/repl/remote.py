@@ -12,7 +12,7 @@ import marshal
 import sys
 import zlib
 from importlib.util import MAGIC_NUMBER
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any
 
 import trio
 
@@ -29,9 +29,6 @@ from meshrt.system.stdio import ERROR, OUTPUT
 
 if TYPE_CHECKING:
     from meshrt.system.stdio import Writer
-
-ALLOWED: Final = "MESH_REPL"
-"""The environment variable that must be `allow` to enable remote sessions."""
 
 _POLL_SECONDS = 5.0  # Seconds that a `result` request waits for the outcome (long polling).
 _IDLE = 600.0  # Idle timeout of a session, in seconds.

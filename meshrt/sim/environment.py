@@ -16,10 +16,10 @@ from meshrt.sim import files, patches
 from meshrt.sim.clocks import virtualize
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.sim.results import TEST
+from meshrt.system import settings
 
 ANY_ADDRESS: Final = "0.0.0.0"
 
-_SEED: Final = "MESH_DISCOVERY_SEED"
 _DEFAULT_SEED: Final = "cluster.sim"
 
 # This is above every real ID, so that C code cannot send a signal to an unrelated OS process.
@@ -57,25 +57,26 @@ def _initial_variables(incarnation: Incarnation) -> dict[str, str]:
     """Return the variables of `Sim.start`, with defaults that form one cluster with one store."""
     if incarnation.name == TEST:
         return dict(_inherited)
-    name, given = incarnation.name, incarnation.machine.environment
-    host, port = given.get("MESH_NODE_HOST") or name, given.get("MESH_CLUSTER_PORT") or "4370"
+    name, explicit = incarnation.name, incarnation.machine.environment
+    host = settings.NODE_HOST.text(explicit) or name
+    port = settings.CLUSTER_PORT.text(explicit) or settings.CLUSTER_PORT.default
     defaults = {
-        "MESH_NODE_NAME": f"{name}@{host}:{port}",
-        _SEED: _DEFAULT_SEED,
-        "MESH_STORE": "sqlite:" + files.shared_path("store.db"),
+        settings.NODE_NAME.name: f"{name}@{host}:{port}",
+        settings.DISCOVERY_SEED.name: _DEFAULT_SEED,
+        settings.STORE.name: "sqlite:" + files.shared_path("store.db"),
         # The trace has its own events for peers that join and leave.
-        "MESH_LOG": "mesh.node=warning",
+        settings.LOG.name: "mesh.node=warning",
     }
-    if "MESH_CLUSTER_COOKIE_FILE" not in given:
-        defaults["MESH_CLUSTER_COOKIE"] = "the cookie of a simulated cluster"
-    return defaults | given
+    if settings.CLUSTER_COOKIE_FILE.name not in explicit:
+        defaults[settings.CLUSTER_COOKIE.name] = "the cookie of a simulated cluster"
+    return defaults | explicit
 
 
 @patches.once
 def _replace_host() -> None:
     # The runtime's settings would make a trace depend on the shell that started the test.
     _inherited.update(
-        item for item in os.environ.items() if not item[0].startswith(("MESH_", "OTEL_"))
+        item for item in os.environ.items() if not item[0].startswith((settings.PREFIX, "OTEL_"))
     )
     patches.replace(os, "environb", _EncodedVariables())
     system, _, *versions = os.uname()
@@ -131,20 +132,20 @@ async def _resolve_seed(seed: str) -> list[str]:
         return sorted(
             address_of(name)
             for name, machine in sim.machines.items()
-            if name != TEST and machine.environment.get(_SEED, _DEFAULT_SEED).strip() == seed
-            if machine.incarnation.alive and machine.incarnation in _nodes
+            if name != TEST and machine.incarnation.alive and machine.incarnation in _nodes
+            if settings.DISCOVERY_SEED.text(_variables[machine.incarnation]) == seed
         )
 
 
 @patches.each_copy("meshrt.node.discovery_task")
 def _discover_machines(module: Any) -> None:
-    def discovery_task_from(variables: dict[str, str], host: object, wire: Any) -> object:
+    def configured_discovery(host: object, wire: Any) -> object:
         _nodes.add(sim.running)
+        has_default_seed = settings.DISCOVERY_SEED.get() == _DEFAULT_SEED
         # A program that chooses its own name with `Node.start` has not asked for the default seed.
-        if variables.get(_SEED) == _DEFAULT_SEED and wire.identity.name != variables[name]:
+        if has_default_seed and wire.identity.name != settings.NODE_NAME.get():
             return None
-        return real(variables, host, wire)
+        return real(host, wire)
 
-    name = "MESH_NODE_NAME"
-    real = patches.replace(module, "discovery_task_from", discovery_task_from)
+    real = patches.replace(module, "configured_discovery", configured_discovery)
     patches.replace(module, "_resolve", _resolve_seed)

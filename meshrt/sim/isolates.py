@@ -27,6 +27,7 @@ SHARED: Final = (
     "meshrt.node.wire.messages",
     "meshrt.node.wire.names",
     "meshrt.sim",
+    "meshrt.system.settings",
     "meshrt.values",
 )
 """The packages and modules without the state of a node. All others are private."""

@@ -109,13 +109,16 @@ def _run_program() -> None:
     """Run the program of the current incarnation, as `meshrt.program.start` does in production."""
     from meshrt.loader import start_logging
     from meshrt.process.core.entity_hooks import entity_hooks
-    from meshrt.program import run
+    from meshrt.program import check_program_settings, run
 
     incarnation = sim.running
     entity_hooks.is_testing = incarnation.name == TEST
     for hook in patches.START:
         hook(incarnation)
-    exit_program(run(_main, admin=True) if start_logging() else 1)
+    if not check_program_settings():
+        exit_program(1)
+    start_logging()
+    exit_program(run(_main, admin=True))
 
 
 def exit_program(status: int) -> None:

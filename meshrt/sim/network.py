@@ -22,6 +22,7 @@ from trio.lowlevel import ParkingLot
 from meshrt.sim import environment, patches
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.sim.results import TEST
+from meshrt.system import settings
 
 BUFFER_SIZE: Final = 256 * 1024
 """The number of bytes that one direction of a connection holds, in flight or unread."""
@@ -342,7 +343,7 @@ def _use_no_tls(driver: Any) -> None:
 @patches.each_copy("meshrt.node.api")
 def _reject_mutual_tls(api: Any) -> None:
     def start(*arguments: object) -> object:
-        if any(os.environ.get(f"MESH_TLS_{name}") for name in ("CA", "CERT", "KEY")):
+        if settings.TLS_CA.is_set() or settings.TLS_CERT.is_set() or settings.TLS_KEY.is_set():
             sim.fail("not simulated", "not simulated: mutual TLS. Remove the MESH_TLS_ variables")
         return real(*arguments)
 

@@ -29,6 +29,7 @@ from meshrt.sim.kernel import mesh_position, sim
 from meshrt.sim.protocol import Request
 from meshrt.sim.results import Failure, Options, Position, Result
 from meshrt.sim.run import run_seed
+from meshrt.system.crash_mode import shows_tracebacks
 
 INCOMPLETE: Final = ("CPU limit", "blocked", "killed")
 """The kinds of failure that interrupt a run at an arbitrary point, which no rerun can match."""
@@ -48,7 +49,7 @@ _IDLE_CPU_TIME: Final = 0.001
 _SHOWN_FRAMES: Final = 10
 
 # This is read early, because a machine has its own environment.
-_SHOWS_TRACEBACKS: Final = os.environ.get("MESH_CRASH") == "full"
+_SHOWS_TRACEBACKS: Final = shows_tracebacks()
 
 
 class Task(NamedTuple):

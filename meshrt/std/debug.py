@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import os
 import sys
 
 from meshrt.library.functions import mesh
+from meshrt.system.settings import PYTHONBREAKPOINT
 
 
 @mesh("Debug.break", "() -> ()", parks=True)
@@ -17,7 +17,7 @@ def break_() -> None:
 
     Example: (if 1 > 2 do Debug.break() else () end) == ()
     """
-    hooked = sys.breakpointhook is not sys.__breakpointhook__ or "PYTHONBREAKPOINT" in os.environ
+    hooked = sys.breakpointhook is not sys.__breakpointhook__ or PYTHONBREAKPOINT.is_set()
     if hooked and "meshrt.debugger" not in sys.modules:
         sys.breakpointhook()
         return

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from meshrt.library.functions import mesh
 from meshrt.process.cluster_functions import DECLARED
+from meshrt.system import settings
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -24,9 +25,8 @@ _cookie_files: dict[str, str] = {}
 def _node_started(from_environment: bool) -> None:
     """Enable clustered work, and remote REPL sessions if `MESH_REPL` is `allow`."""
     from importlib import import_module
-    from os import environ
 
-    if environ.get("MESH_REPL") == "allow":
+    if settings.REPL.get() == "allow":
         from meshrt.repl.remote import allow
 
         allow()

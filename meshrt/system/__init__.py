@@ -1,20 +1,23 @@
 """Access to the operating system and the interpreter, for programs with or without processes.
 
-stdio            standard output and standard error
-line_reader      buffered line input for `IO` and the debugger
-stalled_output   keeps an unread standard stream from blocking a shutdown
-terminal         escapes untrusted text for terminals and logs; ANSI styles
-redaction        hides the credentials in URLs
-offload          the hook that runs blocking calls in a thread
-forking          closes the runtime's sockets in forked children
-descriptors      file descriptor exhaustion, and the connection limit
-cores            the number of usable CPU cores
-globbing         glob patterns
-atomic_files     replaces a file atomically
-ownership        file ownership checks
-os_errors        the text of OS errors
-os_strings       file names, arguments and environment variables that are not UTF-8
-gc_tuning        garbage collector thresholds
-tracing_switch   the environment variables that enable tracing
-recursion_limit  the stack size and the recursion limit
+settings           the environment variables that Mesh reads, and their validation
+unknown_variables  warnings about misspelt `MESH_` variables
+crash_mode         the level of detail of crash reports
+stdio              standard output and standard error
+line_reader        buffered line input for `IO` and the debugger
+stalled_output     keeps an unread standard stream from blocking a shutdown
+terminal           escapes untrusted text for terminals and logs; ANSI styles
+redaction          hides the credentials in URLs
+offload            the hook that runs blocking calls in a thread
+forking            closes the runtime's sockets in forked children
+descriptors        file descriptor exhaustion, and the connection limit
+cores              the number of usable CPU cores
+globbing           glob patterns
+atomic_files       replaces a file atomically
+ownership          file ownership checks
+os_errors          the text of OS errors
+os_strings         file names, arguments and environment variables that are not UTF-8
+gc_tuning          garbage collector thresholds
+tracing_switch     the environment variables that enable tracing
+recursion_limit    the stack size and the recursion limit
 """

@@ -5,12 +5,13 @@ from __future__ import annotations
 import os
 import sys
 
+from meshrt.system import settings
+
 
 def usable_cores() -> int:
     """Return `MESH_CORES`, or else the number of cores that the OS allows this OS process."""
-    wanted = os.environ.get("MESH_CORES", "")
-    if wanted.isdecimal():
-        return int(wanted)
+    if count := settings.CORES.get():
+        return count
     if hasattr(os, "sched_getaffinity"):
         return min(len(os.sched_getaffinity(0)), _quota())
     return os.cpu_count() or 1

@@ -5,9 +5,7 @@ This is separate from `meshrt.crash.report`, so that `meshc run` does not load t
 
 from __future__ import annotations
 
-import os
-
-MODES = ("short", "stack", "full")
+from meshrt.system import settings
 
 _default = "stack"
 
@@ -19,6 +17,15 @@ def show_values_by_default() -> None:
 
 
 def crash_mode() -> str:
-    """Return one of `MODES`. An invalid setting selects `stack`, which prints no values."""
-    mode = os.environ.get("MESH_CRASH") or _default
-    return mode if mode in MODES else "stack"
+    """Return `short`, `stack` or `full`.
+
+    A crash report must not fail. If Python code has made the setting invalid since start-up, the
+    result is `stack`, which prints no values.
+    """
+    mode = settings.CRASH.text() or _default
+    return mode if mode in settings.CRASH.choices else "stack"
+
+
+def shows_tracebacks() -> bool:
+    """Return whether internal errors include Python's traceback. This is never the default."""
+    return settings.CRASH.text() == "full"

@@ -5,16 +5,19 @@ A traced layer checks the switch when it is imported, and only then loads its `s
 
 from __future__ import annotations
 
-import os
+from meshrt.system import settings
 
-ENDPOINT_VARIABLES = ("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT")
+ENDPOINT_VARIABLES = (
+    settings.OTEL_EXPORTER_OTLP_TRACES_ENDPOINT,
+    settings.OTEL_EXPORTER_OTLP_ENDPOINT,
+)
 """The variables that name the collector, in order of precedence."""
 
 
 def is_tracing() -> bool:
     """Return whether a collector is configured, and no OpenTelemetry variable disables traces."""
     return (
-        any(map(os.environ.get, ENDPOINT_VARIABLES))
-        and os.environ.get("OTEL_SDK_DISABLED", "").strip().lower() != "true"
-        and os.environ.get("OTEL_TRACES_EXPORTER", "").strip().lower() != "none"
+        any(variable.is_set() for variable in ENDPOINT_VARIABLES)
+        and settings.OTEL_SDK_DISABLED.get().lower() != "true"
+        and settings.OTEL_TRACES_EXPORTER.get().lower() != "none"
     )

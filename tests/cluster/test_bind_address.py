@@ -11,6 +11,7 @@ from meshrt.node.bootstrap import bind_address
 from meshrt.node.wire.dialling import bind
 from meshrt.node.wire.names import InvalidName, parse
 from tests.cluster.mesh_programs import COOKIE, MEMBER, Member, Program, killing_programs
+from tests.support.environment import only_variables
 from tests.support.proxy import Proxy
 
 NAME = parse("a@example.com:4370")
@@ -27,13 +28,14 @@ NAME = parse("a@example.com:4370")
     ],
 )
 def test_port_defaults_to_that_of_the_name(text: str, address: tuple[str, int]) -> None:
-    assert bind_address({"MESH_NODE_BIND": text}, NAME).address == address
+    with only_variables(MESH_NODE_BIND=text):
+        assert bind_address(NAME).address == address
 
 
 @pytest.mark.parametrize("text", [":1", "h:", "h:0", "h:65536", "h:x", "[::", "a@h", "a b"])
 def test_malformed_address_is_rejected(text: str) -> None:
-    with pytest.raises(InvalidName, match="expected HOST or HOST:PORT"):
-        bind_address({"MESH_NODE_BIND": text}, NAME)
+    with only_variables(MESH_NODE_BIND=text), pytest.raises(InvalidName, match="expected HOST or"):
+        bind_address(NAME)
 
 
 def test_ipv6_wildcard_also_accepts_ipv4() -> None:

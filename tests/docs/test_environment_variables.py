@@ -1,4 +1,4 @@
-"""Tests that `docs/reference/environment-variables.md` lists the variables that the code reads."""
+"""Tests that `docs/reference/environment-variables.md` agrees with the code."""
 
 from __future__ import annotations
 
@@ -7,23 +7,21 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
+import pytest
+
+from meshrt.system import settings
+from tests.support.environment import only_variables
+
 ROOT = Path(__file__).parents[2]
 PAGE = ROOT / "docs/reference/environment-variables.md"
 
 NAME = re.compile(r"[A-Z][A-Z0-9_]+")
 MESH_NAME = re.compile(r"MESH_[A-Z_]*[A-Z]")
 ENVIRONMENT = re.compile(r"(os\.)?environ|environment")
-"""The expressions that denote the environment. Pure functions take it as `environment`."""
+"""The expressions that denote the environment."""
 
-INDIRECT = {
-    # A loop reads these to build the node's name.
-    *("FLY_APP_NAME", "FLY_REGION", "FLY_MACHINE_ID", "FLY_PRIVATE_IP"),
-    # Mesh sets a default for git, which the inherited environment overrides.
-    "GIT_ALLOW_PROTOCOL",
-    # Tracing reads each pair in a loop.
-    *("OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"),
-    *("OTEL_EXPORTER_OTLP_PROTOCOL", "OTEL_EXPORTER_OTLP_TRACES_PROTOCOL"),
-}
+# Mesh sets a default for git, which the inherited environment overrides.
+INDIRECT = {"GIT_ALLOW_PROTOCOL"}
 """Variables whose reads `keys_read` cannot find. Any string literal with the name counts."""
 
 
@@ -78,7 +76,7 @@ def read_by_shell(source: str) -> set[str]:
 
 
 def read_by_project() -> set[str]:
-    found = set()
+    found = set(settings.DECLARED)
     for folder in ("meshc", "meshrt", "scripts"):
         for path in (ROOT / folder).rglob("*.py"):
             found |= read_by_python(path.read_text())
@@ -102,6 +100,34 @@ def documented() -> list[str]:
 
 def test_table_lists_exactly_the_variables_that_the_code_reads() -> None:
     assert sorted(documented()) == sorted(read_by_project())
+
+
+@pytest.mark.parametrize(
+    "setting", [s for s in settings.DECLARED.values() if not isinstance(s, settings.Text)], ids=str
+)
+def test_row_has_the_declared_default_and_values(setting: settings.Setting) -> None:
+    (row,) = re.findall(rf"^\| `{setting}` .*", PAGE.read_text(), re.MULTILINE)
+    default = row.split(" | ")[2]
+    if isinstance(setting, settings.Bounded):
+        has_maximum = setting.maximum != settings.MAX_INTEGER
+        assert (setting.range if has_maximum else f"The minimum is {setting.minimum}.") in row
+    if isinstance(setting, settings.IntegerOrWord):
+        assert f"`{setting.word}`" in row
+    if isinstance(setting, settings.Choice):
+        assert [choice for choice in setting.choices if f"`{choice}`" not in row] == []
+    if isinstance(setting, settings.StoreUrl):
+        assert default == f"`sqlite:{setting.default_path}`"
+    elif isinstance(setting, settings.Bounded | settings.Choice):
+        # A description instead of a value means that the reader chooses the default.
+        literal = re.fullmatch(r"`(\w+)`", default)
+        with only_variables():
+            declared = setting.get()
+        assert (literal and literal[1]) == (str(declared) if declared else None)
+
+
+def test_documented_variables_cause_no_warning() -> None:
+    with only_variables(**dict.fromkeys(set(documented()) - settings.DECLARED.keys(), "1")):
+        assert settings.check() == []
 
 
 def test_scanner_finds_each_form_of_lookup() -> None:

@@ -16,6 +16,7 @@ EXEMPT = {
     "meshrt.program": {"start", "run", "_install_observers", "_open_admin_port"},
     "meshrt.sql.postgres.lazy_open": {"_load", "_open"},
     "meshrt.std": {"load"},
+    "meshrt.system.settings": {"check"},
     "meshrt.system.recursion_limit": {"_enlarge"},
 }
 

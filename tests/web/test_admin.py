@@ -109,7 +109,7 @@ def test_unknown_host_stops_the_start_with_one_line(start: Start) -> None:
 
 @pytest.mark.usefixtures("start")
 def test_meshc_test_ignores_the_variable(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("MESH_ADMIN", "invalid")
+    monkeypatch.setenv("MESH_ADMIN", "a..b:1")
     (tmp_path / "main.mpl").write_text("fn main() = ()\n")
     path = tmp_path / "a.test.mpl"
     path.write_text('test("waits") do\n  Timer.sleep(0)\nend\n')

@@ -18,11 +18,11 @@ from meshc.tools.packages.git import fetch_commit, restore_commit
 from meshc.tools.packages.pip import install_requirements, requirements_of
 from meshc.tools.packages.registry import (
     ARCHIVE,
-    SETTING,
     fetch_release,
     restore_release,
     without_credentials,
 )
+from meshrt.system import settings
 from meshrt.system.redaction import hide_passwords
 
 
@@ -42,7 +42,9 @@ def install(directory: str, *, update: bool = False, registry: str | None = None
                 f"no {MANIFEST} found in '{directory}'; create a project with `meshc init NAME`"
             )
         reporter.diagnostics(manifest.warnings)
-        packages = _Packages(directory, update, registry or os.environ.get(SETTING), reporter)
+        packages = _Packages(
+            directory, update, registry or settings.REGISTRY.get() or None, reporter
+        )
         found = resolve(directory, packages.locate)
         requires = list(requirements_of(manifest, is_dependency=False))
         for theirs in filter(None, map(manifest_in, found.values())):

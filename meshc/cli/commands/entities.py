@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import argparse
 import json
-import os
 from contextlib import aclosing
 from typing import Final
 
@@ -15,7 +14,8 @@ from meshc.cli.entities.reports import Rejected, Report, as_text
 from meshc.cli.entities.terminal import Interrupted
 from meshc.cli.node_client import failure, written
 from meshrt.entities.store.interface import StoreError
-from meshrt.entities.store.opening import STORE, existing_store
+from meshrt.entities.store.opening import existing_store
+from meshrt.system import settings
 
 _READING: Final = {
     "list": inspection.list_entities,
@@ -45,6 +45,6 @@ def entities(options: argparse.Namespace) -> int:
 
 
 async def _run(options: argparse.Namespace) -> Report:
-    store = await existing_store(os.environ.get(STORE), read_only=options.action in _READING)
+    store = await existing_store(settings.STORE.get(), read_only=options.action in _READING)
     async with aclosing(store):
         return await (_READING | _WRITING)[options.action](store, options)

@@ -23,7 +23,7 @@ def explain(code: str | None, *, no_color: bool = False) -> int:
         return Reporter(no_color=no_color).failure(
             f"unknown code '{code}'; {advice}`meshc explain` lists all codes"
         )
-    color = not no_color and wants_colour(os.environ, sys.stdout.isatty())
+    color = not no_color and wants_colour(sys.stdout.isatty())
     return print_page(catalogue.for_terminal(catalogue.page(found), color))
 
 

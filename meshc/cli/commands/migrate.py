@@ -15,6 +15,7 @@ from meshc.build.program import ENTRY_MODULE, Program
 from meshc.cli.report import Reporter
 from meshc.confinement import readable, writable
 from meshc.discovery import InputFile, Inputs, ProjectError, discover
+from meshrt.system.settings import DATABASE_URL
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -22,7 +23,6 @@ if TYPE_CHECKING:
     from meshrt.sql.migrations import Migration
 
 FOLDER = "migrations"
-URL = "DATABASE_URL"
 _FILE = re.compile(r"([0-9]+)_(.+)\.mpl")
 
 # The entry point appended to each migration. It type-checks `up` and `down` separately and returns
@@ -61,9 +61,9 @@ def migrate(directory: str, action: str, name: str) -> int:
         if action == "generate":
             _generate(directory, name, reporter)
             return 0
-        url = os.environ.get(URL, "")
+        url = DATABASE_URL.get()
         if not url:
-            raise _Failed(f"{URL} environment variable is required")
+            raise _Failed(f"{DATABASE_URL} environment variable is required")
         run = _Run(directory, url, reporter)
         {"up": run.up, "down": run.down, "status": run.status}[action]()
         return 0

@@ -10,6 +10,7 @@ from typing import Any
 
 from meshc.cli.commands.run import AROUND
 from meshc.cli.report import Reporter
+from meshrt.system import settings
 
 _SHOWN = 10
 
@@ -37,7 +38,8 @@ def instrument(options: argparse.Namespace) -> bool:
 
 
 def _wait_for_debugger(port: int, reporter: Reporter) -> bool:
-    os.environ.setdefault("PYDEVD_DISABLE_FILE_VALIDATION", "1")
+    if not settings.PYDEVD_DISABLE_FILE_VALIDATION.is_set():
+        settings.PYDEVD_DISABLE_FILE_VALIDATION.set("1")
     try:
         import debugpy
     except ImportError:

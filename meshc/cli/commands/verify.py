@@ -6,12 +6,12 @@ import os
 
 from meshc.cli.commands import fmt
 from meshc.cli.commands.check import check
-from meshc.cli.github_annotations import wants_annotations
 from meshc.cli.report import Reporter
 from meshc.cli.testing.command import run_tests
 from meshc.cli.testing.runner import Options
 from meshc.discovery import ProjectError, discover
 from meshc.sim_options import SimOptions
+from meshrt.system import settings
 
 
 def verify(path: str, *, jobs: int = 0, no_color: bool = False) -> int:
@@ -19,7 +19,7 @@ def verify(path: str, *, jobs: int = 0, no_color: bool = False) -> int:
 
     The tests are skipped after compile errors, because each test file would repeat them.
     """
-    reporter = Reporter(no_color=no_color, annotates=wants_annotations(os.environ))
+    reporter = Reporter(no_color=no_color, annotates=settings.GITHUB_ACTIONS.is_set())
     try:
         if not os.path.isdir(path):
             raise ProjectError(f"'{path}' is not a directory")

@@ -6,7 +6,6 @@ Each action first selects its rows and shows them. It then changes only those ro
 from __future__ import annotations
 
 import argparse
-import os
 from array import array
 from collections import Counter
 from collections.abc import Sequence
@@ -80,10 +79,7 @@ async def _select_messages(
 
 async def delete(store: SqlStore, options: argparse.Namespace) -> Report:
     """Delete the matching entities."""
-    try:
-        settings = Settings.from_environment(os.environ)
-    except ValueError as error:
-        raise Rejected(str(error)) from None
+    settings = Settings.from_environment()
     selection = await _select_entities(store, options)
     total = len(selection.checksums)
     preview: Report = {

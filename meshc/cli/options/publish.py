@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import argparse
-import os
 
 from meshc.cli.parser import Parser, UsageError
 from meshc.cli.report import Reporter
 from meshc.discovery import ProjectError
+from meshrt.system import settings
 
 HELP = "publish a package to a registry"
 DESCRIPTION = (
@@ -26,12 +26,12 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.tools.packages.registry import SETTING, publish
+    from meshc.tools.packages.registry import publish
 
     reporter = Reporter()
-    registry = options.registry or os.environ.get(SETTING)
+    registry = options.registry or settings.REGISTRY.get()
     if not registry:
-        raise UsageError(f"no registry specified: pass --registry DIR or set {SETTING}")
+        raise UsageError(f"no registry specified: pass --registry DIR or set {settings.REGISTRY}")
     if "://" in registry:
         raise UsageError(
             f"'{registry}' is not a directory: publish to the directory that the server serves"

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import argparse
-import os
 
 from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes
 from meshc.cli.parser import Parser, UsageError, add_diagnostics
+from meshrt.system import settings
 
 PORT = "5678"
 """The default port of debugpy clients."""
@@ -67,9 +67,9 @@ def execute(options: argparse.Namespace) -> int:
         raise UsageError(f"argument --debug: not a port: '{options.debug}'")
     disabled = disabled_passes(options)
     if options.nodes:
-        os.environ["MESH_NODES"] = options.nodes
+        settings.NODES.set(options.nodes)
     if options.pdb or options.debug or options.profile:
-        if os.environ.get("MESH_NODES"):
+        if settings.NODES.is_set():
             raise UsageError("--pdb, --debug and --profile need a single node. Unset MESH_NODES")
         from meshc.cli.commands.run_debug import instrument
 
@@ -88,9 +88,6 @@ def execute(options: argparse.Namespace) -> int:
 
 
 def _nodes(text: str) -> str:
-    from meshrt.launcher.settings import node_count
-
-    try:
-        return str(node_count(text))
-    except ValueError as error:
-        raise argparse.ArgumentTypeError(str(error)) from None
+    if not settings.NODES.accepts(text):
+        raise argparse.ArgumentTypeError(f"must be {settings.NODES.expected}, not `{text}`")
+    return text

@@ -16,6 +16,7 @@ from typing import IO
 
 from meshc.cli.report import Reporter, internal_error_text
 from meshc.cli.testing.results import FileResult
+from meshrt.system.crash_mode import shows_tracebacks
 
 
 @dataclass(slots=True)
@@ -83,7 +84,7 @@ def _begin(run: Callable[[str], FileResult], file: str) -> tuple[int, _Work]:
             # For example, the disk is full. The parent reports the exit status.
             pass
         except Exception as defect:
-            if os.environ.get("MESH_CRASH") == "full":
+            if shows_tracebacks():
                 traceback.print_exc()
             Reporter().failure(internal_error_text(defect))
         finally:

@@ -101,7 +101,7 @@ class Runner:
         self.log = 2  # The standard error stream, also while a file's output is captured.
         self.lifeline = _lifeline()
         self.terminal = sys.stdout.isatty()
-        self.color = not options.no_color and wants_colour(os.environ, self.terminal)
+        self.color = not options.no_color and wants_colour(self.terminal)
 
     def failed_in(self, file: str) -> list[str]:
         """Return a file's previously failed tests. Empty without `--failed` or `--watch`."""

@@ -38,6 +38,7 @@ from meshrt.sim.protocol import Request, Verdict
 from meshrt.sim.results import Options, Position, Result
 from meshrt.std import test
 from meshrt.std.prelude import print_text
+from meshrt.system import settings
 from meshrt.system.terminal import escape_controls
 
 _COMMAND: Final = """\
@@ -187,8 +188,8 @@ class SimClient:
             cores=max(1, (options.cores or available()) // self.parallel_files),
             limit=options.limit,
             measures=bool(self.coverage_directory),
-            debugs=self.stdin is not None and os.environ.get("PYTHONBREAKPOINT") != "0",
-            traces=os.environ.get("MESH_SIM_TRACES", ""),
+            debugs=self.stdin is not None and settings.PYTHONBREAKPOINT.get() != "0",
+            traces=settings.SIM_TRACES.get(),
         )
 
     async def _ask(self, request: Request, progress: Callable[[str], object]) -> Verdict:
@@ -215,7 +216,7 @@ class SimClient:
 
     def _start(self) -> Connection:
         ours, theirs = Pipe()
-        in_memory = "TMPDIR" not in os.environ and os.access("/dev/shm", os.W_OK)
+        in_memory = not settings.TMPDIR.is_set() and os.access("/dev/shm", os.W_OK)
         parent = "/dev/shm" if in_memory else gettempdir()
         scratch = os.path.join(parent, f"mesh-sim-{os.urandom(8).hex()}")
         # The runtime may have been found by an import hook, which the child does not inherit.
@@ -232,7 +233,7 @@ class SimClient:
                 stdin=subprocess.DEVNULL if self.stdin is None else self.stdin,
                 cwd=self.directory,
                 # Python code may depend on the order of a set.
-                env={**os.environ, "PYTHONHASHSEED": os.environ.get("MESH_SIM_HASH_SEED") or "0"},
+                env={**os.environ, "PYTHONHASHSEED": settings.SIM_HASH_SEED.get()},
                 pass_fds=descriptors,
                 start_new_session=True,
             )

@@ -7,13 +7,12 @@ available to a later request.
 
 from __future__ import annotations
 
-import os
 from threading import Condition, Thread
 from time import monotonic
 from typing import Any, Final
 
 from meshrt.node.admin_client import AdminRequestError, query_subject
-from meshrt.node.wire.cookies import NoCookie, cookie_from, read_cookie
+from meshrt.node.wire.cookies import NoCookie, configured_cookie, read_cookie
 
 _MAX_WAIT: Final = 0.07  # Seconds that an LSP request waits for fresh data.
 _FRESH: Final = 1.0  # Age in seconds after which the data is refreshed.
@@ -76,9 +75,7 @@ class LiveNodeInfo:
 
     def _ask(self) -> dict[str, Any] | None:
         try:
-            cookie = (
-                read_cookie(self._cookie_file) if self._cookie_file else cookie_from(os.environ)
-            )
+            cookie = read_cookie(self._cookie_file) if self._cookie_file else configured_cookie()
             if cookie is None:
                 return None
             return query_subject("processes", "definitions", 1, self.name, cookie, _TIMEOUT)

@@ -25,11 +25,11 @@ from meshc.tools.packages.archive import MAX_BYTES, pack, unpack
 from meshc.tools.packages.contents import InvalidPackage, install, is_intact, scratch_directory
 from meshrt.system.atomic_files import replacing
 from meshrt.system.redaction import redact_url
+from meshrt.system.settings import REGISTRY
 
 SUMS = "SHA256SUMS"
 ARCHIVE = ".tar.gz"
 TIMEOUT_SECONDS = 30.0
-SETTING = "MESH_REGISTRY"
 
 
 def publish(directory: str, registry: str) -> str:
@@ -113,7 +113,7 @@ def fetch_release(
         registry = locked.source.removesuffix(path)
     else:
         message = f"no registry is configured for `{name}`"
-        help_ = f"run `meshc deps --registry URL` or set {SETTING} to a URL or a directory"
+        help_ = f"run `meshc deps --registry URL` or set {REGISTRY} to a URL or a directory"
         raise wish.dependency_error(message, "this dependency needs a registry", help_)
     data = _read(wish, registry, path)
     if _checksum(data) != locked.sha256:

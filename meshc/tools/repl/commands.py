@@ -17,6 +17,7 @@ from meshc.source import Source, SourceError, decode_source
 from meshc.tools.repl.documentation import documentation
 from meshc.tools.repl.input_parsing import SHOWN, as_expression
 from meshc.tools.repl.shell import Quit, Shell, seconds_of
+from meshrt.system import settings
 from meshrt.system.stdio import write_error, write_out
 from meshrt.system.terminal import CLEAR_SCREEN, escape_lines
 
@@ -156,7 +157,7 @@ async def _reload(shell: Shell, _argument: str) -> None:
 
 
 async def _edit(shell: Shell, _argument: str) -> None:
-    editor = os.environ.get("VISUAL") or os.environ.get("EDITOR")
+    editor = settings.VISUAL.get() or settings.EDITOR.get()
     if not editor:
         shell.error("set the EDITOR environment variable to use :edit")
         return

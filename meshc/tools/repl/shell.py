@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import secrets
 import time
 import traceback
@@ -19,6 +18,7 @@ from meshc.tools.repl.input import Lines
 from meshc.tools.repl.input_parsing import SHOWN, as_expression
 from meshc.tools.repl.session import Prepared, Session
 from meshrt.repl.evaluation import Job, Outcome
+from meshrt.system.crash_mode import shows_tracebacks
 from meshrt.system.stdio import write_error, write_out
 from meshrt.system.terminal import escape_lines, safe_line
 
@@ -116,7 +116,7 @@ class Shell:
                 break
             except Exception as failure:
                 # An internal error must not destroy the session's state.
-                if os.environ.get("MESH_CRASH") == "full":
+                if shows_tracebacks():
                     write_error(traceback.format_exc())
                 self.error(f"internal compiler error: {type(failure).__name__}: {failure}")
         if self.lines.interactive:

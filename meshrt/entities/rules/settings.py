@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import NamedTuple
+
+from meshrt.system.settings import ENTITIES_MAX, ENTITIES_MAX_MB, LEASE_MS, TURN_TIMEOUT_MS
 
 
 class Settings(NamedTuple):
@@ -16,10 +17,10 @@ class Settings(NamedTuple):
         turn_timeout: The time after which a running turn fails.
     """
 
-    lease: float = 5.0
-    max_entities: int = 100_000
-    max_bytes: int = 128 << 20
-    turn_timeout: float = 60.0
+    lease: float = LEASE_MS.default / 1000
+    max_entities: int = ENTITIES_MAX.default
+    max_bytes: int = ENTITIES_MAX_MB.default << 20
+    turn_timeout: float = TURN_TIMEOUT_MS.default / 1000
 
     @property
     def heartbeat(self) -> float:
@@ -37,21 +38,11 @@ class Settings(NamedTuple):
         return self.lease * 2 / 5
 
     @staticmethod
-    def from_environment(environment: Mapping[str, str]) -> Settings:
-        """Read the settings from environment variables. Raises ValueError if one is invalid."""
-        default = Settings()
-        turn_timeout = int(default.turn_timeout * 1000)
+    def from_environment() -> Settings:
+        """Read the settings from environment variables. Raises `InvalidSetting`."""
         return Settings(
-            integer_setting(environment, "MESH_LEASE_MS", int(default.lease * 1000), 100) / 1000,
-            integer_setting(environment, "MESH_ENTITIES_MAX", default.max_entities, 1),
-            integer_setting(environment, "MESH_ENTITIES_MAX_MB", default.max_bytes >> 20, 1) << 20,
-            integer_setting(environment, "MESH_TURN_TIMEOUT_MS", turn_timeout, 1) / 1000,
+            lease=LEASE_MS.seconds(),
+            max_entities=ENTITIES_MAX.get(),
+            max_bytes=ENTITIES_MAX_MB.get() << 20,
+            turn_timeout=TURN_TIMEOUT_MS.seconds(),
         )
-
-
-def integer_setting(environment: Mapping[str, str], name: str, default: int, minimum: int) -> int:
-    """Return the variable `name`, or `default` if it is not set. Raises ValueError."""
-    text = environment.get(name, "").strip() or str(default)
-    if not (text.isascii() and text.isdigit() and len(text) < 13 and int(text) >= minimum):
-        raise ValueError(f"{name} must be an integer from {minimum} to {10**12 - 1}, not `{text}`")
-    return int(text)

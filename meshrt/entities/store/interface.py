@@ -61,7 +61,7 @@ class StoreUnavailable(StoreError):
 class StoreFailure(StoreError):
     """A failure that needs an operator. The text names the remedy.
 
-    Examples are a full disk, a corrupt file, a newer schema and an invalid `MESH_STORE`.
+    Examples are a full disk, a corrupt file and a newer schema.
     """
 
 

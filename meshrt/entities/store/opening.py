@@ -20,13 +20,10 @@ from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
 from meshrt.entities.store.sqlite_database import MEMORY
 from meshrt.entities.store.tables import SqlStore
 from meshrt.loader import package_name
-from meshrt.node.bootstrap import SEED
 from meshrt.system.ownership import is_planted
+from meshrt.system.settings import DISCOVERY_SEED, STORE
 
-STORE: Final = "MESH_STORE"
-DEFAULT_PATH: Final = os.path.join(".mesh", "store.db")
-
-_POSTGRES: Final = ("postgres://", "postgresql://")
+_SQLITE: Final = "sqlite:"
 
 # A command's deadline for a statement, in seconds, and for a lock, in milliseconds.
 _COMMAND_TIMEOUT: Final = 60.0
@@ -34,12 +31,12 @@ _COMMAND_LOCK_TIMEOUT: Final = 5000
 
 
 def configured_store() -> SqlStore:
-    """Return the store that the environment selects. Its `open` reports an invalid setting."""
-    setting = os.environ.get(STORE)
-    if setting is not None and setting.startswith(_POSTGRES):
+    """Return the store that the environment selects. Raises `InvalidSetting`."""
+    setting = STORE.get()
+    if setting is not None and not setting.startswith(_SQLITE):
         store: SqlStore = PostgresStore(setting)
     else:
-        store = _LocalStore(setting, os.environ.get(SEED, "").strip())
+        store = _LocalStore(setting, DISCOVERY_SEED.get())
 
     def note(text: str) -> Callable[[], None]:
         return lambda: log.write("warning", f"entities: {text}", logger="mesh.entities")
@@ -73,17 +70,19 @@ def memory_store(clock: Callable[[], int] | None = None) -> MemoryStore:
 async def existing_store(setting: str | None, *, read_only: bool) -> SqlStore:
     """Open a store in this OS process, without creating it. Raises `StoreError`.
 
-    `setting` has the format of `MESH_STORE`, or is None for the default. A store with an old schema
+    `setting` is a valid value of `MESH_STORE`, or None for the default. A store with an old schema
     is not migrated, and can only be read.
     """
     if not read_only:
         # Opening another database for writing would change its journal mode.
         await (await existing_store(setting, read_only=True)).aclose()
     store: PostgresStore | SqliteStore
-    if setting is not None and setting.startswith(_POSTGRES):
+    if setting is not None and not setting.startswith(_SQLITE):
         store = PostgresStore(setting, read_only=read_only)
         store.lock_timeout = _COMMAND_LOCK_TIMEOUT
     else:
+        if setting is None:
+            _check_default_path()
         path = os.path.abspath(_sqlite_path(setting))
         store = SqliteStore(path, read_only=read_only)
         if not os.path.exists(path):
@@ -110,14 +109,14 @@ class _LocalStore(SqliteProcessStore):
     """The SQLite store of a program. It checks the settings before it creates anything."""
 
     def __init__(self, setting: str | None, seed: str) -> None:
-        super().__init__(DEFAULT_PATH if setting is None else setting.removeprefix("sqlite:"))
+        super().__init__(_sqlite_path(setting))
         self._setting = setting
         self._seed = seed
 
     async def open(self) -> str:
-        if self.may_create:
-            _sqlite_path(self._setting)
-            if self._setting is None and self._seed:
+        if self.may_create and self._setting is None:
+            _check_default_path()
+            if self._seed:
                 await _check_seed(self._seed)
         return await super().open()
 
@@ -130,28 +129,12 @@ class _LocalStore(SqliteProcessStore):
 
 
 def _sqlite_path(setting: str | None) -> str:
-    """Return the path that `setting` names. No error quotes it, because it may have a password."""
-    if setting is None:
-        _check_default_path()
-        return DEFAULT_PATH
-    scheme, _, path = setting.partition(":")
-    if scheme != "sqlite" or not path:
-        problem = "invalid" if setting else "empty"
-        raise StoreFailure(
-            f"{STORE} is {problem}. Set it to sqlite:PATH or postgres://USER@HOST/DATABASE, or "
-            f"unset it to use {DEFAULT_PATH}"
-        )
-    if path.startswith("//") or path == MEMORY:
-        raise StoreFailure(
-            f"{STORE} must have the path of a file directly after `sqlite:`, as in "
-            "sqlite:data/store.db or sqlite:/var/lib/app/store.db"
-        )
-    return path
+    return STORE.default_path if setting is None else setting.removeprefix(_SQLITE)
 
 
 def _check_default_path() -> None:
     """Reject a link from a cloned project, and a file that another user has put into `/tmp`."""
-    for path in (os.path.dirname(DEFAULT_PATH), DEFAULT_PATH):
+    for path in (os.path.dirname(STORE.default_path), STORE.default_path):
         with suppress(OSError):
             status = os.lstat(path)
             if S_ISLNK(status.st_mode) or is_planted(path, status):
@@ -170,7 +153,7 @@ async def _check_seed(seed: str) -> None:
         for *_, place in await trio.socket.getaddrinfo(seed, None, type=socket.SOCK_STREAM):
             if not ip_address(place[0]).is_loopback:
                 raise StoreFailure(
-                    f"{SEED} resolves to {place[0]}, which is not a loopback address, but {STORE} "
-                    f"is not set. Set {STORE} to the same postgres:// URL on all machines, or to "
-                    "sqlite:PATH if all nodes run on this machine"
+                    f"{DISCOVERY_SEED} resolves to {place[0]}, which is not a loopback address, "
+                    f"but {STORE} is not set. Set {STORE} to the same postgres:// URL on all "
+                    "machines, or to sqlite:PATH if all nodes run on this machine"
                 )

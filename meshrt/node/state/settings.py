@@ -6,12 +6,9 @@ considered lost.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 
-JOIN_TIMEOUT = "MESH_JOIN_TIMEOUT_MS"
-
-_MIN_TICKTIME = 0.05
+from meshrt.system.settings import JOIN_TIMEOUT_MS, NET_DISJOINT, NET_HEAL, NET_TICKTIME_MS
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,33 +22,21 @@ class Settings:
         heal: Whether to redial nodes that were lost or have stopped.
     """
 
-    ticktime: float = 60.0
+    ticktime: float = NET_TICKTIME_MS.default / 1000
     connect_time: float = 10.0
     spawn_time: float = 10.0
     call_time: float = 10.0
     register_time: float = 5.0
-    join_time: float = 15.0
+    join_time: float = JOIN_TIMEOUT_MS.default / 1000
     disjoint: bool = True
     heal: bool = True
 
     @staticmethod
-    def from_environment(environment: Mapping[str, str]) -> Settings:
-        """Read the settings from environment variables, ignoring invalid values.
-
-        `MESH_NET_TICKTIME_MS` sets the tick time, and `MESH_JOIN_TIMEOUT_MS` the join time. Setting
-        `MESH_NET_DISJOINT` or `MESH_NET_HEAL` to `0` disables that feature.
-        """
-        default = Settings()
-        ticktime = _seconds(environment.get("MESH_NET_TICKTIME_MS", ""))
-        join_time = _seconds(environment.get(JOIN_TIMEOUT, ""))
+    def from_environment() -> Settings:
+        """Read the settings from environment variables. Raises `InvalidSetting`."""
         return Settings(
-            ticktime=max(ticktime, _MIN_TICKTIME) if ticktime else default.ticktime,
-            join_time=default.join_time if join_time is None else join_time,
-            disjoint=environment.get("MESH_NET_DISJOINT") != "0",
-            heal=environment.get("MESH_NET_HEAL") != "0",
+            ticktime=NET_TICKTIME_MS.seconds(),
+            join_time=JOIN_TIMEOUT_MS.seconds(),
+            disjoint=NET_DISJOINT.is_enabled(),
+            heal=NET_HEAL.is_enabled(),
         )
-
-
-def _seconds(milliseconds: str) -> float | None:
-    """Convert a number of milliseconds to seconds. Return None if the text is not a number."""
-    return float(milliseconds) / 1000 if milliseconds.isascii() and milliseconds.isdigit() else None

@@ -13,15 +13,14 @@ from __future__ import annotations
 
 import os
 import ssl
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 
 from meshrt.node.wire.cookies import privacy_violation
 from meshrt.node.wire.self_signed import Credentials, client_context, hash_of, server_context
 from meshrt.sockets.renewal import Renewable
-
-CA, CERTIFICATE, KEY = "MESH_TLS_CA", "MESH_TLS_CERT", "MESH_TLS_KEY"
+from meshrt.system.settings import TLS_CA, TLS_CERT, TLS_KEY, Setting
 
 Contexts = tuple[Credentials, ssl.SSLContext]
 """A node's credentials for incoming connections, and its context for outgoing ones."""
@@ -43,7 +42,7 @@ class Authority:
         """Return server credentials that require a client certificate. Raises `BadCertificate`."""
         context = server_context()
         self._load(context)
-        with _of(CERTIFICATE, self.certificate):
+        with _of(TLS_CERT, self.certificate):
             return Credentials(context, hash_of(_first_certificate(self.certificate)))
 
     def client_context(self) -> ssl.SSLContext:
@@ -63,13 +62,13 @@ class Authority:
         )
 
     def _load(self, context: ssl.SSLContext) -> None:
-        with _of(KEY, self.key):
+        with _of(TLS_KEY, self.key):
             why = privacy_violation(self.key, os.stat(self.key))
         if why is not None:
-            raise BadCertificate(f"{KEY}: {self.key} {why}")
-        with _of(CERTIFICATE, self.certificate):
+            raise BadCertificate(f"{TLS_KEY}: {self.key} {why}")
+        with _of(TLS_CERT, self.certificate):
             context.load_cert_chain(self.certificate, self.key, password=_no_password)
-        with _of(CA, self.ca):
+        with _of(TLS_CA, self.ca):
             context.load_verify_locations(self.ca)
         context.verify_mode = ssl.CERT_REQUIRED
 
@@ -87,7 +86,7 @@ def _verify(contexts: Contexts) -> None:
                 side.do_handshake()
     except ssl.SSLError as error:
         why = getattr(error, "verify_message", error.reason)
-        raise BadCertificate(f"{CERTIFICATE} fails verification against {CA}: {why}") from None
+        raise BadCertificate(f"{TLS_CERT} fails verification against {TLS_CA}: {why}") from None
 
 
 def _first_certificate(path: str) -> bytes:
@@ -99,26 +98,26 @@ def _first_certificate(path: str) -> bytes:
     return ssl.PEM_cert_to_DER_cert(text[begin:end])
 
 
-def authority_from(environment: Mapping[str, str]) -> Authority | None:
+def configured_authority() -> Authority | None:
     """Return the files that the environment configures, or None if mutual TLS is not enabled.
 
     Raises `BadCertificate` if only some of the variables are set.
     """
-    paths = {name: environment.get(name, "") for name in (CA, CERTIFICATE, KEY)}
+    paths = {name: name.get() for name in (TLS_CA, TLS_CERT, TLS_KEY)}
     missing = [name for name, path in paths.items() if not path]
     if len(missing) == len(paths):
         return None
     if missing:
         given = next(name for name, path in paths.items() if path)
         raise BadCertificate(f"{given} is set, but {missing[0]} is not")
-    return Authority(paths[CA], paths[CERTIFICATE], paths[KEY])
+    return Authority(paths[TLS_CA], paths[TLS_CERT], paths[TLS_KEY])
 
 
 class _of:
     """A context manager that converts errors to `BadCertificate` and names the variable."""
 
-    def __init__(self, name: str, path: str) -> None:
-        self._about = f"{name}: {path}"
+    def __init__(self, setting: Setting, path: str) -> None:
+        self._about = f"{setting}: {path}"
 
     def __enter__(self) -> None:
         return None

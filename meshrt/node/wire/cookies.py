@@ -11,13 +11,12 @@ from __future__ import annotations
 
 import os
 import stat
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from pathlib import Path
 
-MAX_BYTES = 4096
+from meshrt.system.settings import CLUSTER_COOKIE, CLUSTER_COOKIE_FILE, TMPDIR
 
-COOKIE = "MESH_CLUSTER_COOKIE"
-COOKIE_FILE = "MESH_CLUSTER_COOKIE_FILE"
+MAX_BYTES = 4096
 
 _MOUNTS = Path("/proc/self/mountinfo")
 
@@ -88,22 +87,20 @@ def _in_kubernetes_volume(path: str, device: int) -> bool:
         return False
 
 
-def cookie_from(environment: Mapping[str, str]) -> str | None:
+def configured_cookie() -> str | None:
     """Return the cookie that the environment provides directly or in a file, or None if unset.
 
     Raises `NoCookie`.
     """
-    text, path = environment.get(COOKIE, ""), environment.get(COOKIE_FILE, "")
-    if text.strip() and path:
-        raise NoCookie(f"{COOKIE} and {COOKIE_FILE} are both set")
-    if text.strip():
-        return text
-    return read_cookie(path) if path else None
+    text, path = CLUSTER_COOKIE.get(), CLUSTER_COOKIE_FILE.get()
+    if text and path:
+        raise NoCookie(f"{CLUSTER_COOKIE} and {CLUSTER_COOKIE_FILE} are both set")
+    return read_cookie(path) if path else text or None
 
 
 def local_cookie_path(port: int) -> str:
     """Return the file in which the launcher saves the private cookie of its node on `port`."""
-    directory = os.environ.get("TMPDIR") or "/tmp"
+    directory = TMPDIR.get() or "/tmp"
     return os.path.join(directory, f"mesh-nodes-{os.geteuid()}", f"{port}.cookie")
 
 

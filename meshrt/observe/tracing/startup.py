@@ -15,6 +15,7 @@ from meshrt.observe.tracing.spans import CURRENT, RANDOM, RateLimit, await_in, h
 from meshrt.process.behaviours import job
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.system import settings
 from meshrt.system.tracing_switch import ENDPOINT_VARIABLES
 from meshrt.values.panic import StartupFailure
 
@@ -23,15 +24,18 @@ _plain_trio: Final = Process.trio
 
 def install() -> None:
     """Start the export, and trace jobs and Trio calls. Raises `StartupFailure`."""
-    variable = next(filter(os.environ.get, ENDPOINT_VARIABLES))
-    if not re.match(r"https?://[^/:?#\s]", os.environ[variable]):
+    variable = next(setting for setting in ENDPOINT_VARIABLES if setting.is_set())
+    if not re.match(r"https?://[^/:?#\s]", variable.get()):
         _reject(f"{variable} must be a URL, such as http://localhost:4318")
-    for name in ("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "OTEL_EXPORTER_OTLP_PROTOCOL"):
-        if protocol := os.environ.get(name):
+    for setting in (
+        settings.OTEL_EXPORTER_OTLP_TRACES_PROTOCOL,
+        settings.OTEL_EXPORTER_OTLP_PROTOCOL,
+    ):
+        if protocol := setting.get():
             if protocol != "http/protobuf":
-                _reject(f"{name} must be http/protobuf, which collectors accept on port 4318")
+                _reject(f"{setting} must be http/protobuf, which collectors accept on port 4318")
             break
-    export = load_extra(variable, "meshrt.observe.tracing.export")
+    export = load_extra(variable.name, "meshrt.observe.tracing.export")
     try:
         exporter = export.Exporter()
     except Exception as error:
@@ -39,7 +43,7 @@ def install() -> None:
         _reject(f"an OTEL_* environment variable is invalid: {error}")
     scheduler.at_shutdown(exporter.flush)
     RANDOM.seed(os.urandom(16))
-    hooks.sample = exporter.sample if os.environ.get("OTEL_TRACES_SAMPLER") else RateLimit()
+    hooks.sample = exporter.sample if settings.OTEL_TRACES_SAMPLER.is_set() else RateLimit()
     hooks.attach = export.attach
     log.CONTEXT["trace"] = _log_fields
     job.start = start_job

@@ -3,46 +3,28 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Generator
 from functools import partial
 from typing import Any, Final
 
-from meshrt import log
 from meshrt.observe.extra import load_extra
 from meshrt.observe.health import readiness
 from meshrt.observe.timing import enable_timing
 from meshrt.process import Process, Suspending
 from meshrt.sockets.listener import announce
 from meshrt.sockets.reactor import current_reactor
+from meshrt.system import settings
 from meshrt.system.redaction import redact_data
-from meshrt.values.panic import StartupFailure
 from meshrt.web.http.connection import HttpConnection, Server
 from meshrt.web.http.request_parser import Request, RequestParser
 from meshrt.web.http.response import Response
 from meshrt.web.http.routes import Router, Routes
-
-_ADDRESS: Final = re.compile(r"(?:(?:([\w.-]+)|\[([\w:.%]*:[\w:.%]*)\]):)?(\d{1,5})", re.ASCII)
 
 # The connections that the admin port accepts beyond the limit of the other servers. Otherwise an
 # orchestrator would restart a program because it is busy.
 _EXTRA_CONNECTIONS: Final = 8
 
 _NO_STORE: Final = ("Cache-Control", "no-store")
-
-
-def parse_address(text: str) -> tuple[str, int]:
-    """Return the host and the port of `[HOST:]PORT`. Raises ValueError.
-
-    The default host is 127.0.0.1. An IPv6 address is in brackets, which the result omits.
-    """
-    found = _ADDRESS.fullmatch(text)
-    if found is None or int(found[3]) > 65535:
-        raise ValueError(
-            f"MESH_ADMIN must be PORT or HOST:PORT, such as 9464, 0.0.0.0:9464 or [::1]:9464, "
-            f"but it is {json.dumps(text)}"
-        )
-    return found[1] or found[2] or "127.0.0.1", int(found[3])
 
 
 def with_admin_routes(router: Router, switch: str) -> Router:
@@ -74,18 +56,13 @@ def _readyz(me: Process, _request: Request) -> Generator[Any, Any, Response]:
     return Response(200 if status == "ready" else 503, body, (_NO_STORE,))
 
 
-def open_port(address: str) -> None:
-    """Serve the admin routes at `[HOST:]PORT`. Reports an error and raises `StartupFailure`.
+def open_port(host: str, port: int) -> None:
+    """Serve the admin routes at this address. Reports an error and raises `StartupFailure`.
 
     Unlike `HTTP.serve`, the server does not keep the program alive, and it still responds while the
     other servers drain. The reactor closes its sockets when all processes have exited.
     """
-    try:
-        host, port = parse_address(address)
-    except ValueError as error:
-        log.report("error", "mesh.crash", str(error))
-        raise StartupFailure from None
-    routes = Routes(with_admin_routes(Router(), "MESH_ADMIN"))
+    routes = Routes(with_admin_routes(Router(), settings.ADMIN.name))
     server = Server(current_reactor(), RequestParser(routes.find))
     connected = partial(HttpConnection, server)
     listener = announce("admin", host, server.reactor, port, connected, None, host, may_share=False)

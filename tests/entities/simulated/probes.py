@@ -7,7 +7,6 @@ functions therefore import the runtime's modules when a machine calls them.
 from __future__ import annotations
 
 import json
-import os
 import random
 import time
 from collections.abc import Awaitable, Callable
@@ -145,7 +144,7 @@ def install(removed: str) -> None:
     Settings.heartbeat = property(lambda self: self.lease / 3)
     writer._VIEW_INTERVAL = 0.06
 
-    store, lease = runtime.configured_store, Settings.from_environment(os.environ).lease
+    store, lease = runtime.configured_store, Settings.from_environment().lease
     runtime.configured_store = lambda: FaultyStore(store(), lease)
     find, defer_reply, refuse = Replies.find, Owner.defer_reply, Owner._refuse
 

@@ -13,6 +13,7 @@ import pytest
 
 from meshc import __version__
 from meshc.cli.report import wants_colour
+from tests.support.environment import only_variables
 from tests.unit.cli.commands import meshc
 
 HELLO = 'fn main() do\n  println("hello")\nend\n'
@@ -172,7 +173,8 @@ def test_piped_output_is_coloured_only_when_forced(tmp_path: Path) -> None:
 def test_colour_depends_on_the_environment_and_the_terminal(
     environment: dict[str, str], terminal: bool, expected: bool
 ) -> None:
-    assert wants_colour(environment, terminal) is expected
+    with only_variables(**environment):
+        assert wants_colour(terminal) is expected
 
 
 # meshc run

@@ -24,6 +24,7 @@ from meshrt.entities.store.interface import (
 )
 from meshrt.entities.store.opening import memory_store
 from meshrt.entities.store.tables import PURGE_LIMIT
+from tests.support.environment import only_variables
 from tests.unit.entities.entity_box import BOX, HANDLERS, LARGE, OTHER, ask, rows
 from tests.unit.entities.entity_cluster import Cluster, Node, behaviour, complete
 
@@ -534,10 +535,12 @@ def test_full_disk_fails_calls_and_loses_nothing(cluster: Cluster, node: Node) -
     assert cluster.stored(BOX) == (1, 2)
 
 
-@pytest.mark.parametrize("value", ["0", "99", "-5", "5s", "9" * 13])
-def test_invalid_lease_is_an_error(value: str) -> None:
-    with pytest.raises(ValueError, match="MESH_LEASE_MS must be an integer from 100"):
-        Settings.from_environment({"MESH_LEASE_MS": value})
+def test_settings_are_converted_to_seconds_and_bytes() -> None:
+    with only_variables():
+        assert Settings.from_environment() == Settings()
+    limits = {"MESH_ENTITIES_MAX": "7", "MESH_ENTITIES_MAX_MB": "2"}
+    with only_variables(MESH_LEASE_MS="100", MESH_TURN_TIMEOUT_MS="3000", **limits):
+        assert Settings.from_environment() == Settings(0.1, 7, 2 << 20, 3.0)
 
 
 # Safeguards.

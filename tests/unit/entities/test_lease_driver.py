@@ -217,10 +217,10 @@ def test_body_is_killed_while_the_store_hangs(monkeypatch: pytest.MonkeyPatch) -
     assert result_of(main) == Err("lost")
 
 
-def test_unusable_store_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unusable_store_is_an_error(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(runtime, "configured_store", configured_store)
-    monkeypatch.setenv("MESH_STORE", "redis://cache")
-    assert result_of(lambda me: hold(me, "export", token))._0.startswith("MESH_STORE is invalid")
+    monkeypatch.setenv("MESH_STORE", f"sqlite:{tmp_path}/missing/store.db")
+    assert "No such file" in result_of(lambda me: hold(me, "export", token))._0
 
 
 @pytest.mark.parametrize(

@@ -96,24 +96,11 @@ def test_default_store_is_private(monkeypatch: pytest.MonkeyPatch) -> None:
     }
 
 
-@pytest.mark.parametrize(
-    ("setting", "text"),
-    [
-        ("", "MESH_STORE is empty. Set it to sqlite:PATH or postgres://"),
-        ("store.db", "MESH_STORE is invalid"),
-        ("sqlite:", "MESH_STORE is invalid"),
-        ("mysql://ann:secret@db/shop", "MESH_STORE is invalid"),
-        ("sqlite:///store.db", "directly after `sqlite:`"),
-        ("sqlite::memory:", "directly after `sqlite:`"),
-        ("sqlite:missing/store.db", "No such file or directory. Check that the file and its"),
-    ],
-)
-def test_invalid_setting_is_rejected_and_creates_nothing(
-    setting: str, text: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setenv("MESH_STORE", setting)
+def test_missing_directory_is_rejected_and_not_created(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MESH_STORE", "sqlite:missing/store.db")
     message = failure(configured_store())
-    assert text in message and "secret" not in message and os.listdir() == []
+    assert "No such file or directory. Check that the file and its" in message
+    assert os.listdir() == []
 
 
 def test_seed_on_another_machine_needs_an_explicit_store(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import errno
 import fcntl
 import json
+import os
 import select
 import socket
 from concurrent.futures import ThreadPoolExecutor
@@ -18,12 +19,13 @@ import pytest
 
 from meshrt.launcher.output import Output, Pipe, labelled
 from meshrt.launcher.restarts import GiveUp, RestartPolicy
-from meshrt.launcher.settings import node_count, node_plans, node_variables, with_private_cookie
-from meshrt.node.bootstrap import BadEnvironment
+from meshrt.launcher.settings import node_count, node_plans, set_node_variables, with_private_cookie
+from meshrt.node.bootstrap import BadEnvironment, Plan
 from meshrt.sockets import listener
 from meshrt.sockets.reactor import READ
 from meshrt.sockets.rotation import PATIENCE, PORTS, Rotation, remove_node, shared_times
 from meshrt.sockets.sharing import PortClient, SharedPorts
+from tests.support.environment import only_variables
 from tests.support.free_ports import free_ports
 
 SEEDED = {"MESH_CLUSTER_COOKIE": "secret", "MESH_DISCOVERY_SEED": "seed"}
@@ -46,35 +48,39 @@ def test_first_run_is_restarted_after_a_signal_but_not_after_an_early_error() ->
         RestartPolicy().delay(1, 9)
 
 
-@pytest.mark.parametrize("text", ["0", "129", "-1", "two", "2.0", "٢", ""])
-def test_invalid_count_is_rejected(text: str) -> None:
-    with pytest.raises(ValueError, match="`auto` or a number from 1 to 128"):
-        node_count(text)
+def test_nodes_divide_the_cores_and_have_their_own_admin_ports() -> None:
+    with only_variables(MESH_CORES="7", MESH_ADMIN="[::1]:9464"):
+        assert node_count("auto") == 7
+        set_node_variables(2, 3)
+        assert os.environ == {"MESH_NODE_INDEX": "3", "MESH_CORES": "2", "MESH_ADMIN": "[::1]:9466"}
+    with only_variables(MESH_CORES="7", MESH_ADMIN="0"):
+        set_node_variables(1, 8)
+        assert os.environ == {"MESH_NODE_INDEX": "2", "MESH_CORES": "1", "MESH_ADMIN": "0"}
 
 
-def test_nodes_divide_the_cores_and_have_their_own_admin_ports(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    monkeypatch.setenv("MESH_CORES", "7")
-    assert node_count("auto") == 7
-    found = node_variables({"MESH_ADMIN": "[::1]:9464"}, 2, 3)
-    assert found == {"MESH_NODE_INDEX": "3", "MESH_CORES": "2", "MESH_ADMIN": "[::1]:9466"}
-    assert node_variables({"MESH_ADMIN": "0"}, 1, 8) == {"MESH_NODE_INDEX": "2", "MESH_CORES": "1"}
+def plans_with(environment: dict[str, str], host_name: str, nodes: int) -> list[Plan]:
+    with only_variables(**environment):
+        return node_plans(host_name, nodes)
 
 
 def test_names_follow_the_machine_if_there_is_a_seed() -> None:
-    assert node_plans({}, "vm", 2)[0].peers == ("node1@127.0.0.1:4370", "node2@127.0.0.1:4371")
-    plans = node_plans(SEEDED | {"MESH_NODE_HOST": "fd00::1"}, "vm", 2)
+    assert plans_with({}, "vm", 2)[0].peers == ("node1@127.0.0.1:4370", "node2@127.0.0.1:4371")
+    plans = plans_with(SEEDED | {"MESH_NODE_HOST": "fd00::1"}, "vm", 2)
     assert [plan.name for plan in plans] == ["vm-1@[fd00::1]:4370", "vm-2@[fd00::1]:4371"]
 
 
 @pytest.mark.parametrize(
     ("name", "value"),
-    [("MESH_CLUSTER_PORT", "65535"), ("MESH_NODE_BIND", "[::]:1"), ("MESH_DISCOVERY_SEED", "a")],
+    [
+        ("MESH_CLUSTER_PORT", "65535"),
+        ("MESH_ADMIN", "65535"),
+        ("MESH_NODE_BIND", "[::]:1"),
+        ("MESH_DISCOVERY_SEED", "a"),
+    ],
 )
 def test_unusable_configuration_is_rejected(name: str, value: str) -> None:
     with pytest.raises(BadEnvironment, match=name):
-        node_plans({name: value}, "vm", 2)
+        plans_with({name: value}, "vm", 2)
 
 
 def test_second_launcher_cannot_replace_a_cookie(
@@ -82,7 +88,7 @@ def test_second_launcher_cannot_replace_a_cookie(
 ) -> None:
     monkeypatch.setenv("TMPDIR", str(tmp_path))
     with ExitStack() as files:
-        plans = with_private_cookie(node_plans({}, "vm", 2), files, files)
+        plans = with_private_cookie(plans_with({}, "vm", 2), files, files)
         with pytest.raises(BadEnvironment, match="another local cluster uses port 4371"):
             with_private_cookie(plans[1:], files, files)
         assert [path.read_text() for path in tmp_path.glob("*/*")] == [plans[0].cookie] * 2
@@ -97,7 +103,7 @@ def test_cookie_is_not_saved_in_a_file_that_another_launcher_has_deleted(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("TMPDIR", str(tmp_path))
-    plans = node_plans({}, "vm", 1)
+    plans = plans_with({}, "vm", 1)
     lock = fcntl.flock
     with ExitStack() as first, ExitStack() as second:
         with_private_cookie(plans, first, first)

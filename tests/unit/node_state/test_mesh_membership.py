@@ -18,6 +18,7 @@ from meshrt.node.state.membership import (
 from meshrt.node.state.session import Outcome
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire.messages import Goodbye, LostPeer, PeerList, Ping, Pong, RegistrySync
+from tests.support.environment import only_variables
 from tests.unit.node_state.node_lab import NAME, SETTINGS, FakeConnection, Lab
 
 GRACE = SETTINGS.ticktime / 4
@@ -350,16 +351,12 @@ def test_unreachable_node_receives_the_name_of_the_peer_that_dialled_it() -> Non
 
 
 def test_settings_are_read_from_environment_variables() -> None:
-    assert Settings.from_environment({}) == Settings()
-    assert Settings.from_environment({"MESH_NET_TICKTIME_MS": "1500"}).ticktime == 1.5
-    assert Settings.from_environment({"MESH_NET_TICKTIME_MS": "1"}).ticktime == 0.05
-    for nonsense in ("", "0", "-5", "1.5", "x", "٣"):
-        found = Settings.from_environment({"MESH_NET_TICKTIME_MS": nonsense})
-        assert found.ticktime == 60.0
-    for text, seconds in (("0", 0.0), ("2500", 2.5), ("-1", 15.0)):
-        assert Settings.from_environment({"MESH_JOIN_TIMEOUT_MS": text}).join_time == seconds
-    off = Settings.from_environment({"MESH_NET_DISJOINT": "0", "MESH_NET_HEAL": "0"})
-    assert (off.disjoint, off.heal) == (False, False)
+    with only_variables():
+        assert Settings.from_environment() == Settings()
+    with only_variables(MESH_NET_TICKTIME_MS="1500", MESH_NET_HEAL="false"):
+        assert Settings.from_environment() == Settings(ticktime=1.5, heal=False)
+    with only_variables(MESH_JOIN_TIMEOUT_MS="0", MESH_NET_DISJOINT="0"):
+        assert Settings.from_environment() == Settings(join_time=0.0, disjoint=False)
 
 
 def test_join_keeps_dialling_after_the_connect_timeout() -> None:

@@ -6,7 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.node.bootstrap import BadEnvironment, Plan, discovery_interval, plan
+from meshrt.node import bootstrap
+from meshrt.node.bootstrap import BadEnvironment, Plan
+from tests.support.environment import only_variables
 
 COOKIE = {"MESH_CLUSTER_COOKIE": "c", "MESH_DISCOVERY_SEED": "peers.local"}
 FLY = {
@@ -15,6 +17,11 @@ FLY = {
     "FLY_MACHINE_ID": "1a2b",
     "FLY_PRIVATE_IP": "fdaa::3",
 }
+
+
+def plan(environment: dict[str, str], host_name: str) -> Plan:
+    with only_variables(**environment):
+        return bootstrap.plan(host_name)
 
 
 def named(**environment: str) -> str:
@@ -74,10 +81,3 @@ def test_incomplete_or_invalid_configuration_is_an_error(
 ) -> None:
     with pytest.raises(BadEnvironment, match=why):
         plan(environment, "box")
-
-
-def test_discovery_interval_defaults_to_5_seconds() -> None:
-    assert discovery_interval({}) == 5.0
-    assert discovery_interval({"MESH_DISCOVERY_INTERVAL_MS": "200"}) == 0.2
-    for nonsense in ("0", "-1", "x", ""):
-        assert discovery_interval({"MESH_DISCOVERY_INTERVAL_MS": nonsense}) == 5.0

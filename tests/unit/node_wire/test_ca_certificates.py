@@ -7,9 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.node.wire.ca_certificates import Authority, BadCertificate, authority_from
+from meshrt.node.wire.ca_certificates import Authority, BadCertificate, configured_authority
 from meshrt.node.wire.self_signed import Credentials, client_context, hash_of, make_credentials
 from tests.support.certificates import TestAuthority
+from tests.support.environment import only_variables
 
 
 def tls_handshake(server: ssl.SSLContext, client: ssl.SSLContext) -> ssl.SSLObject:
@@ -32,7 +33,8 @@ def ours(tmp_path: Path) -> TestAuthority:
 
 
 def of(environment: dict[str, str]) -> Authority:
-    found = authority_from(environment)
+    with only_variables(**environment):
+        found = configured_authority()
     assert found is not None
     return found
 
@@ -71,11 +73,12 @@ def test_hash_covers_only_the_first_certificate_of_a_chain(ours: TestAuthority) 
 
 
 def test_tls_variables_must_be_set_together(ours: TestAuthority) -> None:
-    assert authority_from({}) is None
+    with only_variables():
+        assert configured_authority() is None
     environment = ours.environment("a")
     for name in environment:
         with pytest.raises(BadCertificate, match=f"{name} is not"):
-            authority_from({**environment, name: ""})
+            of({**environment, name: ""})
 
 
 @pytest.mark.parametrize(

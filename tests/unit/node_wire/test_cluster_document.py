@@ -11,7 +11,7 @@ import pytest
 import yaml
 
 from meshc.cli.commands.cluster import as_text
-from meshrt.continuity import api, entity, routes, workers
+from meshrt.continuity import api, entity, workers
 from meshrt.node import bootstrap, discovery, discovery_task, remote_pid
 from meshrt.node.state import (
     calls,
@@ -33,7 +33,9 @@ from meshrt.node.wire import (
     terms,
     transport,
 )
+from meshrt.system.settings import CLUSTER_ANSWER_MS, CLUSTER_PORT, CLUSTER_RETENTION_MS
 from tests.docs.code_blocks import EXPECTED_STDERR
+from tests.support.environment import only_variables
 
 ROOT = Path(__file__).parents[3]
 HOW_TO = (ROOT / "docs/how-to/cluster.md").read_text()
@@ -65,8 +67,9 @@ def blocks(language: str) -> list[str]:
 def test_cookie_command_creates_a_valid_cookie_file(tmp_path: Path) -> None:
     (command,) = blocks("sh")
     subprocess.run(["sh", "-e", "-c", command], cwd=tmp_path, check=True)
-    file = {bootstrap.COOKIE_FILE: str(tmp_path / "cookie"), bootstrap.SEED: "shop-nodes"}
-    assert len(bootstrap.plan(file, "shop-1").cookie) == 64
+    file = str(tmp_path / "cookie")
+    with only_variables(MESH_CLUSTER_COOKIE_FILE=file, MESH_DISCOVERY_SEED="shop-nodes"):
+        assert len(bootstrap.plan("shop-1").cookie) == 64
 
 
 def test_kubernetes_example_configures_a_node() -> None:
@@ -79,7 +82,8 @@ def test_kubernetes_example_configures_a_node() -> None:
             "key"
         )
         environment[entry["name"]] = given[field] if field else entry["value"]
-    plan = bootstrap.plan(environment, "shop-1")
+    with only_variables(**environment):
+        plan = bootstrap.plan("shop-1")
     (port,) = [each["port"] for each in service["spec"]["ports"]]
     assert (plan.name, plan.cookie) == (f"shop-1@10.0.0.7:{port}", "a secret")
     assert plan.seed == service["metadata"]["name"]
@@ -143,12 +147,12 @@ def test_documented_defaults_match_the_code() -> None:
         f"has {duplicate_nodes.PING_TIMEOUT:g} seconds to reply",
         f"`Node.call` times out after {defaults.call_time:g} seconds",
         f'Err("{calls.TIMEOUT}")',
-        f"A record is deleted {entity.RETENTION // 3_600_000} hours",
+        f"A record is deleted {CLUSTER_RETENTION_MS.default // 3_600_000} hours",
         f"a payload at most {api.MAX_PAYLOAD:,}",
         f"checked every {entity.CHECK_INTERVAL / 1000:g} seconds",
         f"starts work {workers.START_DELAY // 1000} seconds after",
-        f"No response arrived within {routes.TIMEOUT} ms",
-        f"{bootstrap.DEFAULT_PORT} unless you set `MESH_CLUSTER_PORT`",
+        f"No response arrived within {CLUSTER_ANSWER_MS.default} ms",
+        f"{CLUSTER_PORT.default} unless you set `MESH_CLUSTER_PORT`",
     ):
         assert mentions(HOW_TO, phrase), phrase
 

@@ -11,11 +11,12 @@ import pytest
 from meshrt.node.bootstrap import plan
 from meshrt.node.wire import cookies
 from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.cookies import NoCookie, cookie_from, privacy_violation, read_cookie
+from meshrt.node.wire.cookies import NoCookie, configured_cookie, privacy_violation, read_cookie
 from meshrt.node.wire.dialling import TransportConfig
 from meshrt.node.wire.handshake import Acceptor, HandshakeFailed, Identity, Initiator
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.terms import TermCodec
+from tests.support.environment import only_variables
 
 
 @pytest.fixture
@@ -133,6 +134,11 @@ def test_path_must_be_a_regular_file(tmp_path: Path) -> None:
         read_cookie(str(pipe))
 
 
+def cookie_from(environment: dict[str, str]) -> str | None:
+    with only_variables(**environment):
+        return configured_cookie()
+
+
 def test_cookie_comes_from_exactly_one_environment_variable(file: Path) -> None:
     assert cookie_from({}) is None
     assert cookie_from({"MESH_CLUSTER_COOKIE": " "}) is None
@@ -146,8 +152,8 @@ def test_cookie_is_absent_from_repr_and_str() -> None:
     """These strings can appear in logs, bug reports and debuggers."""
     cookie = "hunter2hunter2"
     identity = Identity("a@h", 1, cookie)
-    environment = {"MESH_CLUSTER_COOKIE": cookie, "MESH_DISCOVERY_SEED": "seed"}
-    planned = plan(environment, "box")
+    with only_variables(MESH_CLUSTER_COOKIE=cookie, MESH_DISCOVERY_SEED="seed"):
+        planned = plan("box")
     codec = MessageCodec(TermCodec(lambda value: None, lambda triple: triple))
     wire = TransportConfig(identity, None, codec, Reporter(lambda line: None))
     initiator = Initiator(identity, b"", None)

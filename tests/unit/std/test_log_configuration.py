@@ -9,7 +9,7 @@ import sys
 
 import pytest
 
-from meshrt.system.log_settings import read_levels
+from meshrt.system.settings import LOG
 
 
 def python(code: str, **environment: str) -> subprocess.CompletedProcess[str]:
@@ -26,14 +26,14 @@ def python(code: str, **environment: str) -> subprocess.CompletedProcess[str]:
 
 def test_levels_are_read_by_logger(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MESH_LOG", "warning, mesh.http = info,httpx=none,")
-    assert read_levels() == {"mesh": 30, "mesh.http": 20, "httpx": 100}
+    assert LOG.get() == {"mesh": 30, "mesh.http": 20, "httpx": 100}
 
 
 @pytest.mark.parametrize("entry", ["loud", "INFO", "mesh.http", "mesh.http=", "=info", "a=b=info"])
 def test_invalid_entry_is_rejected(entry: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MESH_LOG", f"info,{entry}")
     with pytest.raises(ValueError, match=f"MESH_LOG has the invalid entry `{entry}`"):
-        read_levels()
+        LOG.get()
 
 
 def test_invalid_format_stops_the_program_before_it_is_imported() -> None:

@@ -64,7 +64,7 @@ end
 
 test("invalid setting") do
   Sim.run(1, fn ->  # invalid setting
-    Sim.start("a", %{"MESH_LOG" => "loud"}, serve)
+    Sim.start("a", %{"MESH_NET_TICKTIME_MS" => "5s"}, serve)
     serve()
   end)
 end
