@@ -199,8 +199,9 @@ def test_compile_errors_are_reported_without_a_traceback(project: Path) -> None:
 def test_plugin_imports_the_compiler_lazily(tmp_path: Path) -> None:
     (tmp_path / "test_a.py").write_text(
         "import sys\n\n\ndef test_a():\n"
-        "    assert not [m for m in sys.modules if m.startswith(('meshrt', "
-        "'meshc.')) and 'pytest' not in m and m != 'meshc.sim_options']\n"
+        "    loaded = {m for m in sys.modules if m.startswith(('meshrt.', 'meshc.'))}\n"
+        "    assert {m for m in loaded if 'pytest' not in m} == "
+        "{'meshc.sim_options', 'meshrt.system', 'meshrt.system.settings'}\n"
     )
     assert "1 passed" in run(tmp_path)
 

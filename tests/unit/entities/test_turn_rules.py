@@ -264,7 +264,7 @@ def test_configured_node_does_not_join_before_it_has_started(
 
     monkeypatch.setattr(entity_hooks, "is_testing", False)
     monkeypatch.setattr(runtime, "configured_store", lambda: SqliteStore(f"{tmp_path}/store.db"))
-    monkeypatch.setattr(drivers, "is_configured", lambda _environment: True)
+    monkeypatch.setattr(drivers, "is_configured", lambda: True)
     add = counter.call("add", increment)
     life, message = result_of(body)
     assert (life, "is configured as a node, but has not started it" in message) == (0, True)
