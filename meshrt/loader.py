@@ -15,7 +15,7 @@ import sys
 from _frozen_importlib import ModuleSpec  # `importlib.machinery` is slower to import.
 
 from meshrt.system import settings
-from meshrt.system.log_settings import STANDALONE
+from meshrt.system.run_mode import RUN_MODE
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -144,7 +144,7 @@ def package_name() -> str:
 
 def start_logging() -> None:
     """Prepare logging for a Mesh program."""
-    STANDALONE[:] = [None]
+    RUN_MODE.is_standalone = True
     if settings.is_json():
         # Python modules can warn or log while the program imports them.
         from meshrt.log import configure

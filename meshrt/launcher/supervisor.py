@@ -19,17 +19,19 @@ import time
 from contextlib import ExitStack, suppress
 from dataclasses import replace
 
+# Load the scheduler once before forking, so that the nodes share it and start sooner.
+import meshrt.process.lifecycle  # noqa: F401
 from meshrt import log
 from meshrt.launcher.output import Output, Pipe
 from meshrt.launcher.restarts import DRAINED, GiveUp, RestartPolicy
 from meshrt.launcher.settings import node_count, node_plans, set_node_variables, with_private_cookie
 from meshrt.node.bootstrap import LAUNCHED, BadEnvironment, Plan
 from meshrt.node.wire.cookies import NoCookie
-from meshrt.process.lifecycle import SUPERVISED
 from meshrt.sockets.listener import SHARED_LISTEN
 from meshrt.sockets.rotation import remove_node, shared_times
 from meshrt.sockets.sharing import PortClient, SharedPorts
 from meshrt.system.forking import close_on_fork
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.stalled_output import INTERRUPT, discard_when_stalled
 from meshrt.system.stdio import ERROR, write_now
 
@@ -263,7 +265,7 @@ def _become(
     close_on_fork(channel)
     SHARED_LISTEN.append(PortClient(channel, accept_times, index).listen)
     LAUNCHED.append(replace(node.plan, peers=peers))
-    SUPERVISED.append(None)
+    RUN_MODE.is_supervised = True
 
 
 def _kill_group_at_eof(lifeline: int) -> None:

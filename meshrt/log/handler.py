@@ -17,8 +17,8 @@ from traceback import format_exception
 from typing import Any, Final
 
 from meshrt.log.formats import json_line, text_line
-from meshrt.system.log_settings import STANDALONE
 from meshrt.system.redaction import redacted
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import LEVELS, LOG, LOGGER, InvalidSetting, is_json
 from meshrt.system.stdio import ERROR, queue_error_line
 from meshrt.system.terminal import safe_line
@@ -86,7 +86,7 @@ def configure() -> None:
         # Python code can set the variable after the check at start-up. Logging must not fail.
         levels = {}
         report_at_startup("error", str(error))
-    if STANDALONE:
+    if RUN_MODE.is_standalone:
         if all(map(_is_default_handler, logging.root.handlers)):
             logging.root.handlers[:] = [HANDLER]
             logging.root.setLevel(max(logging.root.level, levels.get("mesh", 0)))

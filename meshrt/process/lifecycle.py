@@ -49,8 +49,8 @@ from meshrt.process.scheduling import async_stdio, preemption, thread_offload
 from meshrt.process.scheduling.dispatcher import dispatch, in_turn
 from meshrt.system.forking import TrioSockets
 from meshrt.system.gc_tuning import set_collector
-from meshrt.system.log_settings import STANDALONE
 from meshrt.system.recursion_limit import allow_recursion
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.stalled_output import discard_when_stalled
 
 # The recursion limit for processes, in calls.
@@ -64,9 +64,6 @@ _FLUSH_SECONDS: Final = 5.0
 
 # The exit status of a program whose standard output was closed.
 _CLOSED_OUTPUT: Final = 1
-
-SUPERVISED: Final[list[None]] = []
-"""A mutable flag that is non-empty in a node of the launcher, which handles a second signal."""
 
 
 class _Program:
@@ -174,7 +171,7 @@ class _Program:
 
     def on_signal(self, number: int, _frame: FrameType | None) -> None:
         """Shut down gracefully on SIGINT or SIGTERM. Exit immediately on a second signal."""
-        if self.interrupted and SUPERVISED:
+        if self.interrupted and RUN_MODE.is_supervised:
             # systemd signals every OS process of a service, and the launcher forwards its signal.
             return
         if self.interrupted or self.token is None:
@@ -182,7 +179,7 @@ class _Program:
         self.interrupted = True
         self.signalled = 128 + number
         # The streams of a Python host outlive the run.
-        if STANDALONE:
+        if RUN_MODE.is_standalone:
             discard_when_stalled()
         self.token.run_sync_soon(self.stop, 128 + number)
 

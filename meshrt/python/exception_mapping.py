@@ -6,6 +6,7 @@ from _signal import NSIG, getsignal  # type: ignore[import-not-found]  # `signal
 
 from meshrt.crash.report import message_of
 from meshrt.python.errors import MeshCallError, MeshError, MeshPanic, Mismatch, WrappedException
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Err, Panic
 from meshrt.values.panic import CallPanic
 from meshrt.values.preemption_marks import CALLS_IN_PLACE
@@ -16,9 +17,6 @@ if TYPE_CHECKING:
     from typing import Any, NoReturn
 
 __mesh_preemptible__ = True
-
-HOSTED: list[None] = []
-"""A mutable flag that is non-empty once a Python program has imported a Mesh package."""
 
 
 def text_of(failure: BaseException) -> str:
@@ -34,7 +32,7 @@ def _is_from_signal_handler(failure: BaseException) -> bool:
     """Return whether a signal handler of the host program raised `failure`, as a timeout does.
 
     A handler that is no longer installed belonged to the code that was called."""
-    if not HOSTED:
+    if not RUN_MODE.is_hosted:
         return False
     handlers = [*map(_code_of, filter(callable, map(getsignal, range(1, NSIG))))]
     step = failure.__traceback__

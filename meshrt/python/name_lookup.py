@@ -13,8 +13,9 @@ from importlib.machinery import all_suffixes
 from importlib.util import module_from_spec
 
 from meshrt.loader import EVALUATING_LETS, ProgramFinder
-from meshrt.python.exception_mapping import HOSTED, text_of
+from meshrt.python.exception_mapping import text_of
 from meshrt.python.module_path import add_project
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.values.panic import Panic
 
 TYPE_CHECKING = False
@@ -51,7 +52,7 @@ def load_program(modules: Sequence[str]) -> None:
     """Import a program for a Python host, and evaluate its top-level `let`s.
 
     `modules` are Python names, with dependencies first."""
-    HOSTED[:] = [None]
+    RUN_MODE.is_hosted = True
     EVALUATING_LETS.append(None)
     try:
         for name in modules:

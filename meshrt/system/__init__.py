@@ -2,6 +2,7 @@
 
 settings           the environment variables that Mesh reads, and their validation
 unknown_variables  warnings about misspelt `MESH_` variables
+run_mode           whether Mesh runs standalone, in a Python host or under the launcher
 crash_mode         the level of detail of crash reports
 stdio              standard output and standard error
 line_reader        buffered line input for `IO` and the debugger

@@ -113,6 +113,11 @@ def test_cluster_state_machine_does_not_import_the_transport() -> None:
     assert wire == {"meshrt.node.wire.messages", "meshrt.node.wire.names"}
 
 
+def test_launcher_loads_the_scheduler_before_it_forks() -> None:
+    code = "import sys, meshrt.launcher.supervisor; sys.modules['meshrt.process.lifecycle']"
+    subprocess.run([sys.executable, "-c", code], cwd=ROOT, check=True)
+
+
 @pytest.mark.slow
 def test_metrics_and_traces_are_not_imported_while_they_are_off(tmp_path: Path) -> None:
     assert not any("metrics" in name for name in loaded_by_warm_run(ACTORS, tmp_path))

@@ -403,9 +403,9 @@ from contextlib import suppress
 from meshrt.process import lifecycle
 from meshrt.process.scheduling import async_stdio
 from meshrt.std.prelude import panic
-from meshrt.system import log_settings, stalled_output, stdio
+from meshrt.system import run_mode, stalled_output, stdio
 
-log_settings.STANDALONE.append(None)
+run_mode.RUN_MODE.is_standalone = True
 lifecycle._FLUSH_SECONDS = stalled_output.TIMEOUT = 0.05
 os.set_blocking(2, False)
 with suppress(BlockingIOError):

@@ -47,12 +47,10 @@ PROCESS_WIDE = {
     "process.scheduling.stall_detector": {"_before", "_held", "_last", "_reported"},
     "python.asyncio": {"_loop"},
     "python.embedding": {"_forked", "_started", "_thread", "_ticker"},
-    "python.exception_mapping": {"HOSTED"},
     "python.thread": {"_free", "_starting"},
     "sql.sqlite.session": {"_workers"},
     # The launcher sets these once, in the OS process of a node.
     "node.bootstrap": {"LAUNCHED"},
-    "process.lifecycle": {"SUPERVISED"},
     "sockets.listener": {"SHARED_LISTEN"},
 }
 
