@@ -76,7 +76,8 @@ def in_own_process() -> Callable[..., subprocess.Popen[str]]:
     """Return a function that starts a program in a subprocess, which exits with `run`'s status."""
 
     def start(source: str, call: str = "run(main)", **options: Any) -> subprocess.Popen[str]:
-        text = f"{PRELUDE}\nimport sys\n{source}\nsys.exit({call})\n"
+        imports = "import sys\nfrom meshrt.program import run"
+        text = f"{PRELUDE}\n{imports}\n{source}\nsys.exit({call})\n"
         options.setdefault("stdout", subprocess.PIPE)
         options.setdefault("stderr", subprocess.PIPE)
         return subprocess.Popen([sys.executable, "-c", text], text=True, **options)
