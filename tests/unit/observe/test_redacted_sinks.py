@@ -22,8 +22,8 @@ from meshrt.node.wire.messages import CallReply, NameStatus, PidTriple, StatusRe
 from meshrt.observe.health import CHECKS, Check
 from meshrt.observe.metrics import Metric
 from meshrt.observe.tracing.spans import Span, clip, parse_context, take_finished
-from meshrt.process import run
 from meshrt.process.core.run_state import clear_run_state
+from meshrt.program import run
 from meshrt.python.convert import Mismatch, wrong
 from meshrt.system.redaction import abbreviate, redacted
 from meshrt.testing.diff import difference
