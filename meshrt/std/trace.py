@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from functools import cache
-from importlib import import_module
 
 from meshrt.library.functions import mesh
 from meshrt.process.core.scheduler import scheduler
@@ -22,7 +21,11 @@ if TYPE_CHECKING:
 @cache
 def _spans() -> Any:
     """Return the module `spans`, or None if tracing is off. The compiler must not load it."""
-    return import_module("meshrt.observe.tracing.spans") if is_tracing() else None
+    if not is_tracing():
+        return None
+    from meshrt.observe.tracing import spans
+
+    return spans
 
 
 @mesh("Trace.span", "(String, () -> T) -> T", suspends=True)

@@ -17,6 +17,8 @@ EXEMPT = {
     "meshrt.sql.postgres.lazy_open": {"_load", "_open"},
     "meshrt.std": {"load"},
     "meshrt.system.settings": {"check"},
+    # If tracing is on, the start of the run has already imported the module.
+    "meshrt.std.trace": {"_spans"},
     "meshrt.system.recursion_limit": {"_enlarge"},
 }
 
