@@ -5,11 +5,15 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator
+from importlib import import_module
+from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
 
+from meshrt.sim import patches
 from meshrt.sim.isolates import SHARED, is_private
+from meshrt.sim.run import _SUBJECTS
 
 ROOT = Path(__file__).parents[2]
 
@@ -76,6 +80,14 @@ def test_a_new_module_is_private() -> None:
 
 def test_every_shared_module_exists(shared: dict[str, ast.Module]) -> None:
     assert [name for name in SHARED if not {name, f"{name}.__init__"} & shared.keys()] == []
+
+
+def test_every_patched_module_exists_and_is_private() -> None:
+    """The simulator would silently ignore a patch for a module that has moved."""
+    for subject in _SUBJECTS:
+        import_module(f"meshrt.sim.{subject}")
+    assert patches.COPIES
+    assert [name for name in patches.COPIES if not (is_private(name) and find_spec(name))] == []
 
 
 def test_no_shared_module_binds_a_private_module(shared: dict[str, ast.Module]) -> None:
