@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import secrets
 import time
-from collections.abc import Awaitable, Callable, Generator, Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
 from math import inf
 from typing import Any, Final
@@ -21,6 +21,7 @@ from meshrt.entities.backlog import Census
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.client import MAX_LOST_OWNERS, Call
 from meshrt.entities.rules.host import Host
+from meshrt.entities.rules.instrument import INSTRUMENTS, Steps
 from meshrt.entities.rules.placement import shards_to_release
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import RUNNING, Behaviour, Turn, enclosing_turn
@@ -32,6 +33,7 @@ from meshrt.node.wire.messages import Send
 from meshrt.observe.runtime_metrics import ENTITY_TURN_TIMEOUTS
 from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
 from meshrt.process.core.entity_hooks import ENTITY_RECEIVER, entity_hooks
+from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import is_quiescent, when_quiescent
 from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
@@ -182,8 +184,14 @@ class Driver:
 
     # Events.
 
-    def call(self, me: Process, call: Call) -> Generator[Any, Any, None]:
+    def call(self, me: Process, call: Call) -> Steps:
         """Make a call, and suspend `me` until it has a status."""
+        steps = self._call(me, call)
+        for instrument in INSTRUMENTS:
+            steps = instrument.call_started(me, call, steps)
+        return steps
+
+    def _call(self, me: Process, call: Call) -> Steps:
         host = self.host
         if (turn := enclosing_turn(me)) is not None:
             call.is_read_only = not call.is_repeatable
@@ -326,7 +334,10 @@ class Driver:
                     session.connection.send(Send(ENTITY_RECEIVER, session.creation, batch))
 
     def _spawn(self, turn: Turn) -> None:
-        process = self._processes[turn] = spawn(turn.run)
+        run: Callable[[Pid], Steps] = turn.run
+        for instrument in INSTRUMENTS:
+            run = instrument.turn_started(turn, run)
+        process = self._processes[turn] = spawn(run)
         if turn.message is None:
             # During shutdown a new process exits at once, but a terminate clause may be the caller.
             process.pending = None
@@ -425,11 +436,14 @@ class Driver:
 
 
 def _run_brief(turn: Turn) -> None:
+    run: Callable[[], None] = turn.run_brief
+    for instrument in INSTRUMENTS:
+        run = instrument.brief_turn_started(turn, run)
     # Without a running process, nothing that the handler calls can park the stack or preempt it.
     running, scheduler.running = scheduler.running, None
     RUNNING[None] = turn
     try:
-        turn.run_brief()
+        run()
     except Exception as failure:
         turn.fail(report(failure))
     except (SystemExit, KeyboardInterrupt) as request:

@@ -8,7 +8,7 @@ name its sender, and a message from the runtime, such as a timer's, has none.
 from __future__ import annotations
 
 import re
-from collections.abc import Generator, Iterable
+from collections.abc import Iterable
 from functools import cache
 from typing import Any, Final
 
@@ -116,9 +116,11 @@ def _trace_peers() -> None:
     real_lose = patches.replace(Sessions, "_lose", lose)
 
 
-@patches.each_copy("meshrt.entities.driver")
-def _trace_entity_calls(module: Any) -> None:
-    from meshrt.entities.rules.protocol import OK, REDIRECTED, Reply, Request
+@patches.each_copy("meshrt.entities.rules.instrument")
+def _trace_entity_calls(_module: object) -> None:
+    from meshrt.entities.rules.client import Call
+    from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
+    from meshrt.entities.rules.protocol import OK, REDIRECTED, Item, Reply, Request
     from meshrt.entities.rules.serialization import decode_term
     from meshrt.entities.store.interface import decode_key
 
@@ -132,23 +134,24 @@ def _trace_entity_calls(module: Any) -> None:
     def decoded(call: Any) -> Iterable[object]:
         yield call.value if call.data is None else decode_term(call.data)
 
-    def call(driver: object, me: object, call: Any) -> Generator[Any, Any, None]:
-        target = entity(*call.address)
-        _record(_call_text(target, call.fields[2] or "send", call.arguments), me, target)
-        yield from real_call(driver, me, call)
-        reply = _show(decoded(call)) if call.status == OK else f"failed: {call.value}"
-        _record(f"reply {reply}", target, me)
+    class Recorder(EntityInstrument):
+        def call_started(self, me: object, call: Call, steps: Steps) -> Steps:
+            target = entity(*call.address)
+            _record(_call_text(target, call.fields[2] or "send", call.arguments), me, target)
+            yield from steps
+            reply = _show(decoded(call)) if call.status == OK else f"failed: {call.value}"
+            _record(f"reply {reply}", target, me)
 
-    def receive(driver: object, batch: object) -> None:
-        for item in module.protocol.parse_batch(batch)[2]:
-            if isinstance(item, Request):
-                target = entity(item.type, item.key)
-                _record(_call_text(target, item.handler or "send", arguments(item)), None, target)
-            elif isinstance(item, Reply) and item.status == OK:
-                _record(f"entity reply {_show(decoded(item))}")
-            elif isinstance(item, Reply):
-                _record(f"entity call {'redirected' if item.status == REDIRECTED else 'failed'}")
-        real_receive(driver, batch)
+        def batch_received(self, node: str, items: list[Item]) -> None:
+            for item in items:
+                if isinstance(item, Request):
+                    target = entity(item.type, item.key)
+                    text = _call_text(target, item.handler or "send", arguments(item))
+                    _record(text, None, target)
+                elif isinstance(item, Reply) and item.status == OK:
+                    _record(f"entity reply {_show(decoded(item))}")
+                elif isinstance(item, Reply):
+                    outcome = "redirected" if item.status == REDIRECTED else "failed"
+                    _record(f"entity call {outcome}")
 
-    real_call = patches.replace(module.Driver, "call", call)
-    real_receive = patches.replace(module.Driver, "receive", receive)
+    INSTRUMENTS.append(Recorder())

@@ -18,5 +18,5 @@ changeset                      validation of input
 constraint_errors              constraint violations as changeset errors
 orm, preload                   statements built from column names, and preloading of associations
 migrations                     schema migrations
-spans                          the tracing of statements
+instrument, spans              the events of statements, and their tracing
 """

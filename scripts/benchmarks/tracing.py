@@ -19,8 +19,9 @@ from pathlib import Path
 from statistics import median
 from time import process_time
 from typing import Any
+from unittest.mock import patch
 
-from meshrt.observe.tracing.services import traced_client
+from meshrt.observe.tracing import services
 from meshrt.observe.tracing.spans import CURRENT, FINISHED, MAX_QUEUED, parse_context
 from meshrt.process import Process
 from meshrt.process.behaviours.service import Service
@@ -52,9 +53,8 @@ Row = list[str]
 def _time_call(me: Process, brief: bool, context: str | None) -> Generator[Any, Any, float]:
     """Return the CPU time of one call in microseconds."""
     service = Service("Main.Till")
-    add = service.call("add", lambda _me, state, n: (state + n, state), brief=brief)
-    if context is not None:
-        add = traced_client(service.handlers["add"], add, brief)
+    with patch("meshrt.process.behaviours.service.is_tracing", lambda: context is not None):
+        add = service.call("add", lambda _me, state, n: (state + n, state), brief=brief)
     till = service.start(0)
     yield from me.sleep(0)
     if parent := parse_context(context or ""):
@@ -134,6 +134,7 @@ def main(arguments: list[str]) -> int:
     rows = [["", "median", "ratio to off", "target"]]
 
     def program(me: Process) -> Generator[Any, Any, None]:
+        services.install()
         for brief in (True, False):
             rows.extend((yield from _calls(me, brief, turns)))
 

@@ -15,6 +15,7 @@ from meshrt.entities.rules.batch import Batch
 from meshrt.entities.rules.client import Call, Client
 from meshrt.entities.rules.failure_log import FailureLog
 from meshrt.entities.rules.inbox import FETCH_LIMIT, Inbox
+from meshrt.entities.rules.instrument import INSTRUMENTS
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.owner import Owner
 from meshrt.entities.rules.placement import shards_to_claim, shards_to_release
@@ -106,9 +107,14 @@ class Host:
 
     def _send(self, node: str | None, request: Request, call: Call, now: float) -> None:
         if node is None:
+            for instrument in INSTRUMENTS:
+                request = instrument.local_request_sent(request, call)
             turn = Turn(self.types[request.type], request, call.deadline, None, call.arguments)
             self.owner.admit(turn, now)
         else:
+            for instrument in INSTRUMENTS:
+                if (hint := instrument.remote_request_sent(request, call)) is not None:
+                    self._post(node, hint)
             self._post(node, request)
 
     def _answer(self, turn: Turn) -> None:
@@ -156,9 +162,13 @@ class Host:
     def receive(self, batch: object, now: float) -> None:
         """Handle a batch from another node. A malformed one is dropped."""
         parsed = protocol.parse_batch(batch)
-        if parsed is None or parsed[1] not in self.membership.connections:
+        if parsed is None:
             return
         store_id, node, items = parsed
+        for instrument in INSTRUMENTS:
+            instrument.batch_received(node, items)
+        if node not in self.membership.connections:
+            return
         if self._peer_stores.get(node) != store_id:
             # The node may have started its entities after this one introduced itself.
             self.outbox.setdefault(node, [])

@@ -1,12 +1,12 @@
-"""The spans of service calls, casts and jobs.
+"""The spans of service calls, casts and jobs, and their propagation to Trio calls.
 
-Each handler gets a twin that takes a span as its first argument. A client function uses the twin if
+A handler gets a twin that takes a span as its first argument. A client function uses the twin if
 its caller is in a trace, so the message loop and the inline path of brief handlers are unchanged.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
+from collections.abc import Container, Generator
 from time import time_ns
 from typing import Any, Final
 
@@ -16,26 +16,60 @@ from meshrt.observe.tracing.spans import (
     INTERNAL,
     SERVER,
     Span,
+    await_in,
     call_in,
     parse_context,
     run_in,
 )
-from meshrt.process.behaviours import job
-from meshrt.process.behaviours.service import Handler, requester
+from meshrt.process.behaviours.service import INSTRUMENT, Handler, Twin
+from meshrt.process.core.instrument import INSTRUMENTS, Work
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
-from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.values.preemption_marks import preemptible_in_callback
 
-_start_job: Final = job.start
+
+def install() -> None:
+    """Listen to the events of processes and services until the run ends."""
+    tracer = INSTRUMENT.value = _Tracer()
+    INSTRUMENTS.append(tracer)
 
 
-class Twin(Handler):
-    """The handler that runs `plain` in the span that is its first argument."""
+class _Tracer:
+    """The `ServiceInstrument` and `ProcessInstrument` of tracing."""
+
+    def __init__(self) -> None:
+        self.senders: Container[object] = CURRENT
+
+    def request_started(self, handler: Handler, sender: object) -> tuple[Twin, Span]:
+        twin, parent = handler.twin or _TracedTwin(handler), CURRENT[sender]
+        if handler.replies and not parent.trace[1]:
+            # A trace that is not sampled records nothing, so its calls can share one span.
+            return twin, parent
+        return twin, Span(parent, twin.title, twin.kind)
+
+    def request_received(self, handler: Handler, context: str) -> tuple[Twin, Span] | None:
+        if (parent := parse_context(context)) is None:
+            return None
+        twin = handler.twin or _TracedTwin(handler)
+        return twin, Span(parent, twin.title, twin.kind)
+
+    def job_started(self, owner: Pid, work: Work) -> Work:
+        if (parent := CURRENT.get(owner)) is None:
+            return work
+        function, arguments = work
+        span = Span(parent, _job_name(function, *arguments), INTERNAL)
+        return _TRACED_JOB, (span, function, *arguments)
+
+    def trio_call_started(self, process: Pid, work: Work) -> Work:
+        span = CURRENT.get(process)
+        return work if span is None else (await_in, (span, work[0], *work[1]))
+
+
+class _TracedTwin(Twin):
+    """The new `twin` of `plain`. It runs the handler in the span that is its first argument."""
 
     __slots__ = ("kind", "title")
-    hidden = 1
 
     def __init__(self, plain: Handler) -> None:
         function, enter = plain.function, run_in if plain.suspends else call_in
@@ -46,56 +80,16 @@ class Twin(Handler):
                 span.queue_time = time_ns() - span.start
             return enter(span, function, me, state, *arguments)
 
-        service = plain.service
-        super().__init__(service, plain.name, handle, plain.types, plain.replies, plain.suspends)
-        self.title = f"{service.name.removeprefix('Main.')}.{plain.name}"
+        super().__init__(plain, handle)
+        plain.twin = self
+        self.title = f"{plain.service.name.removeprefix('Main.')}.{plain.name}"
         self.kind = SERVER if plain.replies else CONSUMER
-
-    def start_span(self, origin: Process | str) -> Span | None:
-        """Start the span of a request from a local process, or with the context of a remote one."""
-        parent = parse_context(origin) if isinstance(origin, str) else CURRENT.get(origin)
-        return None if parent is None else Span(parent, self.title, self.kind)
 
     def record_failure(self, arguments: tuple[Any, ...], reason: str) -> None:
         """Finish the span of a failed call, because its handler may never start or return."""
         span: Span = arguments[0]
         span.fail(reason)
         span.finish()
-
-
-def traced_client(handler: Handler, plain: Callable[..., Any], brief: bool) -> Callable[..., Any]:
-    """Return a replacement for `plain`, which is the client function of `handler`."""
-    twin = handler.twin = Twin(handler)
-    request, title, current = requester(twin, brief), twin.title, CURRENT.get
-
-    # The node adds the context to a request for a remote pid.
-    def call_client(me: Process, pid: Pid, *arguments: Any) -> Any:
-        parent = current(me)
-        if parent is None or pid.__class__ is not Process:
-            return plain(me, pid, *arguments)
-        # A trace that is not sampled records nothing, so its calls can share one span.
-        span = Span(parent, title, SERVER) if parent.trace[1] else parent
-        return request(me, pid, span, *arguments)
-
-    def cast_client(pid: Pid, *arguments: Any) -> None:
-        parent = current(scheduler.running)
-        if parent is None or pid.__class__ is not Process:
-            plain(pid, *arguments)
-        else:
-            twin.send(pid, Span(parent, title, CONSUMER), *arguments)
-
-    client: Any = call_client if handler.replies else cast_client
-    client.handler = handler
-    return client  # type: ignore[no-any-return]
-
-
-def start_job(owner: Process, function: Callable[..., Any], *arguments: Any) -> Process:
-    """Replace `job.start`. The job runs in a child span if its owner is in a trace."""
-    parent = CURRENT.get(owner)
-    if parent is None:
-        return _start_job(owner, function, *arguments)
-    span = Span(parent, _job_name(function, *arguments), INTERNAL)
-    return _start_job(owner, _TRACED_JOB, span, function, *arguments)
 
 
 def _run_job(me: Process, span: Span, *work: Any) -> Generator[Any, Any, Any]:

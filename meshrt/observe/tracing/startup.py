@@ -4,26 +4,21 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Callable, Generator
 from threading import get_ident
-from typing import Any, Final, NoReturn
+from typing import Any, NoReturn
 
 from meshrt import log
 from meshrt.observe.extra import load_extra
-from meshrt.observe.tracing.services import start_job
-from meshrt.observe.tracing.spans import CURRENT, RANDOM, RateLimit, await_in, hooks
-from meshrt.process.behaviours import job
-from meshrt.process.core.process import Process
+from meshrt.observe.tracing import services
+from meshrt.observe.tracing.spans import CURRENT, RANDOM, RateLimit, hooks
 from meshrt.process.core.scheduler import scheduler
 from meshrt.system import settings
 from meshrt.system.tracing_switch import ENDPOINT_VARIABLES
 from meshrt.values.panic import StartupFailure
 
-_plain_trio: Final = Process.trio
-
 
 def install() -> None:
-    """Start the export, and trace jobs and Trio calls. Raises `StartupFailure`."""
+    """Start the export, and trace services, jobs and Trio calls. Raises `StartupFailure`."""
     variable = next(setting for setting in ENDPOINT_VARIABLES if setting.is_set())
     if not re.match(r"https?://[^/:?#\s]", variable.get()):
         _reject(f"{variable} must be a URL, such as http://localhost:4318")
@@ -46,20 +41,12 @@ def install() -> None:
     hooks.sample = exporter.sample if settings.OTEL_TRACES_SAMPLER.is_set() else RateLimit()
     hooks.attach = export.attach
     log.CONTEXT["trace"] = _log_fields
-    job.start = start_job
-    Process.trio = _trio  # type: ignore[method-assign]
+    services.install()
 
 
 def _reject(text: str) -> NoReturn:
     log.report("error", "mesh.crash", text)
     raise StartupFailure
-
-
-def _trio(self: Process, function: Callable[..., Any], *arguments: Any) -> Generator[Any, Any, Any]:
-    span = CURRENT.get(self)
-    if span is None:
-        return _plain_trio(self, function, *arguments)
-    return _plain_trio(self, await_in, span, function, *arguments)
 
 
 def _log_fields() -> dict[str, Any]:

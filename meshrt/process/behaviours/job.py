@@ -13,6 +13,7 @@ from itertools import islice
 from time import monotonic
 from typing import Any, Final
 
+from meshrt.process.core.instrument import INSTRUMENTS
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import begin_work, end_work, is_quiescent, when_quiescent
@@ -75,6 +76,8 @@ class Job(Pid):
 
 def start(owner: Process, function: Callable[..., Any], *arguments: Any) -> Process:
     """Start a job that calls a function value on behalf of `owner`, and return its pid."""
+    for instrument in INSTRUMENTS:
+        function, arguments = instrument.job_started(owner, (function, arguments))
     job = Job(owner)
     process = job.process = spawn(_run, job, function, arguments)
     if scheduler.ending:

@@ -30,8 +30,7 @@ are never delivered to a process that is not an instance of the requested servic
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
-from importlib import import_module
+from collections.abc import Callable, Container, Generator
 from itertools import count
 from time import monotonic
 from typing import Any, ClassVar, Final, Protocol
@@ -41,7 +40,7 @@ from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import FAST_SEND, Process
 from meshrt.process.core.reason import NOPROC, NORMAL, ExitSignal, Reason
-from meshrt.process.core.run_state import per_run
+from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import ready, scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.timers import Timer
@@ -231,11 +230,14 @@ class Handler:
     `types` is the formatted signature: the parameter types and the result type. `full_name` is the
     service name, handler name and signature, which identify the handler across nodes.
 
-    If tracing is on, `twin` handles the requests that are part of a trace. `hidden` is the number
-    of leading arguments that the program did not pass. See `meshrt.observe.tracing.services`.
+    If tracing is on, `twin` handles the requests that are part of a trace. The instrument creates
+    it. `hidden` is the number of leading arguments that the program did not pass.
     """
 
-    __slots__ = ("full_name", "function", "name", "replies", "service", "suspends", "twin", "types")
+    __slots__ = (
+        *("brief", "full_name", "function", "name", "replies", "service", "suspends", "twin"),
+        "types",
+    )
     hidden: ClassVar[int] = 0
 
     def __init__(
@@ -246,6 +248,7 @@ class Handler:
         types: str,
         replies: bool,
         suspends: bool,
+        brief: bool = False,
     ) -> None:
         self.service = service
         self.name = name
@@ -254,6 +257,7 @@ class Handler:
         self.replies = replies
         self.suspends = suspends
         self.full_name = (service.name, name, types)
+        self.brief = brief
         self.twin: Any = None
 
     def send(self, pid: Pid, *arguments: Any) -> None:
@@ -275,7 +279,47 @@ class StopHandler(Handler):
     __slots__ = ()
 
 
-def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any, Any]]:
+class Twin(Handler):
+    """A stand-in for `plain`, whose `function` takes an instrument's value as its first argument.
+
+    Attributes:
+        request: The client function of a call.
+    """
+
+    __slots__ = ("request",)
+    hidden = 1
+
+    def __init__(self, plain: Handler, function: Callable[..., Any]) -> None:
+        super().__init__(
+            plain.service,
+            plain.name,
+            function,
+            plain.types,
+            plain.replies,
+            plain.suspends,
+            plain.brief,
+        )
+        self.request = requester(self)
+
+
+class ServiceInstrument(Protocol):
+    """A listener in a higher layer, such as `meshrt.observe.tracing.services`."""
+
+    senders: Container[object]
+    """The local processes whose requests it observes. A lookup is cheaper than an event."""
+
+    def request_started(self, handler: Handler, sender: object) -> tuple[Twin, object]:
+        """Return the twin that takes a request of one of `senders`, and its first argument."""
+
+    def request_received(self, handler: Handler, context: str) -> tuple[Twin, object] | None:
+        """Do the same for a request from another node. None leaves the request to `handler`."""
+
+
+INSTRUMENT: Final[RunLocal[ServiceInstrument]] = RunLocal()
+"""The listener of this run. There is at most one, because a handler has one twin."""
+
+
+def requester(handler: Handler) -> Callable[..., Generator[Any, Any, Any]]:
     """Create the client function of a call, which returns the reply or panics on failure."""
     service, function = handler.service, handler.function
     limit = CALL_TIMEOUT if service.limited else None
@@ -345,17 +389,38 @@ def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any
         me.request = request
         return reply
 
-    client: Any = request_at_once if brief else request
+    client: Any = request_at_once if handler.brief else request
     client.handler = handler
     return client  # type: ignore[no-any-return]
 
 
-def _traced(handler: Handler, client: Callable[..., Any], brief: bool) -> Callable[..., Any]:
-    """Return `client`, or its replacement if tracing is on. That belongs to a higher layer."""
-    if is_tracing():
-        tracing = import_module("meshrt.observe.tracing.services")
-        client = tracing.traced_client(handler, client, brief)
-    return client
+def _instrumented(handler: Handler, plain: Callable[..., Any]) -> Callable[..., Any]:
+    """Return the client function `plain`, or one that also notifies `INSTRUMENT` if tracing is on.
+
+    These are the hottest paths, so an untraced program does not even test for a listener.
+    """
+    if not is_tracing():
+        return plain
+
+    # The node adds the context to a request for a remote pid.
+    def call_client(me: Process, pid: Pid, *arguments: Any) -> Any:
+        instrument = INSTRUMENT.value
+        if instrument is None or me not in instrument.senders or pid.__class__ is not Process:
+            return plain(me, pid, *arguments)
+        twin, value = instrument.request_started(handler, me)
+        return twin.request(me, pid, value, *arguments)
+
+    def cast_client(pid: Pid, *arguments: Any) -> None:
+        instrument, me = INSTRUMENT.value, scheduler.running
+        if instrument is None or me not in instrument.senders or pid.__class__ is not Process:
+            plain(pid, *arguments)
+        else:
+            twin, value = instrument.request_started(handler, me)
+            twin.send(pid, value, *arguments)
+
+    client: Any = call_client if handler.replies else cast_client
+    client.handler = handler
+    return client  # type: ignore[no-any-return]
 
 
 def _requested(me: Process, handler: Handler, arguments: tuple[Any, ...]) -> Request:
@@ -385,8 +450,10 @@ def call_within(
         raise _failed(_not_served(pid, handler.service.name))
     if pid is me:
         raise _failed("calling itself")
-    if handler.twin is not None and (span := handler.twin.start_span(me)):
-        handler, arguments = handler.twin, (span, *arguments)
+    instrument = INSTRUMENT.value
+    if instrument is not None and me in instrument.senders and not isinstance(handler, StopHandler):
+        handler, value = instrument.request_started(handler, me)
+        arguments = (value, *arguments)
     request = TimedRequest(handler, arguments, me)
 
     def time_out(_timer: Timer) -> None:
@@ -465,8 +532,8 @@ class Service:
 
         Other nodes identify the handler by `name` and `types`.
         """
-        handler = self.handlers[name] = Handler(self, name, function, types, True, suspends)
-        return _traced(handler, requester(handler, brief), brief)
+        handler = self.handlers[name] = Handler(self, name, function, types, True, suspends, brief)
+        return _instrumented(handler, requester(handler))
 
     def cast(
         self,
@@ -478,8 +545,8 @@ class Service:
         suspends: bool = False,
     ) -> Callable[..., None]:
         """Register a cast handler and return its client function."""
-        handler = self.handlers[name] = Handler(self, name, function, types, False, suspends)
-        return _traced(handler, handler.send, brief)
+        handler = self.handlers[name] = Handler(self, name, function, types, False, suspends, brief)
+        return _instrumented(handler, handler.send)
 
     def start(self, state: object, since: int | None = None) -> Process:
         """Start an instance of this service with the initial state `state`.
@@ -672,8 +739,9 @@ def accept(
     # A handler's first two parameters are the process and the state.
     if handler.types != types or handler.function.__code__.co_argcount != len(arguments) + 2:
         return f"refused: {what}{types} does not match the remote signature {what}{handler.types}"
-    if context and handler.twin is not None and (span := handler.twin.start_span(context)):
-        handler, arguments = handler.twin, (span, *arguments)
+    instrument = INSTRUMENT.value if context and not isinstance(handler, StopHandler) else None
+    if instrument is not None and (diverted := instrument.request_received(handler, context)):
+        handler, arguments = diverted[0], (diverted[1], *arguments)
     if client is None:
         process.send(Request(handler, arguments, None))
     else:

@@ -21,5 +21,6 @@ greenlet_guard  a guard against greenlet switches near the C recursion limit
 quiescence      the wait for the jobs and threads that outlive a process
 commit_hook     the hook that delays an effect until an entity's turn is committed
 entity_hooks    the hooks through which lower layers notify the entity runtime
+instrument      the events to which tracing listens
 run_state       module-level state that is cleared for each run
 """

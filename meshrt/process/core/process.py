@@ -32,6 +32,7 @@ from greenlet import getcurrent
 
 from meshrt.process.core.exit_signals import send_exit_signals
 from meshrt.process.core.greenlet_guard import may_switch
+from meshrt.process.core.instrument import INSTRUMENTS
 from meshrt.process.core.links import Effect, by_request, from_link
 from meshrt.process.core.mailbox import CLOSED, EMPTY, CustomMailbox, Skipped
 from meshrt.process.core.monitors import Monitors
@@ -354,6 +355,8 @@ class Process(Pid):
         """
         from meshrt.process.core.trio_call import await_trio
 
+        for instrument in INSTRUMENTS:
+            function, arguments = instrument.trio_call_started(self, (function, arguments))
         return await_trio(self, function, arguments)
 
     def block(self, yielded: object = None) -> Any:

@@ -21,6 +21,7 @@ from psycopg import OperationalError, pq
 from meshrt.process import Process, scheduler
 from meshrt.process.core.quiescence import begin_work, end_work
 from meshrt.sockets.reactor import NEVER, READ, WRITE, current_reactor
+from meshrt.sql.instrument import Steps, instrumented
 from meshrt.sql.postgres.prepared_statements import STALE_PLAN_ERRORS, Plans
 from meshrt.sql.postgres.results import BYTEA, count, rows
 from meshrt.sql.wait_queue import WaitQueue
@@ -142,18 +143,20 @@ class PostgresSession:
         self._floats_in_doubt = rounds and not self.pooled
         return Ok(self)
 
-    @preemptible_in_callback
-    def query(
-        self, me: Process, sql: str, parameters: Sequence[str]
-    ) -> Generator[Any, Any, Variant]:
+    def query(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
         """Run a statement and return `Ok(rows)` or `Err`."""
+        return instrumented(me, "postgresql", sql, self._query(me, sql, parameters))
+
+    @preemptible_in_callback
+    def _query(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
         result = yield from self._run(me, sql, parameters)
         return result if isinstance(result, Err) else rows(result, self._rounds_floats)
 
-    def execute(
-        self, me: Process, sql: str, parameters: Sequence[str]
-    ) -> Generator[Any, Any, Variant]:
+    def execute(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
         """Run a statement and return `Ok(number of affected rows)` or `Err`."""
+        return instrumented(me, "postgresql", sql, self._execute(me, sql, parameters))
+
+    def _execute(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
         result = yield from self._run(me, sql, parameters)
         return result if isinstance(result, Err) else count(result)
 
@@ -477,6 +480,6 @@ def _reason(error: OperationalError) -> str:
 
 
 if is_tracing():
-    from meshrt.sql.spans import trace_statements
+    from meshrt.sql import spans
 
-    trace_statements(PostgresSession, "postgresql")
+    spans.install()

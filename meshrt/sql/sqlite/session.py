@@ -20,6 +20,7 @@ from trio.lowlevel import TrioToken, current_trio_token
 
 from meshrt.process import Process, scheduler
 from meshrt.process.core.quiescence import begin_work, end_work
+from meshrt.sql.instrument import Steps, instrumented
 from meshrt.sql.rows import sqlite_table
 from meshrt.sql.sqlite.database import Database, Table, open_database
 from meshrt.sql.sqlite.statement_scanner import statement
@@ -169,11 +170,12 @@ class SqliteSession:
         self._worker = worker
         self._database = database
 
-    @preemptible_in_callback
-    def query(
-        self, me: Process, sql: str, parameters: Sequence[str]
-    ) -> Generator[Any, Any, Variant]:
+    def query(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
         """Run a statement and return `Ok(rows)` or `Err`."""
+        return instrumented(me, "sqlite", sql, self._query(me, sql, parameters))
+
+    @preemptible_in_callback
+    def _query(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
         database = self._database
         found: Table | Variant | None = None
         if not self._worker.waiting:
@@ -190,11 +192,10 @@ class SqliteSession:
             yield me.yield_turn()
         return Ok(sqlite_table(*found)) if isinstance(found, tuple) else found
 
-    def execute(
-        self, me: Process, sql: str, parameters: Sequence[str]
-    ) -> Generator[Any, Any, Variant]:
+    def execute(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
         """Run a statement and return `Ok(number of affected rows)` or `Err`."""
-        return self._worker.ask(me, self._database.execute, sql, parameters)
+        steps = self._worker.ask(me, self._database.execute, sql, parameters)
+        return instrumented(me, "sqlite", sql, steps)
 
     @property
     def usable(self) -> bool:
@@ -266,6 +267,6 @@ async def _ended(workers: list[_Worker]) -> None:
 
 
 if is_tracing():
-    from meshrt.sql.spans import trace_statements
+    from meshrt.sql import spans
 
-    trace_statements(SqliteSession, "sqlite")
+    spans.install()

@@ -11,6 +11,7 @@
     body             reading of response bodies in short steps
     exchange         one request and its response, with timeouts and size limits
     streams          response bodies streamed to a function or a file
+    instrument       the events of requests
     spans            the tracing of requests
 
 Requests go through `httpx2`, the maintained line of httpx, on Trio. The pool of httpx itself

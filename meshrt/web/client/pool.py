@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import ssl
 from base64 import b64encode
+from functools import partial
 from http.cookiejar import CookieJar
 from typing import Any, Final
 from urllib.parse import unquote_to_bytes
@@ -16,6 +17,7 @@ from meshrt.system.tracing_switch import is_tracing
 from meshrt.web.client import h11_limits
 from meshrt.web.client.content_codings import ACCEPT_ENCODING
 from meshrt.web.client.errors import CLOSED, INVALID_PROXY, RequestError, invalid_url
+from meshrt.web.client.instrument import INSTRUMENTS, Send
 from meshrt.web.client.redirects import redirect
 from meshrt.web.client.requests import NUMBERS, Request
 from meshrt.web.client.trailing_bytes import CheckedBody
@@ -56,6 +58,12 @@ class Pool:
 
         Redirects are followed unless the request disables that. Raises RequestError and
         httpx2.HTTPError."""
+        send: Send = self._send
+        for instrument in INSTRUMENTS:
+            send = partial(instrument.request_started, send)
+        return await send(request)
+
+    async def _send(self, request: Request) -> httpx2.Response:
         message = _message(self._client("http"), request)
         for _ in range(MAX_REDIRECTS + 1):
             if self.is_closed:
@@ -96,9 +104,9 @@ class Pool:
 
 
 if is_tracing():
-    from meshrt.web.client.spans import traced_open
+    from meshrt.web.client import spans
 
-    Pool.open = traced_open(Pool.open)  # type: ignore[method-assign]
+    spans.install()
 
 
 POOLS: Final[dict[int, Pool | None]] = {}

@@ -2,29 +2,33 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable
 from copy import copy
 from http import HTTPMethod
-from typing import Any
 
 import httpx2
 
 from meshrt.observe.tracing.spans import AWAITING, CLIENT, Span
+from meshrt.web.client.instrument import INSTRUMENTS, Send
 from meshrt.web.client.requests import Request
 
 
-def traced_open(plain: Callable[[Any, Request], Awaitable[httpx2.Response]]) -> Any:
-    """Wrap `Pool.open` in a CLIENT span, which lasts until the response's head has arrived."""
+def install() -> None:
+    """Listen to the requests of all pools."""
+    INSTRUMENTS.append(_Tracer())
 
-    async def open_(pool: object, request: Request) -> httpx2.Response:
+
+class _Tracer:
+    """The `ClientInstrument` of tracing. A span lasts until the response's head has arrived."""
+
+    async def request_started(self, send: Send, request: Request) -> httpx2.Response:
         parent = AWAITING.get()
         if parent is None:
-            return await plain(pool, request)
+            return await send(request)
         is_known = request.method in HTTPMethod.__members__
         span = Span(parent, request.method if is_known else "HTTP", CLIENT)
         span.set("http.request.method", request.method if is_known else "_OTHER")
         try:
-            response = await plain(pool, _with_context(request, span))
+            response = await send(_with_context(request, span))
         except BaseException as failure:
             # The message could contain the URL's password or query.
             span.fail(type(failure).__name__)
@@ -39,8 +43,6 @@ def traced_open(plain: Callable[[Any, Request], Awaitable[httpx2.Response]]) -> 
             return response
         finally:
             span.finish()
-
-    return open_
 
 
 def _with_context(request: Request, span: Span) -> Request:

@@ -5,21 +5,28 @@ from __future__ import annotations
 import subprocess
 import sys
 from collections.abc import Generator
+from contextlib import suppress
+from types import SimpleNamespace
 from typing import Any
 
+import httpx2
 import pytest
+import trio
 
 from meshrt.observe.runtime_metrics import SPANS_DROPPED
-from meshrt.observe.tracing import spans, startup
-from meshrt.observe.tracing.services import traced_client
+from meshrt.observe.tracing import services, spans, startup
 from meshrt.observe.tracing.spans import CURRENT, FINISHED, SERVER, Span, parse_context, run_in
 from meshrt.process.behaviours import job
 from meshrt.process.behaviours.call_failure import CallFailed
-from meshrt.process.behaviours.service import Service, call_within
+from meshrt.process.behaviours.service import Service, call_within, requester
 from meshrt.process.core.run_state import clear_run_state
 from meshrt.process.core.suspending import Suspending
 from meshrt.program import run
+from meshrt.sql import spans as sql_spans
+from meshrt.sql.sqlite.session import connect
 from meshrt.values.panic import StartupFailure
+from meshrt.web.client import spans as client_spans
+from meshrt.web.client.pool import Pool
 
 VALID = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 
@@ -29,6 +36,13 @@ def _clean_state() -> Generator[None, None, None]:
     clear_run_state()
     yield
     clear_run_state()
+
+
+@pytest.fixture
+def service(monkeypatch: pytest.MonkeyPatch) -> Service:
+    """Return a service whose handlers are defined before the run installs the listener."""
+    monkeypatch.setattr("meshrt.process.behaviours.service.is_tracing", lambda: True)
+    return Service("Main.Till")
 
 
 def new_span(context: str = VALID) -> Span:
@@ -89,14 +103,15 @@ def test_memory_of_unexported_spans_is_bounded() -> None:
 
 
 @pytest.mark.parametrize("brief", [True, False])
-def test_concurrent_calls_keep_their_parents_and_leave_no_context(brief: bool) -> None:
-    service = Service("Main.Till")
-    plain = service.call("add", lambda _me, state, n: (state + n, state), brief=brief)
-    add = traced_client(service.handlers["add"], plain, brief)
+def test_concurrent_calls_keep_their_parents_and_leave_no_context(
+    service: Service, brief: bool
+) -> None:
+    add = service.call("add", lambda _me, state, n: (state + n, state), brief=brief)
     parents = [new_span() for _ in range(100)]
     seen: list[Any] = []
 
     def main(me: Any) -> Generator[Any, Any, None]:
+        services.install()
         till = service.start(0)
         yield from me.sleep(0)
         request = Suspending(lambda me, parent: run_in(parent, add, me, till, 1))
@@ -108,10 +123,8 @@ def test_concurrent_calls_keep_their_parents_and_leave_no_context(brief: bool) -
     assert seen == [100, {}, sorted(parent.id for parent in parents)]
 
 
-def test_call_that_times_out_is_exported_once_as_an_error() -> None:
-    service = Service("Main.Till")
-    plain = service.call("add", lambda _me, state: (state, state))
-    add = traced_client(service.handlers["add"], plain, False)
+def test_call_that_times_out_is_exported_once_as_an_error(service: Service) -> None:
+    add = service.call("add", lambda _me, state: (state, state))
     seen: list[Any] = []
 
     def block(me: Any, state: Any) -> Generator[Any, Any, Any]:
@@ -122,6 +135,7 @@ def test_call_that_times_out_is_exported_once_as_an_error() -> None:
     jam = service.cast("jam", block, suspends=True)
 
     def main(me: Any) -> Generator[Any, Any, None]:
+        services.install()
         till = service.start(0)
         jam(till)
         with pytest.raises(CallFailed):
@@ -133,6 +147,53 @@ def test_call_that_times_out_is_exported_once_as_an_error() -> None:
 
     assert run(main) == 0
     assert seen == [["timeout: Till.add timed out after 1 ms"]] * 2
+
+
+def test_trace_follows_casts_jobs_trio_calls_and_sql_but_not_a_stop(
+    service: Service, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("meshrt.sql.instrument.INSTRUMENTS", [sql_spans._Tracer()])
+    clear = service.cast("clear", lambda _me, state: state)
+    stop = requester(service.handlers["Service"])
+    parent = new_span()
+    children: list[tuple[str, str | None]] = []
+
+    async def awaiting_span() -> Span | None:
+        return spans.AWAITING.get()
+
+    def traced(me: Any) -> Generator[Any, Any, None]:
+        till = service.start(0)
+        clear(till)
+        with suppress(CallFailed):
+            yield from call_within(me, None, stop, till)
+        yield from job.wait(me, job.start(me, lambda: None))
+        assert (yield from me.trio(awaiting_span)) is parent
+        session = (yield from connect(me, ":memory:"))._0
+        yield from session.query(me, "select 1", ())
+        yield from session.execute(me, "drop table missing", ())
+
+    def main(me: Any) -> Generator[Any, Any, None]:
+        services.install()
+        yield from run_in(parent, traced, me)
+        children.extend((span.name, span.error) for span in FINISHED if span.parent_id == parent.id)
+
+    assert run(main) == 0
+    failure = "the statement failed"
+    assert children == [("Till.clear", None), ("Job", None), ("SELECT", None), ("DROP", failure)]
+
+
+def test_http_request_is_a_span_and_carries_its_context(monkeypatch: pytest.MonkeyPatch) -> None:
+    headers = {}
+
+    async def send(_pool: Pool, request: Any) -> httpx2.Response:
+        headers.update(request.headers)
+        return httpx2.Response(404, request=httpx2.Request("GET", "http://host/a?b=c"))
+
+    monkeypatch.setattr("meshrt.web.client.pool.INSTRUMENTS", [client_spans._Tracer()])
+    monkeypatch.setattr(Pool, "_send", send)
+    trio.run(spans.await_in, new_span(), Pool(1).open, SimpleNamespace(method="GET", headers=[]))
+    [span] = FINISHED
+    assert (span.name, span.error, headers) == ("GET", "status 404", {"traceparent": span.context})
 
 
 def test_finished_span_does_not_change() -> None:

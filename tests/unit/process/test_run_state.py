@@ -34,6 +34,8 @@ PROCESS_WIDE = {
     "observe.metrics": {"REGISTRY"},
     "observe.runtime_metrics": {"COLLECTORS", "DECLARED", "REFRESHERS"},
     "process.behaviours.definitions": {"_NAMES"},
+    "sql.instrument": {"INSTRUMENTS"},
+    "web.client.instrument": {"INSTRUMENTS"},
     "web.http.routes": {"_NO_PARAMETERS"},
     # `restart_numbers` resets the counter.
     "process.core.spawning": {"FUNCTIONS", "TERMINATING", "_numbers"},
