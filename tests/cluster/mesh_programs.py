@@ -11,9 +11,8 @@ import queue
 import re
 import signal
 import subprocess
-import sys
 import threading
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -35,17 +34,23 @@ class Program:
     Args:
         path: A source file, a project directory, or an executable from `meshc build`.
         ticktime: The node's tick time (heartbeat timeout), in seconds.
+        constants: Constants of the runtime to change. See `forking.meshc_with`.
     """
 
     def __init__(
-        self, path: Path, *arguments: str, ticktime: float | None = None, **environment: str
+        self,
+        path: Path,
+        *arguments: str,
+        ticktime: float | None = None,
+        constants: Mapping[str, object] | None = None,
+        **environment: str,
     ) -> None:
         settings = dict(os.environ) | environment
         if ticktime is not None:
             settings["MESH_NET_TICKTIME_MS"] = str(round(ticktime * 1000))
         self.path = path
         source = path.is_dir() or path.suffix == ".mpl"
-        command = [sys.executable, "-m", "meshc", "run", path, "--"] if source else [path]
+        command = [*forking.meshc_with(constants or {}), "run", path, "--"] if source else [path]
         self.process = forking.Popen(
             [*command, *arguments],
             stdin=subprocess.PIPE,
@@ -175,9 +180,10 @@ class Member(Program):
         cookie: str = COOKIE,
         path: Path = MEMBER,
         ticktime: float | None = None,
+        constants: Mapping[str, object] | None = None,
         **environment: str,
     ) -> None:
-        super().__init__(path, ticktime=ticktime, **environment)
+        super().__init__(path, ticktime=ticktime, constants=constants, **environment)
         self.part = part
         self.write(f"main|start|{part}@127.0.0.1:{port}|{cookie}")
         self._name = ""

@@ -181,6 +181,22 @@ def meshc(
     )
 
 
+def meshc_with(constants: Mapping[str, object]) -> list[str]:
+    """Return a replacement for `MESHC` that first changes constants, such as timeouts.
+
+    Each key is a qualified name, as in `meshrt.multicore.driver._IDLE`, and each value is a
+    literal. The module must read the constant when it uses it, not when it is imported.
+    """
+    if not constants:
+        return MESHC
+    lines = ["import runpy"]
+    for name, value in constants.items():
+        # Reading the constant first makes the command fail if the constant has been renamed.
+        lines += [f"import {name.rpartition('.')[0]}", name, f"{name} = {value!r}"]
+    lines.append("runpy.run_module('meshc', run_name='__main__', alter_sys=True)")
+    return [sys.executable, "-c", "\n".join(lines)]
+
+
 @functools.cache
 def _server() -> socket.socket:
     """Start the server and return the socket for requests. The server exits when it is closed."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -15,21 +14,14 @@ from tests.web.websocket_client import Peer
 PROGRAM = Path(__file__).parent / "programs" / "pace.mpl"
 LONG = "x" * 100_000
 
-# Runs a program. The second argument is the backpressure timeout in seconds.
-LAUNCHER = """
-import sys
-from meshrt.web.websocket import backpressure
-backpressure.PEER_TIMEOUT = float(sys.argv[2])
-from meshc.cli import main
-sys.exit(main(["run", sys.argv[1]]))
-"""
-
 
 @pytest.fixture
 def server(request: pytest.FixtureRequest) -> Iterator[Program]:
-    timeout = getattr(request, "param", 0.5)
+    timeout = getattr(request, "param", 0.1)
     with killing_programs():
-        yield Program(Path(sys.executable), "-c", LAUNCHER, str(PROGRAM), str(timeout))
+        yield Program(
+            PROGRAM, constants={"meshrt.web.websocket.backpressure.PEER_TIMEOUT": timeout}
+        )
 
 
 @pytest.mark.parametrize("server", [3600], indirect=True)

@@ -55,10 +55,15 @@ def start(tmp_path: Path) -> Iterator[Start]:
     """Return a function that starts a program, on two cores by default. Kill it at teardown."""
     started: list[subprocess.Popen[str]] = []
 
-    def start(source: str, cores: int = 2, command: tuple[str, ...] = ()) -> subprocess.Popen[str]:
+    def start(
+        source: str,
+        cores: int = 2,
+        command: tuple[str, ...] = (),
+        constants: dict[str, object] | None = None,
+    ) -> subprocess.Popen[str]:
         file = tmp_path / "program.mpl"
         file.write_text(PRELUDE + source)
-        run = command or (sys.executable, "-m", "meshc", "run", str(file))
+        run = command or (*forking.meshc_with(constants or {}), "run", str(file))
         process = forking.Popen(
             run,
             cwd=ROOT,
@@ -150,17 +155,8 @@ def test_built_executable_uses_workers(start: Start, tmp_path: Path) -> None:
     assert printed(start(source, command=(str(tmp_path / "program"),))) == ["2"]
 
 
-def command_with_override(module: str, name: str, value: object, file: Path) -> tuple[str, ...]:
-    """Return a command that runs `file` with one runtime constant overridden."""
-    text = (
-        f"import sys, meshrt.multicore.{module} as changed; changed.{name} = {value!r}; "
-        "from meshc.cli import main; sys.exit(main())"
-    )
-    return sys.executable, "-c", text, "run", str(file)
-
-
 @pytest.mark.slow
-def test_idle_workers_exit(start: Start, tmp_path: Path) -> None:
+def test_idle_workers_exit(start: Start) -> None:
     source = """
 fn wait_for_end(pid :: String) do
   case File.read("/proc/${pid}/stat") do
@@ -176,12 +172,12 @@ fn main() do
   println("${workers().filter(fn each -> before.contains(each) end)}")
 end
 """
-    command = command_with_override("driver", "_IDLE", 0.05, tmp_path / "program.mpl")
-    assert printed(start(source, command=command)) == ["[]"]
+    constants = {"meshrt.multicore.driver._IDLE": 0.05}
+    assert printed(start(source, constants=constants)) == ["[]"]
 
 
 @pytest.mark.slow
-def test_jobs_run_locally_if_workers_cannot_start(start: Start, tmp_path: Path) -> None:
+def test_jobs_run_locally_if_workers_cannot_start(start: Start) -> None:
     source = """
 fn main() do
   println("${places(200) == [place()]}")
@@ -189,10 +185,8 @@ fn main() do
 Job.await(job) end).last()}")
 end
 """
-    command = command_with_override(
-        "fork_server", "_COMMAND", "raise SystemExit", tmp_path / "program.mpl"
-    )
-    assert printed(start(source, command=command)) == ["true", "Ok(6964)"]
+    constants = {"meshrt.multicore.fork_server._COMMAND": "raise SystemExit"}
+    assert printed(start(source, constants=constants)) == ["true", "Ok(6964)"]
 
 
 def test_jobs_of_killed_workers_are_retried(start: Start) -> None:

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import os
-import subprocess
-import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -206,16 +204,15 @@ def test_on_close_runs_when_frames_are_queued_after_invalid_text(tmp_path: Path)
         with suppress(ConnectionClosed):
             connection.recv()
 
-    launcher = (
-        "from meshrt.web.websocket import client; client.PEER_TIMEOUT = 2.0; "
-        "from meshc.cli import main; main(['run', 'program.mpl'])"
-    )
+    meshc = forking.meshc_with({"meshrt.web.websocket.client.PEER_TIMEOUT": 2.0})
     environment = {**os.environ, "no_proxy": "*", "XDG_CACHE_HOME": str(tmp_path / "cache")}
     with listening(converse) as port:
         (tmp_path / "program.mpl").write_text(PROGRAM.replace("URL", f"ws://localhost:{port}/"))
-        command = [sys.executable, "-c", launcher]
-        output = subprocess.check_output(command, cwd=tmp_path, env=environment, timeout=120)
-    assert output == b"closed 1007 invalid UTF-8 -1\n"
+        command = [*meshc, "run", "program.mpl"]
+        done = forking.run(
+            command, cwd=tmp_path, env=environment, capture_output=True, timeout=120, check=True
+        )
+    assert done.stdout == b"closed 1007 invalid UTF-8 -1\n"
 
 
 @pytest.mark.parametrize(
