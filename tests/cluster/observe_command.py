@@ -12,7 +12,8 @@ from tests.support import forking
 
 
 def command(*arguments: str) -> list[str]:
-    return [sys.executable, "-m", "meshc", "observe", "--cookie", COOKIE, *arguments]
+    options = ["--cookie", COOKIE, "--timeout-ms", "60000"]
+    return [sys.executable, "-m", "meshc", "observe", *options, *arguments]
 
 
 def observe(*arguments: str) -> subprocess.CompletedProcess[str]:

@@ -23,7 +23,8 @@ COOKIES = ("MESH_CLUSTER_COOKIE", "MESH_CLUSTER_COOKIE_FILE")
 
 
 def command(*arguments: str) -> list[str]:
-    return [sys.executable, "-m", "meshc", "cluster", "status", *arguments]
+    timeout = ["--timeout-ms", "60000"]
+    return [sys.executable, "-m", "meshc", "cluster", "status", *timeout, *arguments]
 
 
 def status(*arguments: str, **environment: str) -> tuple[int, str, str]:
@@ -47,8 +48,10 @@ def status_json(node: Member) -> Any:
 
 
 @pytest.fixture
-def pair(member: type[Member]) -> tuple[Member, Member]:
-    a, b = member("a"), member("b")
+def pair(member: type[Member], request: pytest.FixtureRequest) -> tuple[Member, Member]:
+    """Provide two connected nodes. The parameter is their timeout for pongs, in seconds."""
+    constants = {"meshrt.node.state.status_requests.PING_TIMEOUT": getattr(request, "param", 60)}
+    a, b = member("a", constants=constants), member("b", constants=constants)
     b.agent("two")
     assert a.call("connect", b.name) == "0"
     assert b.call("register", "db", "two") == "0"
@@ -111,6 +114,7 @@ def test_human_readable_output(pair: tuple[Member, Member]) -> None:
     assert re.fullmatch(r"processes: 2, \d runnable", lines[13])
 
 
+@pytest.mark.parametrize("pair", [0.01], indirect=True)
 def test_unresponsive_peer_has_no_round_trip_time(pair: tuple[Member, Member]) -> None:
     a, b = pair
     b.process.send_signal(signal.SIGSTOP)

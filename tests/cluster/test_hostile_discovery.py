@@ -162,7 +162,8 @@ def test_changing_dns_results_do_not_suppress_other_log_lines(
     async def test() -> None:
         host = Host()
         untrusted_lines: list[str] = []
-        wire = replace(host.wire, report_unauthenticated=Reporter(untrusted_lines.append))
+        reporter = Reporter(untrusted_lines.append, clock=lambda: 0.0)
+        wire = replace(host.wire, report_unauthenticated=reporter)
         finder = DiscoveryTask(host, wire, "seed", 4370, 1000.0)
         for i in range(3 * BURST):
             answers.append(f"10.0.1.{i}")

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import signal
+import time
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 from meshc.cli.commands.observe import fitted, overview_lines
-from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
+from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, killing_programs
 from tests.cluster.observe_command import command, observe, observed
 from tests.support.free_ports import reserved_ports
 from tests.support.terminal import Terminal
@@ -95,6 +97,19 @@ def run_shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Program
         yield program, f"shop@127.0.0.1:{port}"
 
 
+def busiest_processes(node: str) -> Any:
+    """Wait until a process has used 2% of a core, and return the two busiest processes.
+
+    The figures cover only the last second, in which the OS may not have run the node at all.
+    """
+    deadline = time.monotonic() + TIMEOUT
+    while True:
+        processes = observed(node, "--by", "time", "--limit", "2")["processes"]
+        if any(process["time"] > 0.02 for process in processes):
+            return processes
+        assert time.monotonic() < deadline, processes
+
+
 def test_processes_are_sorted_by_mailbox_cpu_time_or_restarts(shop: tuple[Program, str]) -> None:
     _, node = shop
     found = observed(node)
@@ -103,10 +118,10 @@ def test_processes_are_sorted_by_mailbox_cpu_time_or_restarts(shop: tuple[Progra
     assert (first["definition"], first["names"], first["mailbox"]) == ("Main.clerk", ["clerk"], 2)
     assert (first["status"], first["line"]) == ("receiving", 22)
     assert first["file"].endswith("main.mpl")
-    busy, second = observed(node, "--by", "time", "--limit", "2")["processes"]
+    busy, second = busiest_processes(node)
     assert busy["definition"] == "Main.baker" and second["time"] < busy["time"]
-    # The unit is one core. The lower bound allows for 50 other busy processes on that core.
-    assert 0.02 < busy["time"] < 1.5
+    # The unit is one core.
+    assert busy["time"] < 1.5
     (restarted,) = observed(node, "--by", "restarts", "--limit", "1")["processes"]
     assert (restarted["definition"], restarted["restarts"]) == ("Main.Till", 1)
 

@@ -11,7 +11,7 @@ from pathlib import Path
 from meshrt.node.wire.handshake import Identity, Initiator
 from meshrt.node.wire.peer_log import BURST
 from meshrt.node.wire.self_signed import client_context
-from tests.cluster.mesh_programs import Member
+from tests.cluster.mesh_programs import TIMEOUT, Member
 
 GARBAGE = (
     b"",
@@ -26,6 +26,10 @@ INSIDE_TLS = (
 )
 
 
+# Otherwise the number of log lines would depend on the duration of the test.
+ONE_BURST = {"meshrt.node.wire.peer_log.SECONDS_PER_LINE": 3600}
+
+
 def address_of(node: Member) -> tuple[str, int]:
     return "127.0.0.1", int(node.name.rpartition(":")[2])
 
@@ -38,7 +42,7 @@ def resident(node: Member) -> int:
 
 
 def in_tls(node: Member) -> ssl.SSLSocket:
-    plain = socket.create_connection(address_of(node), 10)
+    plain = socket.create_connection(address_of(node), TIMEOUT)
     return client_context().wrap_socket(plain, server_hostname="x")
 
 
@@ -51,29 +55,29 @@ def send(stream: socket.socket, data: bytes) -> None:
 
 
 def test_node_survives_hundreds_of_garbage_connections(member: type[Member]) -> None:
-    a, b, late = member("a"), member("b"), member("late")
+    a, b, late = member("a", constants=ONE_BURST), member("b"), member("late")
     assert a.call("connect", b.name) == "0"
     a.watch(b)
     before = resident(a)
     with ExitStack() as opened:
         for i in range(200):
-            stream = opened.enter_context(socket.create_connection(address_of(a), 10))
+            stream = opened.enter_context(socket.create_connection(address_of(a), TIMEOUT))
             send(stream, GARBAGE[i % len(GARBAGE)])
         for data in INSIDE_TLS * 5:
             send(opened.enter_context(in_tls(a)), data)
         # A member can connect even when idle connections exceed the handshake limit.
         for _ in range(80):
-            opened.enter_context(socket.create_connection(address_of(a), 10))
+            opened.enter_context(socket.create_connection(address_of(a), TIMEOUT))
         assert late.call("connect", a.name) == "0"
         assert a.nodes() == [b.name, late.name]
         assert resident(a) - before < 40 * 2**20
     assert not [line for line in a.unseen() if "nodedown" in line]
-    assert len(a.errors) <= BURST + 2
+    assert len(a.errors) <= BURST
     assert "Traceback" not in "\n".join(a.errors)
 
 
 def test_cookie_mismatch_logging_is_rate_limited(member: type[Member]) -> None:
-    a, b = member("a"), member("b")
+    a, b = member("a", constants=ONE_BURST), member("b")
     assert a.name
     with ExitStack() as opened:
         streams = [opened.enter_context(in_tls(a)) for _ in range(50)]
@@ -86,5 +90,5 @@ def test_cookie_mismatch_logging_is_rate_limited(member: type[Member]) -> None:
         assert {stream.recv(4096) for stream in streams} == {b""}
     assert b.call("connect", a.name) == "0"
     a.end(signal.SIGKILL)
-    assert BURST <= len(a.errors) <= BURST + 6
+    assert len(a.errors) == BURST
     assert "cookie mismatch" in a.errors[0]

@@ -414,7 +414,7 @@ def test_abort_closes_the_connection_immediately() -> None:
 
 def test_peer_that_stops_reading_causes_a_write_timeout() -> None:
     async def test() -> None:
-        async with nodes("a@127.0.0.1:0", write_timeout=0.3) as ((a,), nursery):
+        async with nodes("a@127.0.0.1:0", write_timeout=0.02) as ((a,), nursery):
 
             async def never_read(connection: TlsConnection) -> None:
                 await trio.sleep_forever()

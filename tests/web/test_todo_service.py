@@ -40,7 +40,8 @@ def migrate(project: Path, url: str) -> None:
 def all_routes(project: Path, **settings: str) -> None:
     """Start the service, exercise every route, and stop it."""
     with killing_programs():
-        program = Program(project, PORT="0", WRITE_LIMIT="9", **settings)
+        # The window of the rate limit must not end during the test.
+        program = Program(project, PORT="0", WRITE_LIMIT="9", WINDOW_MS="3600000", **settings)
         api = Api(port_of(program)).with_header("X-Client", "ann")
         create(api)
         change(api)

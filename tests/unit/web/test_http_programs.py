@@ -90,7 +90,7 @@ def test_requests_are_handles(run: Run) -> None:
 fn main() do
   let request = Http.build(:post, "URL/a") |> Http.query("q", "x y") |> Http.header("X-A", "1")
   Http.json(request, json { n: 1 })
-  println("${Http.timeout(request, 9000) == request}")
+  println("${Http.timeout(request, 60000) == request}")
   for _ in 0..2 do
     let _ = Http.send(request)
   end
@@ -115,7 +115,7 @@ fn main() do
   Http.client_close(client)
   Http.client_close(client)
   println("${Http.send_with(client, request)} ${Http.send_with(request, request)}")
-  let _ = Http.send(Http.timeout(request, 9000))
+  let _ = Http.send(Http.timeout(request, 60000))
   ()
 end
 """
