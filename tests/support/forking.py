@@ -16,6 +16,7 @@ import atexit
 import functools
 import gc
 import json
+import math
 import os
 import runpy
 import select
@@ -229,7 +230,7 @@ def _preload() -> None:
 
 def _serve() -> dict[str, Any]:
     """Fork for each request. In the process that is to run the command, return the request."""
-    from meshrt.process.scheduling import preemption
+    from meshrt.process.scheduling import preemption, stall_detector
     from tests.support.late_preemption import late_tick_handler
 
     late_tick = late_tick_handler()
@@ -269,6 +270,8 @@ def _serve() -> dict[str, Any]:
     sys.argv[1:] = request["arguments"]
     if request["late_preemption"]:
         preemption._on_tick = late_tick
+        # A `:here` call would otherwise be reported as slow if the OS suspends the program in it.
+        stall_detector._STALL_THRESHOLD = math.inf
     return request
 
 

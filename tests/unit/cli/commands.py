@@ -11,16 +11,25 @@ from tests.support import forking
 
 
 def meshc(
-    *arguments: str, cwd: Path | None = None, env: dict[str, str] | None = None
+    *arguments: str,
+    cwd: Path | None = None,
+    env: dict[str, str] | None = None,
+    late_preemption: bool = False,
 ) -> subprocess.CompletedProcess[str]:
     environment = {k: v for k, v in os.environ.items() if k not in ("NO_COLOR", "FORCE_COLOR")}
-    return forking.meshc([*arguments], cwd or Path.cwd(), {**environment, **(env or {})})
+    return forking.meshc(
+        [*arguments],
+        cwd or Path.cwd(),
+        {**environment, **(env or {})},
+        late_preemption=late_preemption,
+    )
 
 
 def meshc_test(
     directory: Path, *arguments: str, env: dict[str, str] | None = None
 ) -> subprocess.CompletedProcess[str]:
-    return meshc("test", *arguments, cwd=directory, env=env)
+    # A short timeout, such as that of `assert_receive`, can overtake a preempted process.
+    return meshc("test", *arguments, cwd=directory, env=env, late_preemption=True)
 
 
 def output_of(directory: Path, text: str, *arguments: str) -> str:
