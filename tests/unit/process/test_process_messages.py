@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from itertools import groupby
+from time import monotonic
 from typing import Any
 
 import pytest
@@ -338,11 +339,16 @@ def main(me):
 """)
         assert ran.log == ["fast", "slow", "main"]
 
-    def test_send_after_delivers_in_deadline_order(self, program: Program) -> None:
+    def test_send_after_delivers_in_deadline_order(
+        self, program: Program, monkeypatch: pytest.MonkeyPatch
+    ) -> None:
+        # All delays start at the same instant, even if the OS process stalls between the calls.
+        now = monotonic()
+        monkeypatch.setattr("meshrt.std.timer.monotonic", lambda: now)
         ran = program("""
 def main(me):
-    Timer_.send_after(me, 400, "c")
-    Timer_.send_after(me, 200, "b")
+    Timer_.send_after(me, 4, "c")
+    Timer_.send_after(me, 2, "b")
     Timer_.send_after(me, -5, "a")
     for _ in range(3):
         log.append((yield from receive(me)))

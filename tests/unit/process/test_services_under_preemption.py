@@ -135,7 +135,7 @@ def main(me):
         service.interrupt(KILLED)
         for _ in range(4):
             log.append((yield from receive(me)))
-    yield from me.sleep(1)
+    yield from settle(me)
     log.append(len(PROCESSES))
 """
     )

@@ -277,7 +277,8 @@ def middle(n):
     children.append(Child("t", lambda: spawn(tough), "permanent", 1))
     return sup(strategy, *children, most=10**6, seconds=60)
 
-top = sup("one_for_one", *[Child(f"m{n}", nested(middle(n)), "permanent", 100) for n in range(6)],
+top = sup("one_for_one", *[Child(f"m{n}", nested(middle(n)), "permanent", 60_000)
+                           for n in range(6)],
           most=10**6, seconds=60)
 
 def storm(me, pid, kills):

@@ -8,7 +8,10 @@ actor waiter() do
 end
 
 fn main() do
-  Timer.send_after(spawn(waiter), 50, 99)
-  Timer.sleep(200)
-  println("main ends")
+  let pid = spawn(waiter)
+  Process.monitor(pid)
+  Timer.send_after(pid, 5, 99)
+  receive do
+    (:down, _, _, _) -> println("main ends")
+  end
 end

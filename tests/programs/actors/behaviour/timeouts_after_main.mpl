@@ -2,15 +2,16 @@
 actor number() do
   let got = receive do
     n -> n
-    after 50 -> 99
+    after 5 -> 99
   end
   println("${got + 0}")
+  spawn(text)
 end
 
 actor text() do
   println(receive do
     s -> s
-    after 80 -> "timeout"
+    after 5 -> "timeout"
   end)
 end
 
@@ -19,10 +20,9 @@ actor quick() do
     n -> n
     after 3_600_000 -> 0
   end}")
+  spawn(number)
 end
 
 fn main() do
-  spawn(number)
-  spawn(text)
   send(spawn(quick), 42)
 end

@@ -68,7 +68,7 @@ fn main() do
       (:down, _, _, reason) -> println("${label}: ${reason}")
     end
   end
-  try("slow", fn -> println("${Store.slow(store, 300, timeout: 20)}") end)
+  try("slow", fn -> println("${Store.slow(store, 30, timeout: 20)}") end)
   println("then: ${Store.size(store, timeout: :infinity)}")
   println("in time: ${Store.slow(store, 1, timeout: 60000)}")
   println("piped: ${store |> Store.slow(1, timeout: :infinity)}")

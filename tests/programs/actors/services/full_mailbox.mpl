@@ -11,7 +11,7 @@ service Till do
 
   cast Wait() do |total|
     send(Process.whereis("main"), :waiting)
-    Timer.sleep(300)
+    Timer.sleep(20)
     total
   end
 
