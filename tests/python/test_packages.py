@@ -103,8 +103,10 @@ def test_http_clients_do_not_block_other_processes(address: str) -> None:
 
 @pytest.mark.slow
 def test_python_code_that_blocks_the_scheduler_is_reported_once() -> None:
-    done = run("holding_up")
     path = PROGRAMS / "holding_up.mpl"
+    # The fork server disables this warning.
+    command = [*forking.MESHC, "run", str(path)]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
     assert done.stderr.splitlines() == [
         f"Mesh: {path}:{line}: `{name}` is blocking all processes; remove `:here` to run it "
         "in a thread"

@@ -8,6 +8,7 @@ Only `python -m meshc ...` and `python -c SCRIPT ...` are forked. Any other comm
 or environment variable that a fork cannot reproduce, starts a new process as `subprocess` does. Set
 `MESH_TEST_FORK=0` to start a new process for every command. Tests of start-up and of lazy imports
 must use `subprocess`, and so must a script that patches a module before another one imports it.
+A forked command never warns of a slow `:here` call.
 """
 
 from __future__ import annotations
@@ -270,8 +271,8 @@ def _serve() -> dict[str, Any]:
     sys.argv[1:] = request["arguments"]
     if request["late_preemption"]:
         preemption._on_tick = late_tick
-        # A `:here` call would otherwise be reported as slow if the OS suspends the program in it.
-        stall_detector._STALL_THRESHOLD = math.inf
+    # Any `:here` call would otherwise cause a warning if the OS suspends the program in it.
+    stall_detector._STALL_THRESHOLD = math.inf
     return request
 
 
