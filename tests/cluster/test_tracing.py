@@ -321,11 +321,18 @@ def test_traced_node_calls_an_untraced_node(tmp_path: Path) -> None:
         assert outline(shop.collector.trace(1, 3)) == SALE[:3]
 
 
-def run_spans(directory: Path, count: int, **env: str) -> subprocess.CompletedProcess[str]:
+def run_spans(
+    directory: Path, count: int, *, flush_timeout: float = 50, **env: str
+) -> subprocess.CompletedProcess[str]:
+    """Run a program that creates `count` spans, and has `flush_timeout` seconds to export them."""
     loop = f'for _ in 0..{count} do\n    Trace.span("a", fn -> 1 end)\n  end'
     source = f"fn main() do\n  {loop}\n  ()\nend\n"
     (directory / "main.mpl").write_text(source)
-    command = [*forking.MESHC, "run", "main.mpl"]
+    constants = {
+        "meshrt.observe.tracing.export._FLUSH_TIMEOUT": flush_timeout,
+        "meshrt.process.lifecycle._FLUSH_SECONDS": 3600,
+    }
+    command = [*forking.meshc_with(constants), "run", "main.mpl"]
     options: dict[str, Any] = {"capture_output": True, "text": True, "timeout": 60}
     return forking.run(command, cwd=directory, env=os.environ | env, **options)
 
@@ -345,7 +352,11 @@ def test_hanging_collector_does_not_prevent_the_exit(tmp_path: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as silent:
         url = f"http://127.0.0.1:{silent.getsockname()[1]}"
         done = run_spans(
-            tmp_path, 10, OTEL_EXPORTER_OTLP_ENDPOINT=url, OTEL_EXPORTER_OTLP_TIMEOUT="1000"
+            tmp_path,
+            10,
+            flush_timeout=0.1,
+            OTEL_EXPORTER_OTLP_ENDPOINT=url,
+            OTEL_EXPORTER_OTLP_TIMEOUT="3600000",
         )
     assert (done.returncode, "Traceback" in done.stderr) == (0, False)
 

@@ -81,14 +81,17 @@ end
 """
 
 
-@pytest.mark.parametrize("trap", ["", "trap '' TERM;"])
-def test_subprocess_is_killed_with_the_calling_process(trap: str, tmp_path: Path) -> None:
+@pytest.mark.parametrize(("trap", "kill_delay"), [("", 3600), ("trap '' TERM;", 0.01)])
+def test_subprocess_is_killed_with_the_calling_process(
+    trap: str, kill_delay: float, tmp_path: Path
+) -> None:
     fifo = tmp_path / "fifo"
     os.mkfifo(fifo)
     path = tmp_path / "killed.mpl"
     path.write_text(KILLED.replace("TRAP", trap).replace("PIPE", str(fifo)))
+    meshc = forking.meshc_with({"meshrt.std.command._KILL_DELAY": kill_delay})
     done = forking.run(
-        [sys.executable, "-m", "meshc", "run", "--no-color", str(path)],
+        [*meshc, "run", "--no-color", str(path)],
         env={**os.environ, "XDG_CACHE_HOME": str(tmp_path / "cache")},
         capture_output=True,
         text=True,
