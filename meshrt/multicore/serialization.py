@@ -22,12 +22,8 @@ from meshrt.multicore.portable_functions import is_portable
 from meshrt.multicore.portable_stdlib import is_portable_stdlib_function
 from meshrt.process.core.spawning import ActorStarter
 from meshrt.process.core.suspending import Suspending
-from meshrt.values import Struct, Variant
-from meshrt.values.collections.list import List
-from meshrt.values.collections.map import Map
-from meshrt.values.collections.queue import Queue
 from meshrt.values.collections.range import Range
-from meshrt.values.collections.set import Set
+from meshrt.values.containers import COMPOSITE, CONTAINERS, container_of
 from meshrt.values.decimal import Decimal, decimal_of
 
 # The default CPU time limit for serializing a value, in seconds.
@@ -89,7 +85,7 @@ decode: Final = pickle.loads
 def _reducer(value: Any) -> Callable[[Any], Any]:
     # Use `type`, because the Strings of `sql_strings` report `str` as their `__class__`.
     cls = type(value)
-    if isinstance(value, Struct | Variant):
+    if container_of(cls) is COMPOSITE:
         reduce = _REDUCERS[cls] = _composite(cls)
         return reduce
     if issubclass(cls, type) or cls is BuiltinFunctionType:
@@ -99,7 +95,8 @@ def _reducer(value: Any) -> Callable[[Any], Any]:
     raise NotPortable(f"a value of type {cls.__name__}", value)
 
 
-def _composite(cls: type[Struct] | type[Variant]) -> Callable[[Any], Any]:
+def _composite(cls: Any) -> Callable[[Any], Any]:
+    # The unpickler calls the class itself, which is faster than `COMPOSITE.rebuild`.
     parts_of = cls.mesh_parts
     return lambda value: (cls, tuple(parts_of(value)))
 
@@ -178,28 +175,17 @@ def _complete_function(function: FunctionType, state: tuple[Any, ...]) -> None:
         cell.cell_contents = value
 
 
-def _map(parts: list[Any]) -> Map:
-    halves = iter(parts)
-    return Map.from_pairs(zip(halves, halves, strict=True))
+def _container(value: Any) -> Any:
+    cls = value.__class__
+    return _rebuild, (cls, list(CONTAINERS[cls].parts(value)))
 
 
-def _list(items: list[Any]) -> List:
-    return List.adopt(items)
-
-
-def _set(members: list[Any]) -> Set:
-    return Set.from_iterable(members)
-
-
-def _queue(items: list[Any]) -> Queue:
-    return Queue(List.adopt(items))
+def _rebuild(cls: type, parts: list[Any]) -> Any:
+    return CONTAINERS[cls].rebuild(cls, parts)
 
 
 _REDUCERS: Final[dict[type, Callable[[Any], Any]]] = {
-    List: lambda value: (_list, (value.to_python(),)),
-    Map: lambda value: (_map, ([part for pair in value.pairs() for part in pair],)),
-    Set: lambda value: (_set, (value.to_python(),)),
-    Queue: lambda value: (_queue, (value.items.to_python(),)),
+    **dict.fromkeys(CONTAINERS, _container),
     Range: lambda value: (Range, (value.start, value.stop)),
     Decimal: lambda value: (decimal_of, (value.text(),)),
     FunctionType: _function,

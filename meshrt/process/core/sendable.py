@@ -8,15 +8,16 @@ check is detected when two processes advance it concurrently.
 
 from __future__ import annotations
 
+from itertools import islice
 from typing import Any
 
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
-from meshrt.values import List, Map, Panic, Queue, Set, Struct, Variant
+from meshrt.values import Panic
 from meshrt.values.collections.iter import Iter
+from meshrt.values.containers import container_of
 from meshrt.values.structural import LEAVES
 
-_COLLECTIONS = (List, Set, Queue, Map)
 _MAX_VALUES = 100
 
 
@@ -40,14 +41,12 @@ def sendable(message: Any) -> Any:
             break
         value = pending.pop()
         cls = value.__class__
+        if cls in LEAVES:
+            continue
         if cls is Iter:
             raise Panic("send: an iterator cannot be sent to another process")
-        if cls is tuple:
-            pending.extend(value)
-        elif cls in _COLLECTIONS:
-            for item in value.items() if cls is Map else value:
-                pending.append(item)
-                break
-        elif isinstance(value, Struct | Variant):
-            pending.extend(cls.mesh_parts(value))
+        container = container_of(cls)
+        if container is not None:
+            parts = container.parts(value)
+            pending += islice(parts, container.item_size) if container.item_size else parts
     return message
