@@ -10,7 +10,7 @@ from meshc.bindings.context import BindingContext
 from meshc.bindings.type_hints import hint
 from meshc.lower.foreign.conversions import Conversions, bound
 from meshc.types.foreign.marshalling import Marshalling, Unmarshallable
-from meshc.types.terms.term import TCon, TFun, TVar, Type, children, free_variables, prune
+from meshc.types.terms.term import TCon, TFun, TVar, Type, free_variables, prune
 
 
 def find_unmarshallable(type_: Type, *, to_python: bool) -> Unmarshallable | None:
@@ -30,7 +30,8 @@ class InboundConversions(Conversions):
     def to_python(self, type_: Type, value: str) -> str:
         """Return code that converts `value`, a side-effect-free expression, to a Python value."""
         if isinstance(prune(type_), TVar):
-            return f"{self.runtime('plain', 'meshrt.python.dynamic_convert')}({value})"
+            plain = self.runtime("plain", "meshrt.python.dynamic_convert")
+            return f"{plain}({self.copied(type_, value)})"
         return super().to_python(type_, value)
 
     def from_python(self, type_: Type, value: str) -> str:
@@ -47,7 +48,7 @@ class InboundConversions(Conversions):
     def callback(self, type_: TFun, value: str) -> str:
         """Return a wrapper for the Mesh function `value` that behaves like an exported function."""
         names = [self.f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
-        given = [self.argument(t, name) for t, name in zip(type_.params, names, strict=True)]
+        given = [self.received(t, name) for t, name in zip(type_.params, names, strict=True)]
         result, function = self.f.names.claim("result"), self.f.names.claim("function")
         convert = f"lambda {result}: {self.result(type_.result, result)}"
         module = (
@@ -67,7 +68,7 @@ class InboundConversions(Conversions):
         names = [self.f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
         given = [self.to_python(t, name) for t, name in zip(type_.params, names, strict=True)]
         result, function = self.f.names.claim("result"), self.f.names.claim("function")
-        convert = f"lambda {result}: {self.from_python(type_.result, result)}"
+        convert = f"lambda {result}: {self.received(type_.result, result)}"
         checked = f"{self.runtime('to_function')}({value})"
         if self.crosses_threads:
             aside = self.runtime("aside", "meshrt.python.thread")
@@ -77,10 +78,6 @@ class InboundConversions(Conversions):
         made = f"{called}({', '.join([convert, function, *given])})"
         return bound(function, checked, f"lambda {', '.join(names)}: {made}")
 
-    def argument(self, type_: Type, value: str) -> str:
-        """Return code that converts a Python argument for the Mesh function."""
-        return self._copy_for_thread(type_, self.from_python(type_, value))
-
     def result(self, type_: Type, value: str) -> str:
         """Return code that converts the result in the variable `value` to a Python value.
 
@@ -88,26 +85,8 @@ class InboundConversions(Conversions):
         """
         type_ = prune(type_)
         if not (isinstance(type_, TCon) and type_.built_in == "Result"):
-            return self._copy_for_thread(type_, self.to_python(type_, value))
-        ok, error = (
-            self._copy_for_thread(part, self.to_python(part, f"{value}._0")) for part in type_.args
-        )
+            return self.to_python(type_, value)
+        ok, error = (self.to_python(part, f"{value}._0") for part in type_.args)
         is_ok = f"{value}.__class__ is {self.f.runtime('meshrt.values', 'Ok')}"
         rejected = self.runtime("rejected", "meshrt.python.exception_mapping")
         return f"({ok} if {is_ok} else {rejected}({error}))"
-
-    def _copy_for_thread(self, type_: Type, value: str) -> str:
-        """Copy a value that crosses threads if it may contain a struct or variant.
-
-        Their fields may hold collections, whose mutable internals must not be shared by threads.
-        """
-        if not (self.crosses_threads and _contains_user_type(type_)):
-            return value
-        return f"{self.runtime('copy_for_thread', 'meshrt.python.thread_copy')}({value})"
-
-
-def _contains_user_type(type_: Type) -> bool:
-    type_ = prune(type_)
-    return (isinstance(type_, TCon) and type_.module is not None) or any(
-        map(_contains_user_type, children(type_))
-    )

@@ -69,7 +69,7 @@ class FunctionBuilder:
     def arguments(self) -> list[str]:
         """Return code for the converted arguments of the Mesh function."""
         return [
-            self.exchange.argument(type_, name)
+            self.exchange.received(type_, name)
             for name, (_, type_) in zip(self.given, self.parameters, strict=True)
         ]
 

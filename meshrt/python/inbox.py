@@ -24,6 +24,7 @@ from meshrt.python.embedding import reject_scheduler_thread
 from meshrt.python.exception_mapping import panic_of
 from meshrt.python.inbound_calls import awaited, in_process
 from meshrt.python.pid_handle import PidHandle
+from meshrt.python.thread_copy import copy_for_thread
 from meshrt.python.trio import by_trio
 
 
@@ -101,7 +102,7 @@ class _Post:
             else:
                 me.waiting = True
                 message = yield
-            self.put(plain(content_of(message)))
+            self.put(plain(copy_for_thread(content_of(message))))
 
 
 def _end(process: Pid) -> None:

@@ -13,6 +13,7 @@ from meshrt.process.core.pid import Pid
 from meshrt.process.core.scheduler import scheduler
 from meshrt.python.convert import wrong
 from meshrt.python.dynamic_convert import owned
+from meshrt.python.thread_copy import copy_for_thread
 
 
 class PidHandle:
@@ -39,6 +40,7 @@ class PidHandle:
             return
         if self._token is None:
             return
+        own = copy_for_thread(own)
         with suppress(trio.RunFinishedError):
             self._token.run_sync_soon(scheduler.post, lambda: self.pid.send(own))
 

@@ -1,37 +1,40 @@
 """Copying of values that cross a thread boundary.
 
-Versions of a persistent collection share mutable internals, which are not thread-safe. A struct
-that contains a collection is therefore copied. Other values are shared unchanged.
+Versions of a persistent collection share mutable internals, which are not thread-safe. A value that
+contains a collection is therefore copied. Other values, including Python objects, are shared.
 """
 
 from __future__ import annotations
 
-from typing import Any
+from _operator import is_
 
-from meshrt.values import List, Map, Set, Struct, Variant
+from meshrt.values.containers import container_of
+from meshrt.values.structural import LEAVES
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
 
 
 def copy_for_thread(value: Any) -> Any:
-    """Return an equal value that shares no collection with `value`."""
+    """Return an equal Mesh value that shares no collection with `value`.
+
+    An opaque library value that holds collections provides the method `mesh_copy(copy_part)`.
+    """
+    return value if value.__class__ in LEAVES else _copy(value, {})
+
+
+def _copy(value: Any, copies: dict[int, Any]) -> Any:
+    # `copies` keeps the cost linear if a value contains the same part many times.
+    if id(value) in copies:
+        return copies[id(value)]
     cls = value.__class__
-    if cls is List:
-        return List.adopt([copy_for_thread(item) for item in value])
-    if cls is Map:
-        return Map.from_pairs(
-            [(copy_for_thread(key), copy_for_thread(item)) for key, item in value.pairs()]
-        )
-    if cls is Set:
-        return Set.from_iterable([copy_for_thread(item) for item in value])
-    if cls is list:
-        return [copy_for_thread(item) for item in value]
-    if cls is dict:
-        return {copy_for_thread(key): copy_for_thread(item) for key, item in value.items()}
-    if cls is tuple:
-        return tuple([copy_for_thread(item) for item in value])
-    if not isinstance(value, Struct | Variant):
-        return value
-    parts = cls.mesh_parts(value)
-    own = [copy_for_thread(part) for part in parts]
-    if all(part is before for part, before in zip(own, parts, strict=True)):
-        return value
-    return cls(*own)
+    container = container_of(cls)
+    if container is None:
+        return value.mesh_copy(copy_for_thread) if hasattr(cls, "mesh_copy") else value
+    parts = [
+        part if part.__class__ in LEAVES else _copy(part, copies) for part in container.parts(value)
+    ]
+    can_share = not container.item_size and all(map(is_, parts, container.parts(value)))
+    copy = copies[id(value)] = value if can_share else container.rebuild(cls, parts)
+    return copy

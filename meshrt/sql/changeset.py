@@ -66,6 +66,17 @@ class Changeset:
         nulls = frozenset(name for name, value in self.changes.pairs() if value is NULL)
         return (self.data, self.changes, self.errors, nulls, self.booleans)
 
+    def mesh_contents(self) -> dict[str, Any]:
+        """Return the parts that a snapshot shows."""
+        *maps, nulls, booleans = self._parts()
+        parts = (*maps, tuple(sorted(nulls)), tuple(sorted(booleans)))
+        return dict(zip(("data", "changes", "errors", "nulls", "booleans"), parts, strict=True))
+
+    def mesh_copy(self, copy_part: Callable[[Map], Map]) -> Changeset:
+        """Return a changeset with copies of the maps, for another thread."""
+        data, changes, errors = map(copy_part, (self.data, self.changes, self.errors))
+        return Changeset(data, changes, errors, self.booleans)
+
     def mesh_display(self) -> str:
         return f"Changeset(changes: {display(self.changes)}, errors: {display(self.errors)})"
 

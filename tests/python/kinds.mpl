@@ -28,6 +28,67 @@ service Book do
   end
 end
 
+pub struct Backlog do
+  pages :: Queue<Map<Int, Int>>
+end
+
+fn backlog(page :: Map<Int, Int>) -> Backlog = Backlog { pages: Queue.new().push(page) }
+
+@python("backlog.pages.front()") fn front_in_thread(backlog :: Backlog) -> Python
+
+@python("values[0]") fn head_in_thread<T>(values :: List<T>) -> Python
+
+@python("f()") fn result_in_thread(f :: Fun() -> Backlog) -> Python
+
+@python("backlog") fn from_thread(backlog :: Python) -> Backlog
+
+# Each call returns its state, a map, to a Python thread in another way.
+service Ledger do
+  fn init(page :: Map<Int, Int>) -> Map<Int, Int> = page
+
+  call InStruct() :: Backlog do |page|
+    (page, backlog(page))
+  end
+
+  call InResult() :: Result<Queue<Map<Int, Int>>, String> do |page|
+    (page, Ok(Queue.new().push(page)))
+  end
+
+  call InSet() :: Set<Backlog> do |page|
+    (page, Set.from_list([backlog(page)]))
+  end
+
+  call AsArgument() :: Python do |page|
+    (page, front_in_thread(backlog(page)))
+  end
+
+  call AsGenericArgument() :: Python do |page|
+    (page, head_in_thread([page]))
+  end
+
+  call FromCallback() :: Python do |page|
+    (page, result_in_thread(fn -> backlog(page) end))
+  end
+
+  cast AsMessage(to :: Pid) do |page|
+    send(to, Queue.new().push(page))
+    page
+  end
+
+  call Adopt(backlog :: Python) :: Int do |_|
+    (Queue.peek(from_thread(backlog).pages), 0)
+  end
+
+  call Write(n :: Int) :: Int do |page|
+    (Map.put(page, n, n), n)
+  end
+end
+
+pub fn returned_later<T>(value :: T) -> T do
+  Timer.sleep(0)
+  value
+end
+
 let whom = "you"
 
 pub fn greeting() -> String = "Hi, ${whom}"

@@ -9,13 +9,15 @@ import inspect
 import pickle
 from datetime import UTC, datetime
 from pathlib import Path
+from queue import SimpleQueue
 from types import SimpleNamespace
 from typing import Any, get_type_hints
 
 import pytest
 
 import meshc.importer
-from meshrt.python import MeshError, MeshPanic, Mismatch
+from meshrt.python import Inbox, MeshError, MeshPanic, Mismatch, receive, send, start
+from meshrt.values import List, Map, Queue
 
 
 @pytest.fixture(scope="module")
@@ -114,6 +116,54 @@ def test_collections_are_not_shared_between_threads(kinds: Any, mesh: Any) -> No
     assert book.page().entries["0"] == 1
     # If the returned map shared its dict, the next version would take ownership of the dict.
     assert page.entries.entries == entries
+
+
+def as_message(ledger: Any) -> Any:
+    inbox = Inbox()
+    ledger.as_message(inbox.pid)
+    return inbox.get().front()
+
+
+# The versions of a small map do not share their dict.
+PAGE = dict.fromkeys(range(100), 0)
+WAYS_TO_A_THREAD = {
+    "struct": lambda ledger: ledger.in_struct().pages.front(),
+    "result": lambda ledger: ledger.in_result().front(),
+    "set": lambda ledger: ledger.in_set().pop().pages.front(),
+    "argument": lambda ledger: ledger.as_argument(),
+    "generic argument": lambda ledger: ledger.as_generic_argument(),
+    "callback": lambda ledger: ledger.from_callback().pages.front(),
+    "message": as_message,
+}
+
+
+@pytest.mark.parametrize("way", WAYS_TO_A_THREAD)
+def test_map_in_a_queue_is_not_shared_with_a_thread(kinds: Any, mesh: Any, way: str) -> None:
+    ledger = kinds.Ledger.start(PAGE)
+    page = WAYS_TO_A_THREAD[way](ledger)
+    ledger.write(-1)
+    # If the map shared its dict, the next version would have taken ownership of the dict.
+    assert page.entries == PAGE
+
+
+def test_map_from_a_thread_is_not_shared_with_a_process(kinds: Any, mesh: Any) -> None:
+    ledger = kinds.Ledger.start(PAGE)
+    backlog = ledger.in_struct()
+    ledger.adopt(backlog)
+    ledger.write(-1)
+    assert backlog.pages.front().entries == PAGE
+
+
+def test_generic_values_and_messages_from_a_thread_are_copied(kinds: Any, mesh: Any) -> None:
+    queue = Queue(List.of(Map({0: 0})))
+    assert kinds.returned_later(queue).front() is not queue.front()
+    messages: SimpleQueue[Any] = SimpleQueue()
+
+    async def forward() -> None:
+        messages.put(await receive())
+
+    send(start(forward), queue)
+    assert messages.get().front() is not queue.front()
 
 
 @pytest.mark.external

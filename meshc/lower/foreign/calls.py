@@ -107,7 +107,7 @@ class _Call:
             converted = "None"
         else:
             value = f.names.claim("value")
-            converted = self.conversions.from_python(self.result, value)
+            converted = self.conversions.received(self.result, value)
             if converted == value:
                 result = expression if self.error is None else py.call(self.ok(), [expression])
                 out.append(py.return_(result))
@@ -146,7 +146,7 @@ class _Call:
         assert isinstance(type_, TFun)
         name = f.names.claim("value")
         converted = parse_expression(
-            f, f"lambda {name}: {self.conversions.from_python(type_.params[0], name)}"
+            f, f"lambda {name}: {self.conversions.received(type_.params[0], name)}"
         )
         arguments = [converted, f.env[body].value]
         if self.crosses_threads:

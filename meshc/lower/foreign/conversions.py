@@ -13,7 +13,7 @@ from meshc.lower.core import Lowerer, ModuleContext
 from meshc.lower.foreign.names import parse_expression, resolve_dotted
 from meshc.lower.pyast.names import Locals, slot_name
 from meshc.types.environment.declarations import StructInfo, SumInfo, TypeInfo
-from meshc.types.foreign.marshalling import Marshalling
+from meshc.types.foreign.marshalling import CONVERTIBLE, Marshalling
 from meshc.types.terms.term import (
     TCon,
     TFun,
@@ -51,6 +51,29 @@ class Conversions:
         """Import a name from the runtime and return its global name."""
         return self.f.runtime(module, name)
 
+    def copied(self, type_: Type, value: str) -> str:
+        """Return source that copies a Mesh value if threads would otherwise share its collections.
+
+        A conversion creates new collections, but passes some values as they are, such as structs.
+        """
+        if not (self.crosses_threads and self._has_unconverted_part(type_)):
+            return value
+        return f"{self.runtime('copy_for_thread', 'meshrt.python.thread_copy')}({value})"
+
+    def _has_unconverted_part(self, type_: Type) -> bool:
+        type_ = prune(type_)
+        if isinstance(type_, TVar):
+            return True
+        if isinstance(type_, TFun):
+            # Its wrapper copies the arguments and the result.
+            return False
+        if isinstance(type_, TCon):
+            if type_.module is not None:
+                return class_of(self.f.module, type_) is None
+            if type_.built_in == "Result" or type_.built_in not in CONVERTIBLE:
+                return True
+        return any(map(self._has_unconverted_part, children(type_)))
+
     # ------------------------------------------------------------------ from Mesh to Python
 
     def to_python(self, type_: Type, value: str) -> str:
@@ -63,7 +86,7 @@ class Conversions:
         if isinstance(type_, TFun):
             return self.callback(type_, value)
         if isinstance(type_, TVar) or type_.module is not None:
-            return value
+            return self.copied(type_, value)
         match type_.built_in:
             case "Option":
                 some = self.to_python(type_.args[0], f"{value}._0")
@@ -92,7 +115,7 @@ class Conversions:
                 return f"{self.runtime(f'from_{type_.name.lower()}')}({value})"
             case "Pid":
                 return self._address(type_, value)
-        return value
+        return self.copied(type_, value)
 
     def _dict_of(self, type_: TCon, value: str) -> str:
         key, item = self.f.names.claim("key"), self.f.names.claim("item")
@@ -114,7 +137,7 @@ class Conversions:
     def callback(self, type_: TFun, value: str) -> str:
         """Return the wrapper through which Python code calls the Mesh function `value`."""
         names = [self.f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
-        given = [self.from_python(t, name) for t, name in zip(type_.params, names, strict=True)]
+        given = [self.received(t, name) for t, name in zip(type_.params, names, strict=True)]
         result = self.f.names.claim("result")
         converted = self.to_python(type_.result, result)
         function = value
@@ -165,6 +188,10 @@ class Conversions:
         return _CLASSES.get(type_.name, "object")
 
     # ------------------------------------------------------------------ from Python to Mesh
+
+    def received(self, type_: Type, value: str) -> str:
+        """Return `from_python` for a complete argument or result, with a copy if it needs one."""
+        return self.copied(type_, self.from_python(type_, value))
 
     def from_python(self, type_: Type, value: str) -> str:
         """Return source that checks the Python variable `value` and converts it to Mesh."""
@@ -242,7 +269,7 @@ class Conversions:
         iterator = f"{self.runtime('to_iterator')}({value})"
         items = f"{self.runtime('pulled', module)}({iterator}, {self.function!r})"
         name = self.f.names.claim("item")
-        converted = self.from_python(type_.args[0], name)
+        converted = self.received(type_.args[0], name)
         if converted != name:
             # An item of the wrong type is also reported as a panic in this function.
             checked = self.runtime("pulled", "meshrt.python.exception_mapping")
