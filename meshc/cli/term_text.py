@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterable
 from typing import Any
 
@@ -14,9 +13,11 @@ import msgpack
 from meshrt.calendar.civil import from_microseconds
 from meshrt.calendar.iso8601 import format_instant
 from meshrt.node.wire import terms
-from meshrt.values.to_string import display
+from meshrt.values import List, Map, Queue, Set
+from meshrt.values.containers import CONTAINERS
+from meshrt.values.printer import format_atom, format_scalar
 
-_COLLECTIONS = {terms.LIST: "[{}]", terms.SET: "Set[{}]", terms.QUEUE: "Queue[{}]"}
+_COLLECTIONS = {terms.LIST: List, terms.SET: Set, terms.QUEUE: Queue}
 
 
 class _Formatted(str):
@@ -45,13 +46,7 @@ def value_text(value: Any) -> str:
     """Format a scalar or a tuple."""
     if isinstance(value, _Formatted):
         return value
-    if isinstance(value, str):
-        return json.dumps(value, ensure_ascii=False)
-    if isinstance(value, bytes):
-        return f"Bytes({value.hex()})"
-    if isinstance(value, tuple):
-        return f"({_joined(value)})"
-    return repr(value) if isinstance(value, float) else display(value)
+    return _enclosed(tuple, _joined(value)) if isinstance(value, tuple) else format_scalar(value)
 
 
 def _tagged_text(pairs: list[tuple[Any, Any]]) -> str:
@@ -64,13 +59,14 @@ def _tagged_text(pairs: list[tuple[Any, Any]]) -> str:
         case [(terms.MAP, _), *_]:
             parts = [value_text(item) for _, piece in pairs for item in piece]
             entries = map(" => ".join, zip(parts[::2], parts[1::2], strict=True))
-            return f"%{{{', '.join(entries)}}}"
+            return _enclosed(Map, ", ".join(entries))
         case [(tag, _), *_] if tag in _COLLECTIONS:
-            return _COLLECTIONS[tag].format(_joined(item for _, piece in pairs for item in piece))
+            items = (item for _, piece in pairs for item in piece)
+            return _enclosed(_COLLECTIONS[tag], _joined(items))
         case [(terms.RANGE, (int(start), int(stop)))]:
             return f"{start}..{stop}"
         case [(terms.ATOM, str(name))]:
-            return f":{name}"
+            return format_atom(name)
         case [(terms.DECIMAL, str(digits))]:
             return digits
         case [(terms.INSTANT, int(count))]:
@@ -80,6 +76,11 @@ def _tagged_text(pairs: list[tuple[Any, Any]]) -> str:
         case [(terms.SQL, (bytes(), str(text)))]:
             return value_text(text)
     raise ValueError("unknown type tag")
+
+
+def _enclosed(cls: type, text: str) -> str:
+    opening, closing = CONTAINERS[cls].brackets
+    return opening + text + closing
 
 
 def _joined(values: Iterable[Any]) -> str:

@@ -2,7 +2,6 @@
 
 hot_reload       loading and replacing modules in a running program
 evaluation       the process that evaluates inputs in order
-pretty           printing of values at the prompt
 process_queries  process and mailbox queries for commands such as `:ps`
 recent_messages  the last messages of a process, for `meshc observe`
 tracing          message tracing for `:trace`

@@ -20,11 +20,11 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.repl.hot_reload import Modules, initialise
-from meshrt.repl.pretty import shown
 from meshrt.system.stdio import queue_error_line
 from meshrt.system.terminal import safe_line
 from meshrt.values.panic import StartupFailure
 from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.values.printer import format_value
 
 STOPPED: Final = Reason("custom", "stopped")
 """The exit reason that aborts an input on Ctrl-C."""
@@ -179,7 +179,7 @@ def _describe_signal(reason: Reason) -> str:
 
 @preemptible_in_callback
 def _text(value: object) -> str:
-    text = shown(value)
+    text = format_value(value)
     if len(text) > MAX_TEXT_LENGTH:
         return f"{text[:MAX_TEXT_LENGTH]}… ({len(text)} characters)"
     return text

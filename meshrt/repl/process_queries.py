@@ -6,9 +6,10 @@ from meshrt.observe.process_info import information
 from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.reason import KILLED
-from meshrt.repl.pretty import shown
+from meshrt.process.core.system_messages import content_of
 from meshrt.repl.tracing import Tracer
 from meshrt.system.terminal import safe_line
+from meshrt.values.printer import format_value
 
 
 def answer(session: Process, tracer: Tracer, command: str, argument: str) -> str:
@@ -16,7 +17,8 @@ def answer(session: Process, tracer: Tracer, command: str, argument: str) -> str
     if command == "ps":
         return _processes(session)
     if command == "inbox":
-        return "".join(f"{safe_line(shown(m))}\n" for m in session.mailbox) or "No messages.\n"
+        texts = (format_value(content_of(message)) for message in session.mailbox)
+        return "".join(f"{safe_line(text)}\n" for text in texts) or "No messages.\n"
     if command == "flush":
         count = len(session.mailbox)
         if count:

@@ -14,17 +14,16 @@ import trio
 from meshrt import log
 from meshrt.observe.message_trace import RECORDS, forget, keep
 from meshrt.observe.process_info import information
-from meshrt.process.behaviours.service import Request
 from meshrt.process.core.process import NAMES, Process
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
-from meshrt.repl.pretty import shown
+from meshrt.process.core.system_messages import content_of
 from meshrt.repl.process_queries import process_of
 from meshrt.system.terminal import safe_line
-from meshrt.values import display
 from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.values.printer import format_value
 
 _RECORDING_SECONDS: Final = 10.0  # Recording stops this many seconds after the last request.
 _MAX_TEXT_LENGTH: Final = 1000
@@ -77,5 +76,5 @@ async def _forget_later(process: Process) -> None:
 @preemptible_in_callback
 def _write(_me: Process, found: list[object], texts: list[str]) -> None:
     for message in found:
-        text = display(message) if isinstance(message, Request) else shown(message)
+        text = format_value(content_of(message))
         texts.append(safe_line(text, _MAX_TEXT_LENGTH))

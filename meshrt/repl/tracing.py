@@ -7,9 +7,10 @@ from collections.abc import Callable
 from meshrt.observe.message_trace import leave, listen
 from meshrt.process.behaviours.service import Request
 from meshrt.process.core.process import Process
-from meshrt.repl.pretty import shown
+from meshrt.process.core.system_messages import content_of
 from meshrt.system.terminal import safe_line
 from meshrt.values.panic import Panic
+from meshrt.values.printer import format_value
 
 
 class Tracer:
@@ -54,6 +55,6 @@ def _text(message: object) -> str:
         module = message.handler.service.name.rpartition(".")[0]
         return message.mesh_display().removeprefix(f"{module}.")
     try:
-        return shown(message)
+        return format_value(content_of(message))
     except Panic as failure:
         return f"a message that cannot be formatted: {failure}"

@@ -7,11 +7,11 @@ import textwrap
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from meshrt.repl.pretty import shown
 from meshrt.sim import diagram
 from meshrt.sim.results import Event, Fault, Result
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls, escape_lines
+from meshrt.values.printer import format_value
 
 
 def describe(
@@ -134,4 +134,4 @@ def _statement(function: str, *arguments: object) -> str:
 def _literal(value: object) -> str:
     if isinstance(value, tuple | list):
         return f"[{', '.join(map(_literal, value))}]"
-    return shown(value)
+    return format_value(value)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Sequence
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.values import Panic, inspect
 from meshrt.values.sql_strings import NULL
@@ -171,6 +171,11 @@ class SqlValue:
 
     def mesh_hashed_parts(self) -> tuple[str]:
         return (render(self.text())[0],)
+
+    def mesh_contents(self) -> dict[str, Any]:
+        """Return the parts that a snapshot shows."""
+        sql, parameters = render(self.text())
+        return {"sql": sql, "parameters": tuple(None if p is NULL else p for p in parameters)}
 
     def mesh_display(self) -> str:
         sql, parameters = render(self.text())

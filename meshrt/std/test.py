@@ -12,7 +12,6 @@ from time import monotonic
 from meshrt.crash.report import UnhandledErr, check_end, message_of, position_of
 from meshrt.library.functions import mesh
 from meshrt.values import Panic, equal
-from meshrt.values.to_string import inspect
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -186,7 +185,7 @@ def missed(pattern: str, ms: int) -> None:
     """
     from meshrt.process import current
 
-    waiting = "".join(f"\n  in the mailbox: {shown(m)}" for m in current().mailbox)
+    waiting = "".join(f"\n  in the mailbox: {format_message(m)}" for m in current().mailbox)
     record_failed(f"assert_receive {pattern} timed out after {ms}ms{waiting}", caller())
 
 
@@ -328,14 +327,26 @@ def caller() -> FrameType | None:
 
 
 def _both(left: object, right: object) -> str:
-    from meshrt.testing.diff import difference
+    from meshrt.testing.diff import difference, format_pair
 
     lines = difference(left, right)
     if lines:
         return ": - left, + right" + "".join(f"\n  {line}" for line in lines)
-    return f"\n  left:  {shown(left)}\n  right: {shown(right)}"
+    if not (isinstance(left, str) and isinstance(right, str)):
+        left, right = format_pair(left, right)
+    return f"\n  left:  {left}\n  right: {right}"
 
 
 def shown(value: object) -> str:
     """Format a value for a failure message. A String is shown without quotes."""
-    return value if isinstance(value, str) else inspect(value)
+    from meshrt.values.printer import format_value
+
+    return value if isinstance(value, str) else format_value(value)
+
+
+def format_message(message: object) -> str:
+    """Format an entry of a mailbox for a failure message."""
+    from meshrt.process.core.system_messages import content_of
+    from meshrt.values.printer import format_value
+
+    return format_value(content_of(message))

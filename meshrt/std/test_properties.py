@@ -16,7 +16,8 @@ from __future__ import annotations
 
 from meshrt.library.functions import mesh
 from meshrt.std import test
-from meshrt.values import List, Panic, Range, inspect
+from meshrt.values import List, Panic, Range
+from meshrt.values.printer import format_value
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -94,7 +95,7 @@ def _generate(make: Callable[[Choices], Any]) -> Any:
     finally:
         this.depth -= 1
     if not this.depth:
-        this.values.append(inspect(value))
+        this.values.append(format_value(value))
     return value
 
 

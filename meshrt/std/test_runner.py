@@ -147,7 +147,7 @@ def _attempted(me: Process, record: Record, function: Callable[[], Any]) -> None
     test.attempt(function)
     if SETTINGS.strict and not record.is_aborted:
         for message in me.mailbox:
-            test.fail(f"the test left an unread message: {test.shown(message)}")
+            test.fail(f"the test left an unread message: {test.format_message(message)}")
 
 
 def _report_leaks(me: Process, before: set[Process]) -> Generator[Any, Any, None]:
@@ -167,7 +167,8 @@ def _report_leaks(me: Process, before: set[Process]) -> Generator[Any, Any, None
         if name:
             test.fail(f"{file}:{line}: {name} is still running after the test")
             for message in (*other.passed, *other.mailbox):
-                test.fail(f"{file}:{line}: {name} left an unread message: {test.shown(message)}")
+                text = test.format_message(message)
+                test.fail(f"{file}:{line}: {name} left an unread message: {text}")
 
 
 @mesh("Test.finish", "() -> ()", suspends=True)

@@ -22,29 +22,34 @@ def check_snapshot(value: Any) -> None:
     """Record a failure if the value does not match the snapshot stored for this test.
 
     Snapshots are in a file next to the test file. Run `meshc test --update` to create or update
-    them. A String is stored as is, and any other value in its debug representation.
+    them. A String is stored as is. Any other value is stored with all its parts, regardless of an
+    impl of `Debug` or `Display`, so different values have different snapshots.
 
     Example: Test.assert_raises(fn -> Test.assert_snapshot("tea") end) == ()
     """
     from meshrt.testing.diff import difference
-    from meshrt.testing.snapshots import format_snapshot, name_of
+    from meshrt.testing.snapshots import name_of, take_snapshot
 
     snapshots = _load()
-    text = format_snapshot(value)
+    actual = take_snapshot(value)
     record = test.running() or test.Record("")
     record.snapshots += 1
     name = name_of(record.title, record.occurrence, record.snapshots)
-    known = snapshots.text(name)
+    stored = snapshots.get(name)
     if test.SETTINGS.update:
-        snapshots.put(name, text)
-    elif known is None:
-        shown = "".join(f"\n    {line}" for line in text.split("\n"))
+        snapshots.put(name, actual)
+    elif stored is None:
+        shown = "".join(f"\n    {line}" for line in actual.text.split("\n"))
         test.record_failed(
             f"assert_snapshot: no snapshot yet; run `meshc test --update` to save:{shown}",
             test.caller(),
         )
-    elif known != text:
-        lines = difference(known, text) or [f"- {known}", f"+ {text}"]
+    elif stored != actual:
+        lines = difference(stored.text, actual.text) or [f"- {stored.text}", f"+ {actual.text}"]
+        if stored.is_verbatim and not actual.is_verbatim:
+            lines.append("the snapshot is of a String, or was recorded by Mesh 0.2.0 or earlier")
+        elif actual.is_verbatim and not stored.is_verbatim:
+            lines.append("the snapshot is not of a String")
         details = "".join(f"\n  {line}" for line in lines)
         test.record_failed(f"assert_snapshot failed: - snapshot, + actual{details}", test.caller())
 

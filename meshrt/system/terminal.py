@@ -7,20 +7,13 @@ the text around it (CVE-2021-42574). Every program loads this module, so it does
 from __future__ import annotations
 
 from meshrt.system.redaction import MAX_LINE, redacted
+from meshrt.values.to_string import CONTROLS
 
 CLEAR_SCREEN = "\x1b[H\x1b[2J"
 ERASE_TO_END_OF_LINE = "\x1b[K"
 
-_ESCAPES = {
-    chr(code): f"\\u{code:04x}"
-    for codes in (
-        range(0x20),  # C0
-        range(0x7F, 0xA0),  # DEL and C1
-        (0x2028, 0x2029),  # Line and paragraph separators
-        (0x061C, 0x200E, 0x200F, *range(0x202A, 0x202F), *range(0x2066, 0x206A)),  # Bidi_Control
-    )
-    for code in codes
-} | {"\n": "\\n", "\r": "\\r", "\t": "\\t"}
+_ESCAPES = {char: f"\\u{ord(char):04x}" for char in CONTROLS}
+_ESCAPES |= {"\n": "\\n", "\r": "\\r", "\t": "\\t"}
 
 
 def is_control(char: str) -> bool:

@@ -1,7 +1,8 @@
 """Support for the standard library's `Test` module, and for the tests of the compiler.
 
-assertions  the run-time assertions of the checked build
-diff        structural differences between two values
-shrinking   choice sequences and shrinking for property tests
-snapshots   snapshot storage
+assertions     the run-time assertions of the checked build
+diff           structural differences between two values
+exact_printer  a printer that shows every part of a value
+shrinking      choice sequences and shrinking for property tests
+snapshots      snapshot storage
 """

@@ -17,13 +17,12 @@ from typing import Any, Final, Literal, NoReturn
 
 from meshrt.library.types import LIBRARY_TYPES
 from meshrt.values.adt import Struct, Variant
-from meshrt.values.atom import Atom
 from meshrt.values.builtin import Err, Ok, Some
 from meshrt.values.collections.list import List
-from meshrt.values.collections.map import Map
 from meshrt.values.collections.queue import Queue
-from meshrt.values.collections.set import Set
-from meshrt.values.to_string import display
+from meshrt.values.containers import CONTAINERS
+from meshrt.values.printer import format_scalar
+from meshrt.values.structural import LEAVES
 
 PREFIX: Final = "Mesh assertion failed at "
 """The start of the line that reports a violation on standard error."""
@@ -58,9 +57,7 @@ _INT_MAX: Final = (1 << 63) - 1
 _CONNECTIONS: Final = ("SqliteConn", "PgConn", "PoolHandle")
 
 # No type has values of two of these classes.
-_DISTINCT_CLASSES: Final = frozenset(
-    {int, float, str, bool, bytes, tuple, type(None), Atom, List, Map, Set, Queue}
-)
+_DISTINCT_CLASSES: Final = frozenset({*LEAVES, *CONTAINERS})
 
 
 class Site:
@@ -205,20 +202,19 @@ def _stop(report: str) -> NoReturn:
 
 
 def _describe(value: Any, depth: int = 3) -> str:
-    """Format a value without calling the program's impls, which may fail on a malformed value."""
+    """Format a value with the qualified names of its types, which are the subject of a violation.
+
+    It does not call the program's impls, which may fail on a malformed value.
+    """
     if isinstance(value, Struct | Variant):
         name, parts = value.mesh_type, value.__class__.mesh_parts(value)
         name += f".{value.mesh_name}" if isinstance(value, Variant) else ""
-    elif isinstance(value, List | Map | Set | Queue):
-        name, parts = value.__class__.__name__, [item for item, _ in _contents(value)]
     elif isinstance(value, tuple):
         name, parts = "", value
-    elif isinstance(value, str):
-        return json.dumps(value, ensure_ascii=False)
-    elif value.__class__ in _DISTINCT_CLASSES:
-        if isinstance(value, Atom):
-            return f":{value.name}"
-        return repr(value) if isinstance(value, float) else display(value)
+    elif value.__class__ in CONTAINERS:
+        name, parts = value.__class__.__name__, [item for item, _ in _contents(value)]
+    elif value.__class__ in LEAVES:
+        return format_scalar(value)
     else:
         return f"<{value.__class__.__name__}>"
     shown = [_describe(part, depth - 1) if depth else "…" for part in parts]
@@ -262,17 +258,15 @@ def _contents(value: Any) -> list[tuple[Any, int]]:
     """Return some items of a library value, each with the position of its type argument."""
     if isinstance(value, Some | Ok | Err):
         return [(value._0, int(isinstance(value, Err)))]
-    if isinstance(value, Map):
-        pairs = islice(value.items(), _MAX_ITEMS)
-        return [(item, at) for pair in pairs for at, item in enumerate(pair)]
-    if isinstance(value, Set):
-        return [(item, 0) for item in islice(value.cursor(), _MAX_ITEMS)]
-    if isinstance(value, List | Queue):
-        items = value if isinstance(value, List) else value.items
+    container = CONTAINERS.get(value.__class__)
+    if container is None or not container.item_size:
+        return []
+    size = container.item_size
+    parts = list(islice(container.parts(value), _MAX_ITEMS * size))
+    if isinstance(value, List | Queue) and len(value) > _MAX_ITEMS:
         # A list grows at both ends.
-        last = [items[len(items) - 1]] if len(items) > _MAX_ITEMS else []
-        return [(item, 0) for item in (*islice(items, _MAX_ITEMS), *last)]
-    return []
+        parts.append((value if isinstance(value, List) else value.items)[len(value) - 1])
+    return [(part, at % size) for at, part in enumerate(parts)]
 
 
 def _type_identity(value: Any) -> object:

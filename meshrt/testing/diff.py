@@ -19,7 +19,10 @@ from __future__ import annotations
 
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
-from meshrt.values import List, Map, Queue, Set, Struct, Variant, equal, inspect
+from meshrt.testing.exact_printer import format_exactly
+from meshrt.values import Map, Set, Struct, Variant, equal
+from meshrt.values.containers import brackets_of, container_of
+from meshrt.values.printer import format_value
 from meshrt.values.structural import OWN_EQUALITY
 
 TYPE_CHECKING = False
@@ -35,14 +38,6 @@ _MAX_LINES = 100  # Longer diffs are truncated.
 _DEPTH = 30  # Values that are nested more deeply are shown on one line.
 _ALIGNED = 500  # Longer lists are compared by index instead of being aligned.
 
-_BRACKETS: dict[type, tuple[str, str]] = {
-    List: ("[", "]"),
-    Queue: ("Queue [", "]"),
-    tuple: ("(", ")"),
-    Map: ("%{", "}"),
-    Set: ("#{", "}"),
-}
-
 
 def difference(left: Any, right: Any) -> list[str]:
     """Return the lines of a diff of two values.
@@ -54,7 +49,7 @@ def difference(left: Any, right: Any) -> list[str]:
         return _of_strings(left, right)
     if not _comparable(left, right):
         return []
-    if not _has_names(left) and max(len(inspect(left)), len(inspect(right))) <= _SHORT:
+    if not _has_names(left) and max(map(len, format_pair(left, right))) <= _SHORT:
         return []
     lines: list[str] = []
     for line in _compared("", left, right, 0):
@@ -62,6 +57,12 @@ def difference(left: Any, right: Any) -> list[str]:
         if len(lines) > _MAX_LINES:
             return [*lines[:_MAX_LINES], "  … and more"]
     return lines
+
+
+def format_pair(left: Any, right: Any) -> tuple[str, str]:
+    """Format two unequal values. If their usual texts hide the difference, show all their parts."""
+    texts = format_value(left), format_value(right)
+    return texts if texts[0] != texts[1] else (format_exactly(left), format_exactly(right))
 
 
 def _of_strings(left: str, right: str) -> list[str]:
@@ -75,9 +76,9 @@ def _of_strings(left: str, right: str) -> list[str]:
 def _comparable(left: Any, right: Any) -> bool:
     """Return whether both values have the same constructor and can be compared part by part."""
     cls = left.__class__
-    if cls is not right.__class__ or cls in OWN_EQUALITY:
+    if cls is not right.__class__ or cls in OWN_EQUALITY or getattr(cls, "mesh_inspect", None):
         return False
-    return brackets(left) is not None and brackets(right) is not None
+    return brackets_of(left) is not None and brackets_of(right) is not None
 
 
 def _has_names(value: Any) -> bool:
@@ -85,13 +86,11 @@ def _has_names(value: Any) -> bool:
     waiting = [value]
     while waiting:
         value = waiting.pop()
-        cls: Any = value.__class__
         if isinstance(value, Struct) or (isinstance(value, Map) and value):
             return True
-        if isinstance(value, Variant):
-            waiting += cls.mesh_parts(value)
-        elif cls in _BRACKETS:
-            waiting += value
+        container = container_of(value.__class__)
+        if container is not None:
+            waiting += container.parts(value)
     return False
 
 
@@ -103,7 +102,7 @@ def _compared(label: str, left: Any, right: Any, depth: int) -> Iterator[str]:
     elif depth >= _DEPTH or not _comparable(left, right):
         yield from _differing(indent + label, left, right)
     else:
-        opening, closing = brackets(left) or ("", "")
+        opening, closing = brackets_of(left) or ("", "")
         lines = _parts(left, right, depth + 1)
         first = next(lines, None)
         if first is None:
@@ -114,16 +113,6 @@ def _compared(label: str, left: Any, right: Any, depth: int) -> Iterator[str]:
         yield first
         yield from lines
         yield f"  {indent}{closing}"
-
-
-def brackets(value: Any) -> tuple[str, str] | None:
-    """Return the opening and closing delimiters of a composite value, or None for an atomic one."""
-    cls: Any = value.__class__
-    if cls in _BRACKETS:
-        return _BRACKETS[cls] if value else None
-    if not isinstance(value, Struct | Variant) or cls.mesh_inspect or not cls.__match_args__:
-        return None
-    return (f"{cls.mesh_name} {{", "}") if isinstance(value, Struct) else (f"{cls.mesh_name}(", ")")
 
 
 def _parts(left: Any, right: Any, depth: int) -> Iterator[str]:
@@ -187,7 +176,8 @@ def _aligned(left: list[Any], right: list[Any]) -> Iterator[tuple[list[Any], lis
         return
     from difflib import SequenceMatcher
 
-    matcher = SequenceMatcher(None, [*map(inspect, left)], [*map(inspect, right)], autojunk=False)
+    texts = [*map(format_exactly, left)], [*map(format_exactly, right)]
+    matcher = SequenceMatcher(None, *texts, autojunk=False)
     for _, start, stop, start_there, stop_there in matcher.get_opcodes():
         yield left[start:stop], right[start_there:stop_there]
 
@@ -201,17 +191,15 @@ def _equals(texts: list[str], depth: int) -> Iterator[str]:
 def _differing(before: str, left: Any, right: Any) -> Iterator[str]:
     """Yield the diff of two values that are not compared part by part."""
     if not isinstance(left, str) or not isinstance(right, str):
-        texts = inspect(left), inspect(right)
-        if texts[0] == texts[1] and isinstance(left, bytes):
-            texts = left.hex(" "), right.hex(" ")
-        yield from _pair(before, *texts)
+        yield from _pair(before, *format_pair(left, right))
     elif "\n" in left or "\n" in right:
         yield f"  {before}"
         yield from _lines_of_strings(left, right, " " * (len(before) - len(before.lstrip()) + 2))
     else:
-        yield from _pair(before, inspect(left), inspect(right))
+        texts = format_pair(left, right)
+        yield from _pair(before, *texts)
         if max(len(left), len(right)) > _SHORT:
-            yield from _pointer(inspect(left), inspect(right), before)
+            yield from _pointer(*texts, before)
 
 
 def _pair(before: str, left: str, right: str) -> Iterator[str]:
@@ -261,7 +249,7 @@ def _start(left: str, right: str) -> int:
 
 
 def _text(value: Any) -> str:
-    return _cut(inspect(value).replace("\n", "\\n"))
+    return _cut(format_value(value, limit=_WIDTH).replace("\n", "\\n"))
 
 
 def _cut(text: str, start: int = 0) -> str:

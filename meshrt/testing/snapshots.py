@@ -4,16 +4,22 @@
     | Tea 4.00
     | Cake 2.50
 
-Each line of a snapshot starts with `|`, so a snapshot can contain any text.
+    = prices > are parsed
+    > [Item { name: "Tea", cents: 400 }]
+
+Each line of a String starts with `|`, so a snapshot can contain any text. Each line of another
+value starts with `>`, so that no String has the same snapshot as that value.
 """
 
 from __future__ import annotations
 
 import os
 import re
+from typing import NamedTuple
 
-from meshrt.testing.diff import brackets
-from meshrt.values import Map, Set, Struct, Variant, inspect
+from meshrt.testing.exact_printer import format_exactly
+from meshrt.values import Map, Set, Struct
+from meshrt.values.containers import brackets_of, container_of
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -29,6 +35,16 @@ _DEPTH = 30  # Values that are nested more deeply are written on one line.
 # The suffix that distinguishes snapshots with the same test name.
 _SUFFIX = re.compile(r" \([0-9.]+\)\Z")
 
+# These characters cannot be written to a file unless they are escaped.
+_SURROGATE = re.compile(r"[\ud800-\udfff]")
+
+
+class Snapshot(NamedTuple):
+    """The text of a value. `is_verbatim` is true if the value is that text itself."""
+
+    text: str
+    is_verbatim: bool
+
 
 class Snapshots:
     """The snapshots in the file at `path`, by name.
@@ -39,7 +55,7 @@ class Snapshots:
     def __init__(self, path: str) -> None:
         """Load the file if it exists. Raises OSError if it cannot be read."""
         self.path = path
-        self.texts: dict[str, str] = {}
+        self.entries: dict[str, Snapshot] = {}
         self.asked: set[str] = set()
         self.is_changed = False
         lines: list[str] = []
@@ -52,43 +68,45 @@ class Snapshots:
         for line in [*content.split("\n"), "= "]:
             if line.startswith("= "):
                 if name is not None:
-                    self.texts[name] = "\n".join(lines)
+                    text = "\n".join(line[2:] for line in lines)
+                    self.entries[name] = Snapshot(text, all(line[0] == "|" for line in lines))
                 name = line[2:]
                 lines = []
-            elif line.startswith("|"):
-                lines.append(line[2:])
+            elif line.startswith(("|", "> ")):
+                lines.append(line)
 
-    def text(self, name: str) -> str | None:
+    def get(self, name: str) -> Snapshot | None:
         """Return the stored snapshot, or None if it does not exist yet, and mark it as used."""
         self.asked.add(name)
-        return self.texts.get(name)
+        return self.entries.get(name)
 
-    def put(self, name: str, text: str) -> None:
+    def put(self, name: str, snapshot: Snapshot) -> None:
         """Set a snapshot in memory. `write` saves it."""
-        self.is_changed = self.is_changed or self.texts.get(name) != text
-        self.texts[name] = text
+        self.is_changed = self.is_changed or self.entries.get(name) != snapshot
+        self.entries[name] = snapshot
 
     def drop_others(self) -> None:
         """Delete the snapshots that no test has used."""
-        for name in sorted(self.texts.keys() - self.asked):
-            del self.texts[name]
+        for name in sorted(self.entries.keys() - self.asked):
+            del self.entries[name]
             self.is_changed = True
 
     def write(self) -> None:
         """Save any changes, deleting the file if no snapshots remain. Raises OSError."""
         if not self.is_changed:
             return
-        if not self.texts:
+        if not self.entries:
             os.remove(self.path)
             return
-        content = "\n".join(
-            "".join(
-                [f"= {name}\n", *(f"| {line}\n" if line else "|\n" for line in text.split("\n"))]
-            )
-            for name, text in sorted(self.texts.items())
-        )
+        content = "\n".join(_entry(*item) for item in sorted(self.entries.items()))
         with open(self.path, "w", encoding="utf-8", newline="\n") as file:
             file.write(content)
+
+
+def _entry(name: str, snapshot: Snapshot) -> str:
+    mark = "|" if snapshot.is_verbatim else ">"
+    lines = (f"{mark} {line}" if line else mark for line in snapshot.text.split("\n"))
+    return "\n".join([f"= {name}", *lines, ""])
 
 
 def name_of(test: str, occurrence: int, number: int) -> str:
@@ -102,33 +120,38 @@ def name_of(test: str, occurrence: int, number: int) -> str:
     return test if place == "1" and not _SUFFIX.search(test) else f"{test} ({place})"
 
 
-def format_snapshot(value: Any) -> str:
-    """Format a value for a snapshot, on several lines if it is long. A String is unchanged."""
-    return value if isinstance(value, str) else "\n".join(_lines("", value, 0))
+def take_snapshot(value: Any) -> Snapshot:
+    """Return the snapshot of a value, on several lines if it is long. A String is unchanged."""
+    if isinstance(value, str) and not _SURROGATE.search(value):
+        return Snapshot(value, is_verbatim=True)
+    return Snapshot("\n".join(_lines("", value, 0)), is_verbatim=False)
 
 
 def _lines(label: str, value: Any, depth: int) -> Iterator[str]:
     indent = "  " * depth
-    text = inspect(value)
-    around = brackets(value)
-    if around is None or depth >= _DEPTH or len(indent + label + text) <= _WIDTH:
-        yield indent + label + text.replace("\n", "\\n")
+    brackets = brackets_of(value)
+    if (
+        brackets is None
+        or depth >= _DEPTH
+        or len(indent + label + format_exactly(value, limit=_WIDTH)) <= _WIDTH
+    ):
+        yield indent + label + format_exactly(value)
         return
-    yield indent + label + around[0]
-    for name, part in _parts(value):
-        yield from _lines(name, part, depth + 1)
-    yield indent + around[1]
+    yield indent + label + brackets[0]
+    for part_label, part in _labelled_parts(value):
+        yield from _lines(part_label, part, depth + 1)
+    yield indent + brackets[1]
 
 
-def _parts(value: Any) -> Iterator[tuple[str, Any]]:
+def _labelled_parts(value: Any) -> list[tuple[str, Any]]:
     if isinstance(value, Map):
-        pairs = {inspect(key): part for key, part in value.pairs()}
-        yield from ((f"{key} => ", pairs[key]) for key in sorted(pairs))
-    elif isinstance(value, Set):
-        yield from (("", part) for part in sorted(value, key=inspect))
-    elif isinstance(value, Struct | Variant):
-        parts = value.__class__.mesh_parts(value)
-        names = value.mesh_fields if isinstance(value, Struct) else ()
-        yield from ((f"{names[n]}: " if names else "", part) for n, part in enumerate(parts))
-    else:
-        yield from (("", part) for part in value)
+        pairs = [(f"{format_exactly(key)} => ", part) for key, part in value.pairs()]
+        return sorted(pairs, key=lambda pair: pair[0])
+    container = container_of(value.__class__)
+    assert container is not None
+    parts = container.parts(value)
+    if isinstance(value, Struct):
+        return [(f"{name}: ", part) for name, part in zip(value.mesh_fields, parts, strict=True)]
+    if isinstance(value, Set):
+        parts = sorted(parts, key=format_exactly)
+    return [("", part) for part in parts]

@@ -8,6 +8,7 @@ from meshrt.values.panic import Panic
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from types import FrameType
     from typing import Any
 
@@ -33,10 +34,10 @@ def object_panic(operation: str, value: object, failure: Exception) -> Exception
     return panic
 
 
-def object_text(value: object) -> str:
-    """Return `str(value)` for a Python object. Panics if that raises."""
+def object_text(value: object, convert: Callable[[object], str] = str) -> str:
+    """Return `convert(value)` for a Python object. Panics if that raises."""
     try:
-        return str(value)
+        return convert(value)
     except Exception as failure:
         raise object_panic("printing", value, failure)  # noqa: B904 - the cause is already set
 

@@ -29,6 +29,18 @@ WHITE_SPACE = (
 )
 """The characters that have the Unicode property White_Space."""
 
+CONTROLS = "".join(
+    chr(code)
+    for codes in (
+        range(0x20),  # C0
+        range(0x7F, 0xA0),  # DEL and C1
+        (0x2028, 0x2029),  # Line and paragraph separators
+        (0x061C, 0x200E, 0x200F, *range(0x202A, 0x202F), *range(0x2066, 0x206A)),  # Bidi_Control
+    )
+    for code in codes
+)
+"""The characters that can start a line, control a terminal or reorder the text around them."""
+
 
 def float_text(number: float) -> str:
     """Return the shortest decimal string that parses back to `number`.

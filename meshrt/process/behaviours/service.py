@@ -45,7 +45,6 @@ from meshrt.process.core.scheduler import ready, scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.timers import Timer
 from meshrt.system.tracing_switch import is_tracing
-from meshrt.values import display
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -88,8 +87,11 @@ class Request:
         self.failure = None
 
     def mesh_display(self) -> str:
-        """Format the request for a crash report."""
-        arguments = ", ".join(map(display, self.arguments[self.handler.hidden :]))
+        """Format the request for the REPL or a report. A type's impls may hide its fields."""
+        from meshrt.values.printer import Printer
+
+        printer = Printer("mesh_inspect", "mesh_display")
+        arguments = printer.format(*self.arguments[self.handler.hidden :])
         return f"{self.handler.service.name}.{self.handler.name}({arguments})"
 
     def answer(self, reply: object) -> None:

@@ -232,6 +232,12 @@ class Request:
         """The method and the path, for log lines."""
         return f"{self.head.method} {self.head.path}"
 
+    def mesh_contents(self) -> dict[str, Any]:
+        """Return the parts that a snapshot shows."""
+        head = self.head
+        target = {"method": head.method, "path": head.path, "query": head.query}
+        return {**target, "headers": tuple(head.fields.items()), "body": self.body}
+
     def mesh_display(self) -> str:
         """Return the display string."""
         return f"#Request<{self.named}>"

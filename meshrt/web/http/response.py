@@ -74,6 +74,10 @@ class Response:
         made.fields = (*self.fields, (name, value))
         return made
 
+    def mesh_contents(self) -> dict[str, Any]:
+        """Return the parts that a snapshot shows."""
+        return {"status": self.status, "headers": self.fields, "body": self.body}
+
     def mesh_display(self) -> str:
         """Return the display string."""
         return f"#Response<{self.status}>"

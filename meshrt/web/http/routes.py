@@ -70,6 +70,10 @@ class Router:
             seen.add((method, key))
         return found
 
+    def mesh_contents(self) -> dict[str, Any]:
+        """Return the parts that a snapshot shows."""
+        return {"routes": self.routes, "middleware": self.middleware}
+
     def mesh_display(self) -> str:
         """Return the display form."""
         return f"#Router<{len(self.routes)} routes>"

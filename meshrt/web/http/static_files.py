@@ -94,6 +94,10 @@ class FileResponse(Deferred):
         self._packed = False
         self._request: Request | None = None
 
+    def mesh_contents(self) -> dict[str, Any]:
+        """Return the parts that a snapshot shows."""
+        return {"path": self._path, "headers": self.fields, "compressed": self._packed}
+
     def compressed(self) -> FileResponse:
         """Return a copy that compresses the file if it is text."""
         made = copy(self)

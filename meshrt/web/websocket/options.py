@@ -57,6 +57,11 @@ class Options:
         changed.protocols = tuple(dict.fromkeys(names))
         return changed
 
+    def mesh_contents(self) -> dict[str, Any]:
+        """Return the parts that a snapshot shows."""
+        allowed = tuple(sorted(self.origins))
+        return {"origins": allowed, "protocols": self.protocols, "on_bytes": self.on_bytes}
+
     def mesh_display(self) -> str:
         """Return the display string."""
         return "#WsOptions"

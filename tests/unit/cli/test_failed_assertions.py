@@ -38,11 +38,38 @@ end
           address: Address {
       -     city: "London"
       +     city: "Paris"
-            lines: [Street 1]
+            lines: ["Street 1"]
           }
         }
     x.test.mpl:18: assert_eq failed
-      left:  Ok(Person { name: Ada, age: 36, address: Address { city: London, lines: [Street 1] } })
-      right: Err(nobody)
+      left:  Ok(Person { name: "Ada", age: 36, address: Address { city: "London", lines: \
+["Street 1"] } })
+      right: Err("nobody")
 """
     )
+
+
+def test_failure_messages_tell_different_values_apart(tmp_path: Path) -> None:
+    text = """
+struct Secret do
+  code :: Int
+end deriving(Eq)
+impl Debug for Secret do
+  fn inspect(self) -> String = "hidden"
+end
+test("texts") do
+  assert_eq(String.to_bytes("abc"), String.to_bytes("xyz"))
+  assert_eq(["a, b"], ["a", "b"])
+  assert_eq(Secret { code: 1 }, Secret { code: 2 })
+  assert_ne(Some("1"), Some("1"))
+  Test.property(fn -> assert(Test.any_of([["a, b"]]) == []) end)
+  send(self(), "1")
+  assert_receive 1, 0
+end
+"""
+    lines = {line.strip() for line in output_of(tmp_path, text).splitlines()}
+    assert lines >= {
+        *("left:  Bytes(616263)", "right: Bytes(78797a)", 'left:  ["a, b"]', 'right: ["a", "b"]'),
+        *("left:  Secret { code: 1 }", 'both sides equal: Some("1")', 'with ["a, b"]'),
+        'in the mailbox: "1"',
+    }

@@ -54,7 +54,7 @@ def test_failing_property_reports_a_shrunk_counterexample(tmp_path: Path) -> Non
     assert (
         "  ✗ totals\n"
         "    x.test.mpl:15: assert failed: total(items) < 600 + limit\n"
-        "      with [Item { name: , cents: 800 }]\n"
+        '      with [Item { name: "", cents: 800 }]\n'
         "      with 200\n"
         "      (try "
     ) in out

@@ -27,16 +27,16 @@ test("other") do
 end
 """
 SNAPSHOT = """= items
-| [
-|   Item {
-|     name: "A name that is long enough for a line of its own, 1"
-|     tags: [sweet, hot]
-|   }
-|   Item {
-|     name: "A name that is long enough for a line of its own, 2"
-|     tags: [sweet, hot]
-|   }
-| ]
+> [
+>   Item {
+>     name: "A name that is long enough for a line of its own, 1"
+>     tags: ["sweet", "hot"]
+>   }
+>   Item {
+>     name: "A name that is long enough for a line of its own, 2"
+>     tags: ["sweet", "hot"]
+>   }
+> ]
 
 = items (2)
 | two
@@ -44,7 +44,7 @@ SNAPSHOT = """= items
 | | = lines\x20
 
 = other
-| Some(1)
+> Some(1)
 """
 
 
@@ -66,11 +66,33 @@ def test_update_saves_snapshots_and_a_mismatch_shows_a_diff(tmp_path: Path) -> N
         "        [\n"
         "          Item {\n"
         '            name: "A name that is long enough for a line of its own, 1"\n'
-        "      -     tags: [sweet, hot]\n"
-        "      +     tags: [sweet, cold]\n"
+        '      -     tags: ["sweet", "hot"]\n'
+        '      +     tags: ["sweet", "cold"]\n'
     ) in out
     assert "      - Some(1)\n      + Some(2)\n" in out
     assert saved.read_text() == SNAPSHOT
+
+
+def test_snapshot_fails_when_only_the_content_of_a_value_changes(tmp_path: Path) -> None:
+    changes = [
+        ('String.to_bytes("abc")', 'String.to_bytes("xyz")'),
+        ("1", "1.0"),
+        ("1", '"1"'),
+        ('"1"', "1"),
+        ("[:ok]", '["ok"]'),
+        ('["a, b"]', '["a", "b"]'),
+        ('HTTP.response(200, "abc")', 'HTTP.response(200, "xyz")'),
+    ]
+    before, after = (
+        "".join(f'test("{n}") do\n  assert_snapshot({v})\nend\n' for n, v in enumerate(values))
+        for values in zip(*changes, strict=True)
+    )
+    assert output_of(tmp_path, before, "--update").endswith("status 0\n")
+    out = output_of(tmp_path, after)
+    assert out.count("assert_snapshot failed") == len(changes)
+    assert "      - Bytes(616263)\n      + Bytes(78797a)\n" in out
+    assert out.count("the snapshot is not of a String") == 1
+    assert out.count("the snapshot is of a String, or was recorded by Mesh 0.2.0") == 1
 
 
 def test_filtered_update_preserves_the_other_snapshots(tmp_path: Path) -> None:

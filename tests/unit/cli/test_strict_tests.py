@@ -39,7 +39,7 @@ def test_strict_fails_tests_that_leak_messages_or_processes(tmp_path: Path) -> N
         "x.test.mpl\n  ✓ clean\n"
         "  ✗ messages\n    the test left an unread message: 1\n"
         "  ✗ processes\n    x.test.mpl:3: clerk is still running after the test\n"
-        "    x.test.mpl:3: clerk left an unread message: cake\n\n2 failed, 1 passed"
+        '    x.test.mpl:3: clerk left an unread message: "cake"\n\n2 failed, 1 passed'
     ), out
 
 
@@ -62,7 +62,7 @@ end
     text = TEXT.partition("test(")[0] + tests
     assert output_of(tmp_path, text, "--strict").startswith(
         "x.test.mpl\n  ✗ both\n    x.test.mpl:12: assert failed: false\n"
-        "    the test left an unread message: mail\n"
+        '    the test left an unread message: "mail"\n'
         "    x.test.mpl:3: clerk is still running after the test\n"
         "  ✗ ends early\n    x.test.mpl:18: panic: here\n\n2 failed"
     )

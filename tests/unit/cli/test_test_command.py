@@ -77,7 +77,7 @@ end
       left:  238
       right: 240
     x.test.mpl:6: assert_ne failed
-      both sides equal: Some(x)
+      both sides equal: Some("x")
     x.test.mpl:7: assert_raises failed: expression did not raise
 """
     assert output_of(project, text) == (
@@ -112,7 +112,7 @@ test("shapes") do
 end
 """
     out = output_of(project, text)
-    assert "left:  Circle(1)\n      right: Named(a, Circle(2))\n" in out
+    assert 'left:  Circle(1)\n      right: Named("a", Circle(2))\n' in out
     assert "in the mailbox: Circle(3)\n" in out
 
 
@@ -401,7 +401,7 @@ end
     assert out.startswith(
         "x.test.mpl\nasked once\n  ✗ selective\n"
         '    x.test.mpl:12: assert_receive "b" timed out after 0ms\n'
-        "      in the mailbox: a\n"
+        '      in the mailbox: "a"\n'
         "  ✗ a mailbox of its own\n"
         "    x.test.mpl:18: assert_receive _ timed out after 0ms\n"
     )

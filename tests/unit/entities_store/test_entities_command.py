@@ -102,10 +102,10 @@ CONTENTS = r"""types:
   Main.Seat  Int         3
   One        Int         1
 entities:
-  key                 state_type  bytes
-  "7"                 String?     20
-  "a\u001b[2J\u0000"  String?     20
-  "old"               Int         1
+  key                state_type  bytes
+  "7"                String?     20
+  "a\u{1b}[2J\u{0}"  String?     20
+  "old"              Int         1
 entities:
   key  state_type  bytes
   9    Int         1
@@ -196,7 +196,7 @@ def test_command_does_not_create_a_store(
     [
         ((1.0, True, None, b"\0", 'a"', Atom("ok")), r'(1.0, true, (), Bytes(00), "a\"", :ok)'),
         (Map.from_pairs([("a", List.adopt([NONE, Some(1)]))]), '%{"a" => [None, Some(1)]}'),
-        ((Set.from_iterable([1]), Range(1, 3)), "(Set[1], 1..3)"),
+        ((Set.from_iterable([1]), Range(1, 3)), "(#{1}, 1..3)"),
         (List.adopt([0] * 3000), f"[{', '.join('0' * 3000)}]"),
     ],
     ids=["scalars", "map", "set", "long list"],

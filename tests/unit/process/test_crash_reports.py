@@ -179,9 +179,10 @@ def main(me):
         ("List.adopt([Counted()] * 1_000_000)", "[" + "x, " * 333 + "…"),
         ("Map(dict.fromkeys(range(100_000), Counted()))", "%{0 => x, 1 => x, "),
         ("'a' * 1_000_000", '"' + "a" * 999 + "…"),
+        ("""('a"b', 1.0, b'abc')""", r'("a\"b", 1.0, Bytes(616263))'),
         ("(1, Broken())", "(cannot be displayed)"),
     ],
-    ids=["list", "map", "string", "panic"],
+    ids=["list", "map", "string", "scalars", "panic"],
 )
 def test_state_is_cut_while_it_is_written_and_cannot_fail_the_report(
     program: Program, full: None, state: str, shown: str

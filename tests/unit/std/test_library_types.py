@@ -7,96 +7,24 @@ import subprocess
 import sys
 from importlib import import_module
 from pathlib import Path
-from typing import Any
 
 import pytest
 
 from meshrt.json.encode import json_value
 from meshrt.library.types import LIBRARY_TYPES
-from meshrt.node.remote_pid import RemotePid
-from meshrt.node.wire.terms import PidTriple, TermCodec, Unsendable
-from meshrt.observe.metrics import Metric
-from meshrt.regex.pattern import Regex
-from meshrt.sql.changeset import Changeset
-from meshrt.sql.expression import Expression
-from meshrt.sql.query import Query
-from meshrt.sql.sqlite.database import Database
+from meshrt.node.wire.terms import TermCodec, Unsendable
 from meshrt.values import (
-    LESS,
-    Atom,
-    List,
-    Map,
-    Ok,
-    Queue,
-    Range,
-    Set,
-    Some,
     display,
     equal,
     hash_value,
     inspect,
     order,
 )
-from meshrt.values.call_error import Crashed
-from meshrt.values.collections.iter import Iter
-from meshrt.values.decimal import decimal_of
-from meshrt.values.entity_error import Panicked
-from meshrt.values.name_error import Taken
-from meshrt.values.structs.bootstrap_status import BootstrapStatus
-from meshrt.values.structs.form_part import FormPart
-from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
-from meshrt.values.structs.typed_names import Group, Name
-from meshrt.web.http.response import Response
-from meshrt.web.http.routes import Router
-from meshrt.web.websocket.options import Options
-
-EMPTY = Map.from_pairs([])
-VALUES: dict[str, Any] = {
-    "String": "a",
-    "List": List.adopt([1]),
-    "Map": Map.from_pairs([("a", 1)]),
-    "Set": Set.from_iterable([1]),
-    "Range": Range(1, 3),
-    "Queue": Queue(List.adopt([1])),
-    "Tuple": (1, "a"),
-    "Int": 1,
-    "Float": 1.5,
-    "Bool": True,
-    "Decimal": decimal_of("1.50"),
-    "Option": Some(1),
-    "Result": Ok(1),
-    "Iter": Iter(iter([1])),
-    "Regex": Regex("a", ""),
-    "Atom": Atom("a"),
-    "Ordering": LESS,
-    "CallError": Crashed("a"),
-    "EntityError": Panicked("a"),
-    "NameError": Taken,
-    "Name": Name("a", "Int"),
-    "Group": Group("a", "Int"),
-    "Json": "{}",
-    "Bytes": b"a",
-    "DateTime": 1,
-    "Response": Response(200, "", EMPTY),
-    "Router": Router(),
-    "WsOptions": Options(),
-    "HttpResponse": HttpResponse(200, "", EMPTY),
-    "HttpBytesResponse": HttpBytesResponse(200, b"", EMPTY),
-    "SqliteConn": Database(":memory:"),
-    "Metric": Metric("gauge", "a", ""),
-    "Query": Query("a"),
-    "Expr": Expression("a"),
-    "Changeset": Changeset(EMPTY, EMPTY, EMPTY),
-    "FormPart": FormPart("a", Some("a.txt"), "text/plain", b""),
-    "BootstrapStatus": BootstrapStatus("standalone", "", "", 0),
-}
-OF_RUNNING_PROGRAMS = {"Pid", "Request", "PgConn", "PoolHandle"}
-OF_ANY_CLASS = {name for name, type_ in LIBRARY_TYPES.items() if not type_.classes}
+from tests.support.library_values import OF_ANY_CLASS, OF_RUNNING_PROGRAMS, VALUES
 
 
 def test_every_type_has_a_sample_value_or_is_exempt() -> None:
-    ours = {name for name in LIBRARY_TYPES if not name.startswith("Continuity")}
-    assert ours == {*VALUES, *OF_RUNNING_PROGRAMS, *OF_ANY_CLASS}
+    assert set(LIBRARY_TYPES) == {*VALUES, *OF_RUNNING_PROGRAMS, *OF_ANY_CLASS}
 
 
 @pytest.mark.parametrize("name", LIBRARY_TYPES)
@@ -106,7 +34,7 @@ def test_declared_classes_exist(name: str) -> None:
         assert isinstance(getattr(import_module(module), cls), type)
 
 
-@pytest.mark.parametrize("name", VALUES)
+@pytest.mark.parametrize("name", [name for name in VALUES if name != "Pid"])
 def test_sample_value_supports_the_declared_traits(name: str) -> None:
     type_, value = LIBRARY_TYPES[name], VALUES[name]
     cls = value.__class__
@@ -131,7 +59,7 @@ def test_sample_value_supports_the_declared_traits(name: str) -> None:
 
 
 def hashes() -> dict[str, int]:
-    values = {**VALUES, "Pid": RemotePid(PidTriple("a@h", 1, 2), None), "function": lambda: 1}
+    values = {**VALUES, "function": lambda: 1}
     return {name: hash_value(value) for name, value in values.items() if name != "Iter"}
 
 

@@ -7,11 +7,11 @@ import pytest
 
 from meshrt import log
 from meshrt.crash import report as crash_report
-from meshrt.repl.pretty import shown
 from meshrt.std.io import inspect_labelled
 from meshrt.system.terminal import escape_controls, escape_lines, safe_line
 from meshrt.testing.diff import difference
 from meshrt.values.panic import Panic
+from meshrt.values.printer import format_value
 from tests.support.hostile_text import ESCAPED, HOSTILE, assert_harmless
 
 Capture = pytest.CaptureFixture[str]
@@ -97,7 +97,7 @@ def test_inspect_escapes_the_label_and_the_value(capsys: Capture) -> None:
 
 
 def test_repl_shows_control_characters_as_mesh_escapes() -> None:
-    assert shown("\n\x1b\u202eé") == r'"\n\u{1b}\u{202e}é"'
+    assert format_value("\n\x1b\u202eé") == r'"\n\u{1b}\u{202e}é"'
 
 
 def test_diff_caret_accounts_for_escapes() -> None:

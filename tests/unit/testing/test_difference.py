@@ -48,7 +48,7 @@ TEXT = "Once upon a time there was a compiler that told you what was wrong."
             List.of(Item("tea", 400), Item("cake", 260)),
             """
   [
-    Item { name: tea, cents: 400 }
+    Item { name: "tea", cents: 400 }
     Item {
       name: "cake"
 -     cents: 250
@@ -122,8 +122,8 @@ TEXT = "Once upon a time there was a compiler that told you what was wrong."
 -   name: …{"x" * 25}a"
 +   name: …{"x" * 25}b"
 {" " * 36}^
--   cents: 01
-+   cents: 02
+-   cents: Bytes(01)
++   cents: Bytes(02)
   }}
 """,
         ),

@@ -1,0 +1,39 @@
+"""The exact printer, which formats different values differently.
+
+It ignores impls of `Debug` and `Display`, because they may omit fields. An opaque library value
+whose display omits something provides `mesh_contents()`, which returns its parts by name. Only
+values without comparable content have no exact text: functions, iterators and connections.
+"""
+
+from __future__ import annotations
+
+from meshrt.values import Range, display
+from meshrt.values.printer import Printer, format_scalar
+from meshrt.values.python_objects import object_text
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Final
+
+__mesh_preemptible__ = True
+
+
+class _ExactPrinter(Printer):
+    def format_opaque(self, value: Any) -> str:
+        cls = value.__class__
+        if hasattr(cls, "mesh_contents"):
+            contents = value.mesh_contents().items()
+            fields = (f"{name}: {self.format(part)}" for name, part in contents)
+            return f"#{cls.__name__} {{ {', '.join(fields)} }}"
+        if cls.__module__.startswith("meshrt.") or callable(value):
+            text = display(value)
+            if cls is Range or text.startswith(("#", "<")):
+                return text
+        else:
+            text = object_text(value, repr)
+        # Without the class and the quotes, a Decimal or a regex could look like other values.
+        return f"#{cls.__name__}({format_scalar(text)})"
+
+
+format_exactly: Final = _ExactPrinter().format
+"""Format values with `Printer.format`, on one line and without hiding any part."""

@@ -1,0 +1,144 @@
+"""Every traversal of values, with a value of every library type in every container."""
+
+from __future__ import annotations
+
+import gc
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+
+from meshc.cli.term_text import term_text
+from meshrt.library.types import LIBRARY_TYPES
+from meshrt.multicore.serialization import NotPortable, decode, encode
+from meshrt.node.wire.terms import TermCodec
+from meshrt.observe.value_preview import preview
+from meshrt.process.core.sendable import sendable
+from meshrt.python.thread_copy import copy_for_thread
+from meshrt.testing.diff import difference
+from meshrt.testing.exact_printer import format_exactly
+from meshrt.testing.snapshots import take_snapshot
+from meshrt.values import List, Map, Ok, Panic, Queue, Set, Some, Struct, equal
+from meshrt.values.collections.iter import Iter
+from meshrt.values.containers import container_of
+from meshrt.values.printer import format_value
+from tests.support.library_values import VALUES
+
+
+class Box(Struct):
+    __slots__ = ("content",)
+    mesh_type = "ContainersTest.Box"
+    mesh_name = "Box"
+    mesh_derives = frozenset({"Debug", "Eq", "Hash"})
+
+    def __init__(self, content: Any) -> None:
+        self.content = content
+
+
+# For each container, a function that puts a value into it, and the printed form of the result.
+HOLDERS: dict[str, tuple[Callable[[Any], Any], str]] = {
+    "List": (List.of, "[?]"),
+    "Queue": (lambda part: Queue(List.of(part)), "Queue[?]"),
+    "Set": (lambda part: Set.from_iterable([part]), "#{?}"),
+    "Map": (lambda part: Map.from_pairs([(0, part)]), "%{0 => ?}"),
+    "Map key": (lambda part: Map.from_pairs([(part, 0)]), "%{? => 0}"),
+    "Tuple": (lambda part: (0, part), "(0, ?)"),
+    "Option": (Some, "Some(?)"),
+    "Result": (Ok, "Ok(?)"),
+    "struct": (Box, "Box { content: ? }"),
+}
+# The values of these types do not store values of their type arguments.
+WITHOUT_PARTS = {"Iter", "Pid", "Name", "Group"}
+
+each_type = pytest.mark.parametrize("name", VALUES)
+
+
+def nested(value: Any) -> list[Any]:
+    return [value, *(hold(value) for hold, _ in HOLDERS.values())]
+
+
+def collections_in(value: Any) -> set[int]:
+    """Return the identities of the reachable collections, without the table of containers."""
+    module = type(value).__module__
+    if not isinstance(value, tuple | list | dict) and not module.startswith("meshrt."):
+        return collections_in(value.content) if isinstance(value, Box) else set()
+    identities = {id(value)} if module.startswith("meshrt.values.collections.") else set()
+    if isinstance(value, Iter) or type(value) is type(VALUES["Range"]):
+        return set()
+    return identities.union(*map(collections_in, gc.get_referents(value)))
+
+
+def test_every_generic_library_type_is_in_the_table() -> None:
+    generic = {name for name, type_ in LIBRARY_TYPES.items() if type_.parameters} - WITHOUT_PARTS
+    assert generic <= HOLDERS.keys()
+    assert [name for name in generic if container_of(VALUES[name].__class__) is None] == []
+
+
+@each_type
+def test_copy_for_a_thread_is_equal_and_shares_no_collection(name: str) -> None:
+    for value in nested(VALUES[name]):
+        copy = copy_for_thread(value)
+        assert equal(copy, value)
+        assert not collections_in(copy) & collections_in(value)
+
+
+def test_copy_for_a_thread_visits_a_repeated_part_once() -> None:
+    tree: Any = List.of(1)
+    for _ in range(3):
+        tree = (tree, tree)
+    copy = copy_for_thread(tree)
+    assert copy[0] is copy[1] is not tree[0]
+
+
+def test_copy_for_a_thread_keeps_python_objects_and_structs_without_collections() -> None:
+    box = Box(Some([1]))
+    assert copy_for_thread(box) is box
+
+
+@each_type
+def test_only_an_iterator_cannot_be_sent(name: str) -> None:
+    for value in nested(VALUES[name]):
+        if name == "Iter":
+            with pytest.raises(Panic, match="an iterator cannot be sent"):
+                sendable(value)
+        else:
+            assert sendable(value) is value
+
+
+@each_type
+def test_serialization_for_a_worker_restores_or_rejects_a_value(name: str) -> None:
+    is_local = name in ("Iter", "Pid") or (LIBRARY_TYPES[name].unsendable and name != "Regex")
+    for value in nested(VALUES[name]):
+        if is_local:
+            with pytest.raises(NotPortable):
+                encode(value, timeout=60)
+        else:
+            assert equal(decode(encode(value, timeout=60)), value)
+
+
+@each_type
+@pytest.mark.parametrize(
+    "printer",
+    [format_value, format_exactly, lambda value: preview([value])],
+    ids=["repl", "exact", "preview"],
+)
+def test_value_has_the_same_text_in_every_container(
+    printer: Callable[[Any], str], name: str
+) -> None:
+    value = VALUES[name]
+    for hold, form in HOLDERS.values():
+        assert printer(hold(value)) == form.replace("?", printer(value))
+
+
+@pytest.mark.parametrize("holder", HOLDERS)
+def test_stored_term_has_the_text_of_its_value(holder: str) -> None:
+    value = HOLDERS[holder][0]((1.0, 1e20, 'a"${\x1b', b"a", VALUES["Atom"], True, None))
+    data = TermCodec(lambda value: None, lambda triple: triple).pack(value)
+    assert term_text(data).removeprefix("ContainersTest.") == format_value(value)
+
+
+@pytest.mark.parametrize("holder", HOLDERS)
+def test_long_value_is_split_in_snapshots_and_diffs(holder: str) -> None:
+    left, right = (HOLDERS[holder][0](letter * 90) for letter in "ab")
+    assert f'"{"a" * 90}"' in take_snapshot(left).text.split("\n", 1)[1]
+    assert {line[0] for line in difference(left, right)} == {" ", "-", "+"}
