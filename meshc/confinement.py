@@ -78,7 +78,7 @@ def find_files(
     Raises:
         ProjectError: A directory cannot be read, or a file is not `readable`.
     """
-    found = []
+    files = []
     pending: list[tuple[str, ...]] = [()]
     while pending:
         prefix = pending.pop()
@@ -95,7 +95,7 @@ def find_files(
                         ):
                             pending.append((*prefix, name))
                     elif name.endswith(suffix) and entry.is_file():
-                        found.append((*prefix, name))
+                        files.append((*prefix, name))
         except OSError as error:
             raise ProjectError(f"Failed to read '{current}': {error.strerror or error}") from None
     base, inside = directory, ""
@@ -103,10 +103,10 @@ def find_files(
         real, real_root = os.path.realpath(directory), os.path.realpath(root)
         if real != real_root and is_within(real, real_root):
             base, inside = real_root, os.path.relpath(real, real_root)
-    found.sort()
-    for parts in found:
+    files.sort()
+    for parts in files:
         readable(base, inside, *parts)
-    return found
+    return files
 
 
 def _links(root: str, parts: tuple[str, ...]) -> list[str]:

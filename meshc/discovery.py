@@ -100,10 +100,10 @@ class InputFile:
     __slots__ = ("data", "package", "relative", "shown")
 
     def __init__(
-        self, relative: str, shown: str, data: bytes, package: Package | None = None
+        self, relative: str, display_path: str, data: bytes, package: Package | None = None
     ) -> None:
         self.relative = relative
-        self.shown = shown
+        self.shown = display_path
         self.data = data
         self.package = package
 
@@ -163,8 +163,8 @@ def discover(path: str, *, packages: bool = True) -> Inputs:
             files = _with_unique_names(files)
         return Inputs(path, False, manifest, files)
     if not os.path.exists(path):
-        what = "File" if path.endswith(".mpl") else "Project directory"
-        raise ProjectError(f"{what} '{path}' does not exist")
+        kind = "File" if path.endswith(".mpl") else "Project directory"
+        raise ProjectError(f"{kind} '{path}' does not exist")
     if not path.endswith(".mpl"):
         raise ProjectError(f"'{path}' is not a directory or a .mpl file")
     file = InputFile(os.path.basename(path), path, _read(path, path))
@@ -213,7 +213,7 @@ def _marks_project(path: str, start: str) -> bool:
         return False
     try:
         statuses = os.lstat(path), os.stat(os.path.dirname(path) or os.curdir)
-        return all(is_own(each) or each.st_uid == os.stat(start).st_uid for each in statuses)
+        return all(is_own(status) or status.st_uid == os.stat(start).st_uid for status in statuses)
     except OSError:
         return False
 
@@ -253,10 +253,14 @@ def _with_imports(root: str, file: InputFile) -> list[InputFile]:
                 is_imported = package in named if named else steps[package] == min(steps.values())
                 if is_imported and (package, "/".join(parts)) not in seen:
                     seen.add((package, "/".join(parts)))
-                    shown = os.path.relpath(places[package])
-                    shown = places[package] if shown.startswith(os.pardir) else shown
+                    display_root = os.path.relpath(places[package])
+                    display_root = (
+                        places[package] if display_root.startswith(os.pardir) else display_root
+                    )
                     readable(places[package], *parts)
-                    imported = _read_input("" if shown == os.curdir else shown, parts, package)
+                    imported = _read_input(
+                        "" if display_root == os.curdir else display_root, parts, package
+                    )
                     files.append(imported.qualified() if len(paths) > 1 else imported)
     return sorted(files, key=lambda imported: imported.relative.split("/"))
 
@@ -361,18 +365,18 @@ def _packages(root: str, *parts: str) -> list[str]:
 
 def _modules(root: str) -> list[tuple[str, ...]]:
     """Return the path components of the modules of a project or package, sorted."""
-    found = find_files(root, ".mpl", nested_projects=False)
-    return [parts for parts in found if not parts[-1].endswith(TEST_SUFFIX)]
+    files = find_files(root, ".mpl", nested_projects=False)
+    return [parts for parts in files if not parts[-1].endswith(TEST_SUFFIX)]
 
 
 def _read_input(root: str, parts: tuple[str, ...], package: Package | None = None) -> InputFile:
-    shown = os.path.join(root, *parts)
-    return InputFile("/".join(parts), shown, _read(shown, shown), package)
+    display_path = os.path.join(root, *parts)
+    return InputFile("/".join(parts), display_path, _read(display_path, display_path), package)
 
 
-def _read(path: str, shown: str) -> bytes:
+def _read(path: str, display_path: str) -> bytes:
     try:
         with open(path, "rb") as file:
             return file.read()
     except OSError as error:
-        raise ProjectError(f"Failed to read '{shown}': {error.strerror or error}") from None
+        raise ProjectError(f"Failed to read '{display_path}': {error.strerror or error}") from None

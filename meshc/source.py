@@ -60,11 +60,13 @@ class Source:
         return self.text[starts[line - 1] : end].rstrip("\r\n")
 
 
-def decode_source(data: bytes, shown: str) -> Source:
-    """Decode a source file whose display path is `shown`. Raises SourceError for invalid UTF-8."""
+def decode_source(data: bytes, display_path: str) -> Source:
+    """Decode a source file whose display path is `display_path`. Raises SourceError for invalid UTF-8."""
     try:
         text = data.decode("utf-8")
     except UnicodeDecodeError as e:
         line = data.count(b"\n", 0, e.start) + 1
-        raise SourceError(f"'{shown}' is not valid UTF-8 (line {line}, byte {e.start})") from None
-    return Source(shown, text.removeprefix("\ufeff"))
+        raise SourceError(
+            f"'{display_path}' is not valid UTF-8 (line {line}, byte {e.start})"
+        ) from None
+    return Source(display_path, text.removeprefix("\ufeff"))

@@ -152,10 +152,10 @@ def _park_stopped_process() -> None:
     if process is None or process.pending is not None:
         return
     thread = get_current_thread_id(current_thread())
-    _, wanted = pydevd.get_global_debugger().get_internal_queue_and_event(thread)
+    _, command_event = pydevd.get_global_debugger().get_internal_queue_and_event(thread)
     scheduler.at_breakpoint += 1
     try:
-        while not wanted.is_set():
+        while not command_event.is_set():
             _sleep(_POLL_MS)
     finally:
         scheduler.at_breakpoint -= 1

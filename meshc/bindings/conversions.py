@@ -48,7 +48,7 @@ class InboundConversions(Conversions):
     def callback(self, type_: TFun, value: str) -> str:
         """Return a wrapper for the Mesh function `value` that behaves like an exported function."""
         names = [self.f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
-        given = [self.received(t, name) for t, name in zip(type_.params, names, strict=True)]
+        arguments = [self.received(t, name) for t, name in zip(type_.params, names, strict=True)]
         result, function = self.f.names.claim("result"), self.f.names.claim("function")
         convert = f"lambda {result}: {self.result(type_.result, result)}"
         module = (
@@ -57,7 +57,7 @@ class InboundConversions(Conversions):
             else "meshrt.python.exception_mapping"
         )
         caller = self.runtime("in_process" if self.crosses_threads else "in_place", module)
-        called = f"{caller}({', '.join([convert, function, *given])})"
+        called = f"{caller}({', '.join([convert, function, *arguments])})"
         wrapper = bound(function, value, f"lambda {', '.join(names)}: {called}")
         assert isinstance(self.f.module, BindingContext)
         hints = [hint(self.f.module, param, "given") for param in type_.params]
@@ -66,17 +66,17 @@ class InboundConversions(Conversions):
     def _called(self, type_: TFun, value: str) -> str:
         """Return code that wraps a Python callable so that Mesh code can call it."""
         names = [self.f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
-        given = [self.to_python(t, name) for t, name in zip(type_.params, names, strict=True)]
+        arguments = [self.to_python(t, name) for t, name in zip(type_.params, names, strict=True)]
         result, function = self.f.names.claim("result"), self.f.names.claim("function")
         convert = f"lambda {result}: {self.received(type_.result, result)}"
         checked = f"{self.runtime('to_function')}({value})"
         if self.crosses_threads:
             aside = self.runtime("aside", "meshrt.python.thread")
-            listed = "".join(f"{part}, " for part in given)
+            listed = "".join(f"{part}, " for part in arguments)
             return f"{aside}({checked}, lambda {', '.join(names)}: ({listed}), {convert})"
         called = self.runtime("called", "meshrt.python.exception_mapping")
-        made = f"{called}({', '.join([convert, function, *given])})"
-        return bound(function, checked, f"lambda {', '.join(names)}: {made}")
+        call = f"{called}({', '.join([convert, function, *arguments])})"
+        return bound(function, checked, f"lambda {', '.join(names)}: {call}")
 
     def result(self, type_: Type, value: str) -> str:
         """Return code that converts the result in the variable `value` to a Python value.

@@ -65,7 +65,7 @@ class Definitions:
         type_ = function.scheme.type
         assert isinstance(type_, TFun)
         name = function.name
-        if any(each.method for each in function.dictionaries):
+        if any(dictionary.method for dictionary in function.dictionaries):
             self.left_out[name] = "it dispatches on a type parameter that Python cannot supply"
             return None
         if not self._is_convertible(name, type_):
@@ -96,9 +96,9 @@ class Definitions:
 
     def _is_convertible(self, name: str, type_: TFun) -> bool:
         """Return whether a signature can be converted. If not, record the reason in `left_out`."""
-        found = [find_unmarshallable(t, to_python=False) for t in type_.params]
-        found.append(find_unmarshallable(type_.result, to_python=True))
-        refused = next(filter(None, found), None)
+        problems = [find_unmarshallable(t, to_python=False) for t in type_.params]
+        problems.append(find_unmarshallable(type_.result, to_python=True))
+        refused = next(filter(None, problems), None)
         if refused is not None:
             self.left_out[name] = f"{show(refused.type)}: {refused.reason}"
         return refused is None
@@ -130,14 +130,14 @@ class Definitions:
         out: list[ast.stmt] = []
         union = []
         for variant in info.variants.values():
-            own = variant.ref.name
-            make = module.definition(module.typed.name, ("variant", name, own))
+            variant_name = variant.ref.name
+            make = module.definition(module.typed.name, ("variant", name, variant_name))
             cls = make
             if not variant.payload:
-                cls = module.definition(module.typed.name, ("class", name, own))
+                cls = module.definition(module.typed.name, ("class", name, variant_name))
             parts = [(f"_{at}", type_) for at, type_ in enumerate(variant.payload)]
-            out.append(self._class(("variant", name, own), cls, make, parts, None))
-            union.append(module.public(module.typed.name, ("variant", name, own)))
+            out.append(self._class(("variant", name, variant_name), cls, make, parts, None))
+            union.append(module.public(module.typed.name, ("variant", name, variant_name)))
         public = module.public(module.typed.name, ("type", name))
         if union != [public]:
             out.append(ast.parse(f"{public} = {' | '.join(union)}").body[0])
@@ -168,8 +168,8 @@ class Definitions:
             if struct is not None:
                 routine.optional = set(map(slot_name, struct.defaults))
                 values = [
-                    or_default(module, struct, *each)
-                    for each in zip(struct.fields, routine.given, values, strict=True)
+                    or_default(module, struct, *field_parts)
+                    for field_parts in zip(struct.fields, routine.given, values, strict=True)
                 ]
             body = f"return {make}({', '.join(values)})"
         else:
@@ -209,16 +209,18 @@ class Definitions:
         module, node = self.module, actor.definition
         type_ = actor.scheme.type
         assert isinstance(type_, TFun)
-        needs_dispatch = any(each.method for each in actor.dictionaries)
+        needs_dispatch = any(dictionary.method for dictionary in actor.dictionaries)
         if needs_dispatch or not self._is_convertible(node.name, type_):
             return None
         routine = self._routine(node.name, named([node.params], type_.params), crosses_threads=True)
         entry = module.definition(module.typed.name, ("actor", node.name))
         spawn = module.runtime("meshrt.process", "spawn")
         body = routine.call(type_.result, spawn, [entry, *routine.arguments()])
-        made = routine.definition("spawn", hint(module, type_.result, "got"), body, self.hidden)
+        spawn_method = routine.definition(
+            "spawn", hint(module, type_.result, "got"), body, self.hidden
+        )
         public = module.public(module.typed.name, ("actor", node.name))
-        return self._named_class(public, ["@staticmethod", ast.unparse(made)])
+        return self._named_class(public, ["@staticmethod", ast.unparse(spawn_method)])
 
     def service(self, service: Service) -> ast.stmt:
         """Return the client class of a service, with a method for each call and cast."""
@@ -227,30 +229,30 @@ class Definitions:
         public = module.public(module.typed.name, ("service", name))
         lines: list[str] = []
         for client in clients.values():
-            own = client.ref.name
+            client_name = client.ref.name
             scheme = client.type
             type_ = scheme.type if isinstance(scheme, Scheme) else scheme
             assert isinstance(type_, TFun)
-            if not self._is_convertible(f"{name}.{own}", type_):
+            if not self._is_convertible(f"{name}.{client_name}", type_):
                 continue
             called = self._value(
-                module.definition(module.typed.name, ("client", name, own)), client.ref.unit
+                module.definition(module.typed.name, ("client", name, client_name)), client.ref.unit
             )
             if client.handler is None:
                 clauses = [clause.clause.params for clause in service.init]
                 parameters = named(clauses, type_.params)
-                routine = self._routine(own, parameters, first="cls", crosses_threads=True)
+                routine = self._routine(client_name, parameters, first="cls", crosses_threads=True)
                 address = module.runtime("meshrt.python.pid_handle", "PidHandle")
                 started = routine.in_process(address, called, routine.arguments())
                 body, result = f"return {routine.first}({started})", public
                 lines.append("@classmethod")
             else:
                 parameters = named([client.handler.params], type_.params[1:])
-                routine = self._routine(own, parameters, first="self", crosses_threads=True)
+                routine = self._routine(client_name, parameters, first="self", crosses_threads=True)
                 pid = f"{routine.first}.pid.pid"
                 body = routine.call(type_.result, called, [pid, *routine.arguments()])
                 result = hint(module, type_.result, "got")
-            method = "pid_" if own == "pid" else public_name(own)
+            method = "pid_" if client_name == "pid" else public_name(client_name)
             lines.append(ast.unparse(routine.definition(method, result, body, self.hidden)))
         base = module.runtime("meshrt.python.client", "Client")
         return self._named_class(f"{public}({base})", lines)
@@ -260,32 +262,40 @@ class Definitions:
         module, name = self.module, service.definition.name
         info = module.effects.modules[module.typed.name].interface.services[name]
         lines: list[str] = []
-        for own, client in info.clients.items():
+        for client_name, client in info.clients.items():
             type_ = client.type.type if isinstance(client.type, Scheme) else client.type
             assert isinstance(type_, TFun)
-            if not self._is_convertible(f"{name}.{own}", type_):
+            if not self._is_convertible(f"{name}.{client_name}", type_):
                 continue
             names, options = ["after", "limit"], []
             if client.handler is not None:
                 options = [o for o in _ENTITY_OPTIONS if o[0] in entity_options(client.handler)]
                 names = [] if info.is_keyless else ["key"]
                 taken = {*names, *(option for option, _ in options)}
-                given = named([client.handler.params], type_.params[len(names) :])
-                for parameter, _ in given:
+                handler_params = named([client.handler.params], type_.params[len(names) :])
+                for parameter, _ in handler_params:
                     names.append(_unique(parameter, taken))
             parameters = list(zip(names, type_.params, strict=True))
             routine = FunctionBuilder(
-                module, own, parameters, crosses_threads=True, awaits=self.awaits, options=options
+                module,
+                client_name,
+                parameters,
+                crosses_threads=True,
+                awaits=self.awaits,
+                options=options,
             )
             request = module.runtime("meshrt.python.client", "entity_request")
-            called = module.definition(module.typed.name, ("client", name, own))
-            keywords = [f"{option}={given}" for given, (option, _) in routine.options.items()]
+            called = module.definition(module.typed.name, ("client", name, client_name))
+            keywords = [
+                f"{option}={handler_params}"
+                for handler_params, (option, _) in routine.options.items()
+            ]
             function = f"{request}({', '.join([called, *keywords])})"
             no_key = ["None"] if info.is_keyless else []
             body = routine.call(type_.result, function, [*no_key, *routine.arguments()])
             result = hint(module, type_.result, "got")
-            made = routine.definition(public_name(own), result, body, self.hidden)
-            lines += ["@staticmethod", ast.unparse(made)]
+            method = routine.definition(public_name(client_name), result, body, self.hidden)
+            lines += ["@staticmethod", ast.unparse(method)]
         return self._named_class(module.public(module.typed.name, ("service", name)), lines)
 
 

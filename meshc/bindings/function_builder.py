@@ -24,8 +24,8 @@ def named(clauses: Sequence[Sequence[tree.Param]], types: Sequence[Type]) -> Par
     out: dict[str, Type] = {}
     for at, type_ in enumerate(types):
         patterns = (params[at].pattern for params in clauses)
-        found = (public_name(p.name) for p in patterns if isinstance(p, tree.PName))
-        name = next(found, "")
+        bound_names = (public_name(p.name) for p in patterns if isinstance(p, tree.PName))
+        name = next(bound_names, "")
         out[name if name and name not in out else f"arg{at + 1}"] = type_
     return list(out.items())
 
@@ -115,12 +115,12 @@ class FunctionBuilder:
         if self.options:
             hints += [
                 "*",
-                *(f"{own}: {type_} | None = None" for own, type_ in self.options.values()),
+                *(f"{option}: {type_} | None = None" for option, type_ in self.options.values()),
             ]
         head = f"def {name}({', '.join(filter(None, [self.first, *hints]))}) -> {result}:"
         lines = f"{doc!r}\n{body}" if doc else body
-        made = ast.parse(f"{'async ' if self.awaits else ''}{head}\n{indent(lines, '    ')}")
+        parsed = ast.parse(f"{'async ' if self.awaits else ''}{head}\n{indent(lines, '    ')}")
         names = dict(zip(self.given, (name for name, _ in self.parameters), strict=True))
-        names.update((given, name) for given, (name, _) in self.options.items())
-        renamed: ast.stmt = Renaming({**hidden, **names}).visit(made.body[0])
+        names.update((local_name, name) for local_name, (name, _) in self.options.items())
+        renamed: ast.stmt = Renaming({**hidden, **names}).visit(parsed.body[0])
         return renamed

@@ -55,9 +55,9 @@ def bindings(analysis: Analysis, inputs: Inputs, package: str) -> Iterator[Bindi
     bound = bound_to_processes(analysis.modules, analysis.effects)
     paths = {name: package + place for name, place in places.items()}
     for module in analysis.modules:
-        made = _Module(analysis, module, paths)
-        blocking = made.source(bound)
-        asynchronous = _Module(analysis, module, paths).source(bound, made.exported)
+        builder = _Module(analysis, module, paths)
+        blocking = builder.source(bound)
+        asynchronous = _Module(analysis, module, paths).source(bound, builder.exported)
         for root, source in ((package, blocking), (f"{package}.aio", asynchronous)):
             if module.name == ENTRY:
                 _import_submodules(source, root, [places[m.name] for m in analysis.modules])
@@ -85,8 +85,8 @@ class _Module:
         self.analysis = analysis
         self.typed = typed
         self.names = Globals()
-        own = public_names(typed)
-        taken = {*own.values(), *_parameters(typed)}
+        python_names = public_names(typed)
+        taken = {*python_names.values(), *_parameters(typed)}
         # An import must not hide a submodule.
         prefix = f"{paths[typed.name]}."
         below = (path.removeprefix(prefix) for path in paths.values() if path.startswith(prefix))
@@ -103,7 +103,7 @@ class _Module:
             ranges=Ranges(),
             cycles=[],
             paths=paths,
-            known={typed.name: own},
+            known={typed.name: python_names},
         )
 
     def source(self, bound: set[Unit], plain: set[str] | None = None) -> ast.Module:
@@ -125,7 +125,9 @@ class _Module:
             if function.public and (unit in bound or not awaits):
                 body.append(make.function(function))
         body += map(make.actor, typed.actors)
-        body += ((make.entity if each.entity else make.service)(each) for each in typed.services)
+        body += (
+            (make.entity if service.entity else make.service)(service) for service in typed.services
+        )
         if typed.name == ENTRY and not awaits:
             body.insert(0, self._start())
         definitions = [statement for statement in body if statement is not None]

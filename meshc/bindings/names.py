@@ -48,32 +48,32 @@ def public_names(typed: TypedModule) -> dict[Key, str]:
     A function that is overloaded by arity gets the arity as a suffix, as in `sort_2`.
     """
     names = Globals()
-    found: dict[Key, str] = {}
+    python_names: dict[Key, str] = {}
     for struct in typed.structs:
-        found["type", struct.ref.name] = names.claim(_definition_name(struct.ref.name))
+        python_names["type", struct.ref.name] = names.claim(_definition_name(struct.ref.name))
     for sum_ in typed.sums:
         for variant in sum_.variants:
             name = names.claim(_definition_name(variant.name))
-            found["variant", sum_.definition.name, variant.name] = name
+            python_names["variant", sum_.definition.name, variant.name] = name
     for sum_ in typed.sums:
-        own = sum_.definition.name
-        if [variant.name for variant in sum_.variants] == [own]:
-            found["type", own] = found["variant", own, own]
+        type_name = sum_.definition.name
+        if [variant.name for variant in sum_.variants] == [type_name]:
+            python_names["type", type_name] = python_names["variant", type_name, type_name]
         else:
-            found["type", own] = names.claim(_definition_name(own))
+            python_names["type", type_name] = names.claim(_definition_name(type_name))
     arities = Counter(function.name for function in typed.functions if function.public)
     for function in typed.functions:
         if function.public:
             name = _definition_name(function.name)
             name = f"{name}_{function.arity}" if arities[function.name] > 1 else name
-            found["fn", function.name, function.arity] = names.claim(name)
+            python_names["fn", function.name, function.arity] = names.claim(name)
     for actor in typed.actors:
         name = actor.definition.name
-        found["actor", name] = names.claim(_definition_name(name))
+        python_names["actor", name] = names.claim(_definition_name(name))
     for service in typed.services:
         name = service.definition.name
-        found["service", name] = names.claim(_definition_name(name))
-    return found
+        python_names["service", name] = names.claim(_definition_name(name))
+    return python_names
 
 
 class Renaming(ast.NodeTransformer):

@@ -11,19 +11,24 @@ from meshc.bindings.modules import Binding
 
 def stub_files(bindings: Iterable[Binding]) -> dict[str, str]:
     """Return the source of each stub, keyed by its path relative to the package's parent."""
-    made = {binding.name: binding.source for binding in bindings}
+    sources = {binding.name: binding.source for binding in bindings}
     files = {}
-    for name, source in made.items():
+    for name, source in sources.items():
         path = name.replace(".", os.sep)
-        is_package = any(other.startswith(f"{name}.") for other in made)
+        is_package = any(other.startswith(f"{name}.") for other in sources)
         files[os.path.join(path, "__init__.pyi") if is_package else f"{path}.pyi"] = stub(source)
     return files
 
 
 def stub(source: ast.Module) -> str:
     """Return the stub source for one wrapper module."""
-    body = [made for node in source.body for made in _declared(node)]
-    used = {node.id for made in body for node in ast.walk(made) if isinstance(node, ast.Name)}
+    body = [declaration for node in source.body for declaration in _declared(node)]
+    used = {
+        node.id
+        for declaration in body
+        for node in ast.walk(declaration)
+        if isinstance(node, ast.Name)
+    }
     imports = [node for node in source.body if isinstance(node, ast.ImportFrom)]
     head = [
         node
@@ -38,7 +43,7 @@ def _declared(node: ast.stmt) -> Iterator[ast.stmt]:
     if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
         yield _signature(node)
     elif isinstance(node, ast.ClassDef):
-        members = [made for member in node.body for made in _member(member)]
+        members = [declaration for member in node.body for declaration in _member(member)]
         yield ast.ClassDef(node.name, node.bases, [], members or _NOTHING, [])
     elif isinstance(node, ast.Assign) and isinstance(node.value, ast.BinOp | ast.Name | ast.List):
         # The union alias of a sum type, or `__all__`.
@@ -60,10 +65,10 @@ def _member(node: ast.stmt) -> Iterator[ast.stmt]:
 
 def _signature(node: ast.FunctionDef | ast.AsyncFunctionDef) -> ast.stmt:
     doc = [node.body[0]] if ast.get_docstring(node) is not None else []
-    made: ast.stmt = type(node)(
+    signature: ast.stmt = type(node)(
         node.name, node.args, [*doc, *_NOTHING], node.decorator_list, node.returns, lineno=0
     )
-    return made
+    return signature
 
 
 _NOTHING: list[ast.stmt] = [ast.Expr(ast.Constant(...))]

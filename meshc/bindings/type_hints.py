@@ -77,10 +77,10 @@ def _of_library(module: BindingContext, type_: TCon, way: Way) -> str:
         return "None" if some == "None" else f"{some} | None"
     if name == "Result" and way == "got":
         return hint(module, type_.args[0], way)
-    found = (_OBJECTS_INSIDE if way == "inside" else _OBJECTS).get(name)
-    if found is None:
+    class_path = (_OBJECTS_INSIDE if way == "inside" else _OBJECTS).get(name)
+    if class_path is None:
         return _anything(module)
-    source, cls = found
+    source, cls = class_path
     return module.names.import_name(source, cls) if source else cls
 
 

@@ -38,18 +38,18 @@ def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
     """
     if entry.impls or entry.remote_starts:
         return object()
-    own: set[Node] = set()
+    entry_nodes: set[Node] = set()
     stack: list[Node] = [entry.tree]
     while stack:
-        own.add(stack[-1])
+        entry_nodes.add(stack[-1])
         stack.extend(children(stack.pop()))
     return (
         frozenset(
             unit
             for unit in effects.suspending
-            if not (unit[0] == entry.name if isinstance(unit, tuple) else unit in own)
+            if not (unit[0] == entry.name if isinstance(unit, tuple) else unit in entry_nodes)
         ),
-        frozenset(effects.brief - own),
+        frozenset(effects.brief - entry_nodes),
         frozenset(effects.value_arities),
         effects.uses_processes,
         effects.uses_system_messages,

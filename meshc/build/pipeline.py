@@ -223,8 +223,8 @@ def _infer_all(
         if scope.tree not in checked:
             with depth_of(scope):
                 checked[scope.tree] = infer(scope, typed)
-        typed[scope.name], found = checked[scope.tree]
-        diagnostics += found
+        typed[scope.name], module_diagnostics = checked[scope.tree]
+        diagnostics += module_diagnostics
     checked.pop(project.entry.tree)
     if not all(module.interface.is_closed for module in typed.values() if module.interface):
         # Some exported types are still open, and the next program may infer them differently.
@@ -246,9 +246,9 @@ def in_display_order(
     if project.diagnostics:
         _add_syntax_errors(project, by_module)
     ordered: list[Diagnostic] = []
-    for found in by_module.values():
-        found.sort(key=lambda d: (d.severity == "warning", d.span))
-        ordered += found
+    for module_diagnostics in by_module.values():
+        module_diagnostics.sort(key=lambda d: (d.severity == "warning", d.span))
+        ordered += module_diagnostics
     return ordered
 
 
@@ -258,7 +258,7 @@ def _add_syntax_errors(project: Project, by_module: dict[str, list[Diagnostic]])
 
     for module in project.modules:
         path = module.source.path
-        syntax_errors = [each for each in project.diagnostics if each.source is module.source]
+        syntax_errors = [error for error in project.diagnostics if error.source is module.source]
         by_module[path] = syntax_errors + without_cascading_errors(
             module.tree, syntax_errors, by_module[path]
         )
@@ -290,9 +290,9 @@ def _code(tree: ast.Module, module: TypedModule) -> CodeType:
         start = module.source.line_starts()[line - 1]
         text = module.source.line_text(line)
         span = Span(start + len(text) - len(text.lstrip()), start + len(text))
-        found = too_deep(module.source, span)
-        found.helps = [f"move the inner blocks into a function (Python reports: {error.msg})"]
-        raise CompilationFailed([found]) from None
+        diagnostic = too_deep(module.source, span)
+        diagnostic.helps = [f"move the inner blocks into a function (Python reports: {error.msg})"]
+        raise CompilationFailed([diagnostic]) from None
     return with_qualnames(code, module)
 
 

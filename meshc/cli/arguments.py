@@ -38,15 +38,18 @@ def execute(arguments: list[str]) -> int:
     try:
         if not arguments or arguments[0] not in COMMANDS:
             return _without_command(arguments)
-        name, *given = arguments
+        name, *command_arguments = arguments
         program_arguments: list[str] = []
-        if name == "run" and "--" in given:
-            at = given.index("--")
-            given, program_arguments = given[:at], given[at + 1 :]
+        if name == "run" and "--" in command_arguments:
+            at = command_arguments.index("--")
+            command_arguments, program_arguments = (
+                command_arguments[:at],
+                command_arguments[at + 1 :],
+            )
         command, parser = _command(name)
         # Plain parsing rejects an optional argument after an option: `NODE --once PROCESS`.
         parse = parser.parse_known_intermixed_args if name == "observe" else parser.parse_known_args
-        options, unknown = parse(given)
+        options, unknown = parse(command_arguments)
         if unknown:
             advice = "Pass arguments to the program after `--`: meshc run PATH -- ARGS..."
             mistake = f"unrecognized arguments: {' '.join(unknown)}"

@@ -27,13 +27,13 @@ def missing_packages(inputs: Inputs) -> list[Diagnostic]:
             manifest = manifest_in(root)
             if manifest is not None:
                 manifests[manifest.text.path] = manifest.text.text.encode()
-    found = []
+    warnings = []
     for path, data in manifests.items():
         if b"[python]" in data:
             from meshc.manifest.python_requirements import missing
 
-            found += missing(data, path)
-    return found
+            warnings += missing(data, path)
+    return warnings
 
 
 def manifest_warnings(inputs: Inputs) -> tuple[Diagnostic, ...]:

@@ -35,25 +35,25 @@ def stamps(root: str) -> Stamps:
 
     `root` is a single file or a project directory, in which case its packages are included.
     """
-    found: Stamps = {}
+    file_stamps: Stamps = {}
     if os.path.isfile(root):
-        _add(found, os.path.abspath(root))
-        return found
+        _add(file_stamps, os.path.abspath(root))
+        return file_stamps
     for top in (root, *_packages(root)):
         for directory, inner, names in os.walk(os.path.abspath(top)):
             inner[:] = [name for name in inner if name != "target" and not name.startswith(".")]
             for name in names:
                 if name.endswith(".mpl") or name == MANIFEST:
-                    _add(found, os.path.join(directory, name))
-    return found
+                    _add(file_stamps, os.path.join(directory, name))
+    return file_stamps
 
 
-def _add(found: Stamps, path: str) -> None:
+def _add(file_stamps: Stamps, path: str) -> None:
     try:
         status = os.stat(path)
     except OSError:
         return
-    found[path] = status.st_mtime_ns, status.st_size
+    file_stamps[path] = status.st_mtime_ns, status.st_size
 
 
 def _packages(root: str) -> list[str]:

@@ -28,24 +28,24 @@ def annotation(path: str, line: int, message: str, kind: str = "error", **place:
     return f"::{kind} {properties}::{_data(message)}\n"
 
 
-def annotation_of(found: Diagnostic) -> str:
+def annotation_of(diagnostic: Diagnostic) -> str:
     """Return the workflow command for a compiler diagnostic."""
-    line, column = found.source.position(found.span.start)
-    end_line, end_column = found.source.position(found.span.end)
-    place: dict[str, int | str] = {"endLine": end_line, "title": found.code}
+    line, column = diagnostic.source.position(diagnostic.span.start)
+    end_line, end_column = diagnostic.source.position(diagnostic.span.end)
+    place: dict[str, int | str] = {"endLine": end_line, "title": diagnostic.code}
     if end_line == line:
         # GitHub accepts columns only for single-line spans.
         place |= {"col": column, "endColumn": end_column}
-    message = "\n".join([found.message, *filter(None, [found.label]), *found.helps])
-    return annotation(found.source.path, line, message, _KINDS[found.severity], **place)
+    message = "\n".join([diagnostic.message, *filter(None, [diagnostic.label]), *diagnostic.helps])
+    return annotation(diagnostic.source.path, line, message, _KINDS[diagnostic.severity], **place)
 
 
 def _in_repository(path: str) -> str:
     """Return `path` relative to the repository root, since a step may run in a subdirectory."""
     root = settings.GITHUB_WORKSPACE.get()
-    whole = os.path.abspath(path)
-    if root and os.path.commonpath([whole, os.path.abspath(root)]) == os.path.abspath(root):
-        return os.path.relpath(whole, root)
+    absolute_path = os.path.abspath(path)
+    if root and os.path.commonpath([absolute_path, os.path.abspath(root)]) == os.path.abspath(root):
+        return os.path.relpath(absolute_path, root)
     return os.path.normpath(path)
 
 

@@ -68,15 +68,15 @@ def _launcher_cookie_file(target: str) -> str:
 def show_replies(
     command: str,
     options: argparse.Namespace,
-    ask: Callable[[str, float], str],
+    query: Callable[[str, float], str],
     every: float | None,
 ) -> int:
-    """Print the result of `ask(cookie, timeout)`, and return the exit status.
+    """Print the result of `query(cookie, timeout)`, and return the exit status.
 
     Args:
         command: The command name, used as a prefix of error messages.
         options: The parsed command line.
-        ask: Queries the node. An `AdminRequestError` is fatal only on the first query.
+        query: Queries the node. An `AdminRequestError` is fatal only on the first query.
         every: The polling interval in seconds, or None to query once. Ctrl-C stops polling.
     """
     try:
@@ -89,7 +89,7 @@ def show_replies(
         exit_on_interrupt()
     while True:
         try:
-            text = ask(cookie(), timeout)
+            text = query(cookie(), timeout)
         except AdminRequestError as error:
             if every is None or first:
                 return failure(command, str(error))
@@ -110,9 +110,9 @@ def exit_on_interrupt() -> None:
     signal.signal(signal.SIGINT, lambda number, _frame: os._exit(128 + number))
 
 
-def json_text(answer: object, *, indent: int | None = None, sort_keys: bool = False) -> str:
+def json_text(response: object, *, indent: int | None = None, sort_keys: bool = False) -> str:
     """Return a node's response as JSON and a newline."""
-    return json.dumps(answer, indent=indent, sort_keys=sort_keys) + "\n"
+    return json.dumps(response, indent=indent, sort_keys=sort_keys) + "\n"
 
 
 def failure(command: str, text: str) -> int:

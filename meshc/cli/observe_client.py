@@ -83,8 +83,8 @@ def query_processes(
     return _validated(reply, _PROCESSES, target)
 
 
-def query_process(wanted: str, target: str, cookie: str, timeout: float) -> dict[str, Any]:
-    """Return the details of the process with the pid, local name or global name `wanted`.
+def query_process(pid_or_name: str, target: str, cookie: str, timeout: float) -> dict[str, Any]:
+    """Return the details of the process with the pid, local name or global name `pid_or_name`.
 
     A global name can lead to another `node`. `messages` is None unless that node shows them.
     Raises `NoSuchProcess` if the process does not exist.
@@ -98,14 +98,14 @@ def query_process(wanted: str, target: str, cookie: str, timeout: float) -> dict
                 raise NoSuchProcess(str(error)) from None
             raise
 
-    reply = ask("process", wanted, _STACK_DEPTH, target)
+    reply = ask("process", pid_or_name, _STACK_DEPTH, target)
     if isinstance(home := reply.get("home"), str):
-        target, reply = home, ask("process", wanted, _STACK_DEPTH, home)
-    found = {"node": target, **_validated(reply, _PROCESS, target), "messages": None}
-    if found.pop("shows_messages"):
-        pid = found["process"].get("pid", wanted)
-        found |= _validated(ask("messages", pid, 1, target), {"messages": [str]}, target)
-    return found
+        target, reply = home, ask("process", pid_or_name, _STACK_DEPTH, home)
+    details = {"node": target, **_validated(reply, _PROCESS, target), "messages": None}
+    if details.pop("shows_messages"):
+        pid = details["process"].get("pid", pid_or_name)
+        details |= _validated(ask("messages", pid, 1, target), {"messages": [str]}, target)
+    return details
 
 
 def query_snapshot(target: str, cookie: str, timeout: float) -> dict[str, Any]:
@@ -125,14 +125,14 @@ def entity_figures(metrics: list[dict[str, Any]]) -> list[dict[str, Any]]:
     `backlog_age` is in seconds, and the other figures are counts. A figure is None if the node does
     not report it.
     """
-    found: dict[str, dict[str, Any]] = {}
+    figures_by_type: dict[str, dict[str, Any]] = {}
     for metric in metrics:
         if figure := _ENTITY_FIGURES.get(metric["name"]):
             for series in metric["series"]:
                 name = series["labels"].get("entity", "")
                 unknown = {"type": name, **dict.fromkeys(_ENTITY_FIGURES.values())}
-                found.setdefault(name, unknown)[figure] = series["value"]
-    return list(found.values())
+                figures_by_type.setdefault(name, unknown)[figure] = series["value"]
+    return list(figures_by_type.values())
 
 
 def _metric(family: Any) -> dict[str, Any]:
@@ -140,20 +140,22 @@ def _metric(family: Any) -> dict[str, Any]:
     names, series = metric.pop("labels"), []
     for labels, value in family["series"]:
         if metric["kind"] == "histogram":
-            found = _conformed(value, _HISTOGRAM)
-            found["value"] = found["counts"].pop(len(metric["buckets"]))
+            sample = _conformed(value, _HISTOGRAM)
+            sample["value"] = sample["counts"].pop(len(metric["buckets"]))
         else:
-            found = {"value": _conformed(value, (float,))}
-        series.append({"labels": dict(zip(names, _conformed(labels, [str]), strict=True)), **found})
+            sample = {"value": _conformed(value, (float,))}
+        series.append(
+            {"labels": dict(zip(names, _conformed(labels, [str]), strict=True)), **sample}
+        )
     return {**metric, "series": series}
 
 
 def _validated(reply: object, shape: object, target: str) -> dict[str, Any]:
     try:
-        found: dict[str, Any] = _conformed(reply, shape)
+        valid_reply: dict[str, Any] = _conformed(reply, shape)
     except (ValueError, TypeError, LookupError, RecursionError):
         raise AdminRequestError(f"{target} sent an invalid reply") from None
-    return found
+    return valid_reply
 
 
 def _conformed(value: Any, shape: Any) -> Any:
@@ -166,12 +168,12 @@ def _conformed(value: Any, shape: Any) -> Any:
         case (tuple(), _):
             return None if value is None else _conformed(value, shape[0])
         case (list(), list()):
-            return [_conformed(each, shape[0]) for each in value]
+            return [_conformed(element, shape[0]) for element in value]
         case (dict(), dict()) if str in shape:
-            return {key: _conformed(each, shape[str]) for key, each in value.items()}
+            return {key: _conformed(element, shape[str]) for key, element in value.items()}
         case (dict(), dict()):
             fields = shape | _RULES if shape is _CHILD and "children" in value else shape
-            return {key: _conformed(value.get(key), each) for key, each in fields.items()}
+            return {key: _conformed(value.get(key), element) for key, element in fields.items()}
         case (_, str()) if shape is str:
             return value
         case (_, int() | float()) if shape in (type(value), float) and abs(value) < _MAX_NUMBER:

@@ -61,5 +61,5 @@ def require_pass(name: str, option: str) -> None:
     from meshc.optimize.pipeline import ALL_PASSES, PASSES
 
     if name not in ALL_PASSES:
-        names = ", ".join(each.name for each in PASSES)
+        names = ", ".join(pass_.name for pass_ in PASSES)
         raise UsageError(f"argument {option}: unknown pass '{name}'. The passes are: {names}")

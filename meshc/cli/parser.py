@@ -55,15 +55,15 @@ def add_timeout(parser: Parser) -> None:
     )
 
 
-def whole_number(wanted: str, maximum: int = 10**9 - 1) -> Callable[[str], int]:
+def whole_number(description: str, maximum: int = 10**9 - 1) -> Callable[[str], int]:
     """Return an argparse type for integers from 1 to `maximum`.
 
-    `wanted` describes the expected value in error messages.
+    `description` describes the expected value in error messages.
     """
 
     def convert(text: str) -> int:
         if not text.isascii() or not text.isdigit() or not 0 < int(text) <= maximum:
-            raise argparse.ArgumentTypeError(f"not {wanted}: '{text}'")
+            raise argparse.ArgumentTypeError(f"not {description}: '{text}'")
         return int(text)
 
     return convert

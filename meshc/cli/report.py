@@ -35,9 +35,9 @@ class Reporter:
         self.terminal = _is_terminal()
         self.color = not json and not no_color and wants_colour(self.terminal)
 
-    def diagnostics(self, found: Iterable[Diagnostic]) -> None:
+    def diagnostics(self, diagnostics: Iterable[Diagnostic]) -> None:
         """Print diagnostics, skipping duplicates."""
-        for diagnostic in found:
+        for diagnostic in diagnostics:
             from meshc.diagnostics import render, render_json
 
             text = render_json(diagnostic) if self.json else render(diagnostic, color=self.color)
@@ -61,10 +61,10 @@ class Reporter:
         """Print cached warnings. `texts` holds their uncoloured and coloured renderings."""
         _write(texts[self.color])
 
-    def failure(self, message: str, found: Iterable[Diagnostic] = ()) -> int:
+    def failure(self, message: str, diagnostics: Iterable[Diagnostic] = ()) -> int:
         """Show the diagnostics, then `message` as one escaped line. Return the exit status 1."""
-        found = list(found)
-        self.diagnostics(found)
+        diagnostics = list(diagnostics)
+        self.diagnostics(diagnostics)
         if self.json:
             from json import dumps
 
@@ -80,8 +80,8 @@ class Reporter:
             line = dumps(last, ensure_ascii=False, separators=(",", ":"))
             _write(escape_controls(line) + "\n")
         else:
-            if found and self.terminal:
-                _write(f"Run `meshc explain {found[0].code}` for more information.\n")
+            if diagnostics and self.terminal:
+                _write(f"Run `meshc explain {diagnostics[0].code}` for more information.\n")
             _write(f"error: {safe_line(message)}\n")
         return 1
 
@@ -91,8 +91,8 @@ class Reporter:
         """
         from meshc.manifest.schema import ManifestError
 
-        found = error.diagnostics if isinstance(error, ManifestError) else ()
-        return self.failure(str(error), found)
+        diagnostics = error.diagnostics if isinstance(error, ManifestError) else ()
+        return self.failure(str(error), diagnostics)
 
     def status(self, line: str) -> None:
         """Write one line of progress, escaped by `safe_line`. JSON output omits it."""

@@ -52,8 +52,8 @@ def value_text(value: Any) -> str:
 def _tagged_text(pairs: list[tuple[Any, Any]]) -> str:
     match pairs:
         case [(terms.STRUCT, str(name)), *fields]:
-            shown = ", ".join(f"{_plain(key)}: {value_text(value)}" for key, value in fields)
-            return f"{_plain(name)} {{ {shown} }}"
+            fields_text = ", ".join(f"{_plain(key)}: {value_text(value)}" for key, value in fields)
+            return f"{_plain(name)} {{ {fields_text} }}"
         case [(terms.VARIANT, str()), (0, str(name)), *payload]:
             return _plain(name) + (f"({_joined(part for _, part in payload)})" if payload else "")
         case [(terms.MAP, _), *_]:

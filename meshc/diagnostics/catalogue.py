@@ -64,8 +64,10 @@ class Page:
 @cache
 def codes() -> tuple[str, ...]:
     """Return all codes in order: errors, warnings, then the other categories."""
-    found = [path.stem for path in _PAGES.glob("*.md")]
-    return tuple(sorted(found, key=lambda code: (_ORDER.index(code.rstrip("0123456789")), code)))
+    page_names = [path.stem for path in _PAGES.glob("*.md")]
+    return tuple(
+        sorted(page_names, key=lambda code: (_ORDER.index(code.rstrip("0123456789")), code))
+    )
 
 
 @cache
@@ -78,18 +80,18 @@ def page(code: str) -> Page:
     return Page(code, title, text.strip("\n"))
 
 
-def find(written: str) -> str | None:
+def find(query: str) -> str | None:
     """Normalize user input such as `E0012`, `e12` or `12` to a code. Return None if unknown."""
-    parts = re.fullmatch(r"([a-z]*)0*([0-9]{1,4})", written.strip("[] ").lower())
+    parts = re.fullmatch(r"([a-z]*)0*([0-9]{1,4})", query.strip("[] ").lower())
     if parts is None:
         return None
     code = f"{(parts[1] or 'e').upper()}{int(parts[2]):04}"
     return code if code in codes() else None
 
 
-def nearest(written: str) -> str | None:
-    """Return the code that is most similar to `written`, or None if no code is close."""
-    return suggest(written.upper(), codes())
+def nearest(query: str) -> str | None:
+    """Return the code that is most similar to `query`, or None if no code is close."""
+    return suggest(query.upper(), codes())
 
 
 # ---------------------------------------------------------------- rendering

@@ -229,8 +229,8 @@ def suggest_for_arity(function: str, arguments: int) -> str | None:
 
 def listing(owner: str, names: Sequence[str]) -> str:
     """Return a help line that lists up to eight members of `owner`."""
-    shown = ", ".join(f"`{name}`" for name in names[:8])
-    return f"`{owner}` has {shown}{', …' if len(names) > 8 else ''}"
+    names_text = ", ".join(f"`{name}`" for name in names[:8])
+    return f"`{owner}` has {names_text}{', …' if len(names) > 8 else ''}"
 
 
 def help_for_contents(owner: str) -> list[str]:
@@ -241,7 +241,7 @@ def help_for_contents(owner: str) -> list[str]:
 def help_for_member(
     owner: str,
     name: str,
-    known: Collection[str],
+    members: Collection[str],
     prefix: str = "",
     exists: Callable[[str], bool] | None = None,
 ) -> list[str]:
@@ -250,7 +250,7 @@ def help_for_member(
     Args:
         owner: The type or module that lacks the member.
         name: The missing member.
-        known: The members of `owner`.
+        members: The members of `owner`.
         prefix: Text to show before a suggested member.
         exists: Tests whether the standard library defines a function. If set, functions from other
             modules can be suggested.
@@ -259,9 +259,12 @@ def help_for_member(
     if elsewhere is not None:
         return [elsewhere]
     called = _table(_FUNCTION_ALIASES).get(normalized(name), [])
-    own = [ours.partition(".")[2] for ours in called if ours.startswith(f"{owner}.")]
-    for ours in (*own, *(_MEANINGS.get(name, ()) or _folded_meanings().get(normalized(name), ()))):
-        if ours in known and ours != name:
+    owner_aliases = [ours.partition(".")[2] for ours in called if ours.startswith(f"{owner}.")]
+    for ours in (
+        *owner_aliases,
+        *(_MEANINGS.get(name, ()) or _folded_meanings().get(normalized(name), ())),
+    ):
+        if ours in members and ours != name:
             return [change(f"did you mean `{prefix}{ours}`?", ours)]
     other = next(filter(exists, called), None) if exists is not None else None
     return [f"did you mean `{other}`?"] if other is not None else []

@@ -89,8 +89,8 @@ def help_for_name(name: str) -> list[str]:
 
 def help_for_type(name: str) -> list[str]:
     """Return help for a type name from another language, if it is recognized."""
-    here = _TYPES.get(name)
-    return [f"the type is called `{here}`"] if here else []
+    mesh_name = _TYPES.get(name)
+    return [f"the type is called `{mesh_name}`"] if mesh_name else []
 
 
 def keyword_for(word: str) -> str | None:

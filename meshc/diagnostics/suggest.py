@@ -44,9 +44,9 @@ class Replacement(str):
 
 def change(help_text: str, template: str) -> str:
     """Return the help line `help_text` with the replacement `template` attached."""
-    made = Replacement(help_text)
-    made.template = template
-    return made
+    replacement = Replacement(help_text)
+    replacement.template = template
+    return replacement
 
 
 def suggestion_for(near: str) -> str:

@@ -73,26 +73,26 @@ def _mask_passwords(line: str) -> str:
 
 def _expand(line: str) -> tuple[str, list[int]]:
     """Return the line as shown, and the cell of each character and of the end of the line."""
-    shown: list[str] = []
+    pieces: list[str] = []
     cells: list[int] = []
     at = 0
     for char in _mask_passwords(line):
         cells.append(at)
         if char == "\t":
             width = _TAB - at % _TAB
-            shown.append(" " * width)
+            pieces.append(" " * width)
         elif char.isprintable():
             width = cell_width(char)
-            shown.append(char)
+            pieces.append(char)
         elif is_control(char):
-            shown.append(escape_controls(char))
-            width = len(shown[-1])
+            pieces.append(escape_controls(char))
+            width = len(pieces[-1])
         else:
             width = 0 if unicodedata.category(char) == "Cf" else 1
-            shown.append("" if width == 0 else "\N{REPLACEMENT CHARACTER}")
+            pieces.append("" if width == 0 else "\N{REPLACEMENT CHARACTER}")
         at += width
     cells.append(at)
-    return "".join(shown), cells
+    return "".join(pieces), cells
 
 
 class _Report:
@@ -114,20 +114,20 @@ class _Report:
         """Return the labels grouped by file and sorted by position, primary file first."""
         d = self.diagnostic
         parse_error = d.code.startswith("P")
-        own = _PLAIN if parse_error else self.colour
+        primary_style = _PLAIN if parse_error else self.colour
         other = _BLUE if d.severity == "error" else _YELLOW
         groups: list[tuple[Source, list[_Label]]] = []
         if d.label or not d.labels:
-            groups.append((d.source, [_place(d.source, d.span, d.label, own)]))
+            groups.append((d.source, [_place(d.source, d.span, d.label, primary_style)]))
             styles = [other] * len(d.labels)
         else:
             # The primary span has no text, so the first secondary label takes its style.
-            styles = [own] + [other] * (len(d.labels) - 1)
+            styles = [primary_style] + [other] * (len(d.labels) - 1)
         for label, style in zip(d.labels, styles, strict=True):
             source = label.source or d.source
             placed = _place(source, label.span, label.text, style)
-            for known, labels in groups:
-                if known is source:
+            for group_source, labels in groups:
+                if group_source is source:
                     labels.append(placed)
                     break
             else:
@@ -196,18 +196,18 @@ class _Report:
         text, cells = _expand(source.line_text(line))
         text = text.rstrip()
         starting = next((x for x in labels if x.several_lines and x.first == line), None)
-        ending = opened if opened is not None and opened.last == line else None
+        closing = opened if opened is not None and opened.last == line else None
         single = [x for x in labels if not x.several_lines and x.first == line]
         bar: _Row = []
         if self.bar_column:
             if starting is not None:
                 bar = [(starting.style, "╭─▶ ")]
-            elif ending is not None:
-                bar = [(ending.style, "├─▶ ")]
+            elif closing is not None:
+                bar = [(closing.style, "├─▶ ")]
             else:
                 bar = [(opened.style if opened else _PLAIN, "│   " if opened else "    ")]
         number = str(line).rjust(self.width)
-        coloured = _coloured(text, single, starting, ending)
+        coloured = _coloured(text, single, starting, closing)
         self.rows.append([(_MARGIN, f" {number} │ "), *bar, *coloured])
         continuing = starting or opened
         below: _Row = []
@@ -215,11 +215,11 @@ class _Report:
             below = [(continuing.style, "│   ") if continuing else (_PLAIN, "    ")]
         if single:
             self.draw_labels(sorted(single, key=lambda x: x.anchor), below)
-        if ending is not None:
+        if closing is not None:
             length = _BAR_WIDTH + cells[-1] + 3
-            self.row((ending.style, "│"), (_PLAIN, " " * (length - 1)))
+            self.row((closing.style, "│"), (_PLAIN, " " * (length - 1)))
             arrow = "╰" + "─" * (length - 1)
-            self.row((ending.style, arrow), (_PLAIN, f" {ending.text}" if ending.text else ""))
+            self.row((closing.style, arrow), (_PLAIN, f" {closing.text}" if closing.text else ""))
 
     def draw_labels(self, labels: list[_Label], bar: _Row) -> None:
         """Draw the underlines and arrows for one line. `labels` must be sorted by anchor."""
@@ -293,7 +293,7 @@ def _separate(labels: list[_Label]) -> None:
 
 
 def _coloured(
-    text: str, single: list[_Label], starting: _Label | None, ending: _Label | None
+    text: str, single: list[_Label], starting: _Label | None, closing: _Label | None
 ) -> _Row:
     """Split a source line into segments of one colour each."""
     row: _Row = []
@@ -305,8 +305,8 @@ def _coloured(
                 style = label.style or _SOURCE
         if starting is not None and at >= starting.start:
             style = starting.style or _SOURCE
-        if ending is not None and at < ending.end:
-            style = ending.style or _SOURCE
+        if closing is not None and at < closing.end:
+            style = closing.style or _SOURCE
         if row and row[-1][0] == style:
             row[-1] = (style, row[-1][1] + char)
         else:

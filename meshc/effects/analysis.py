@@ -138,8 +138,8 @@ def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit
     program = _collect(modules)
     users = _users(program)
     bound: set[Unit] = set()
-    own = [unit for unit, facts in program.facts.items() if facts.processes]
-    _propagate([*own, *effects.suspending], users, bound)
+    process_units = [unit for unit, facts in program.facts.items() if facts.processes]
+    _propagate([*process_units, *effects.suspending], users, bound)
     if not bound.isdisjoint(_stdlib_callbacks(modules)):
         _propagate(
             [unit for unit, facts in program.facts.items() if facts.may_call_impls], users, bound
@@ -201,14 +201,14 @@ def _brief_handlers(
     program: ProgramFacts, modules: list[TypedModule], suspending: set[Unit]
 ) -> set[tree.Handler]:
     """Return the service handlers that are guaranteed to finish quickly."""
-    known: dict[Unit, bool] = {}
+    cache: dict[Unit, bool] = {}
     callbacks = _stdlib_callbacks(modules)
-    if not all(_is_brief(unit, program, suspending, known, 0) for unit in callbacks):
+    if not all(_is_brief(unit, program, suspending, cache, 0) for unit in callbacks):
         # Some impl is slow, so any unit that may reach an impl through the standard library is too.
         for facts in program.facts.values():
             facts.is_slow |= facts.may_call_impls
-        known.clear()
-    return {h for h in program.handlers if _is_brief(h, program, suspending, known, 0)}
+        cache.clear()
+    return {h for h in program.handlers if _is_brief(h, program, suspending, cache, 0)}
 
 
 def _portable(program: ProgramFacts, modules: list[TypedModule]) -> set[Unit]:
@@ -236,13 +236,13 @@ def _users(program: ProgramFacts) -> dict[Unit, list[Unit]]:
     return users
 
 
-def _propagate(found: list[Unit], users: dict[Unit, list[Unit]], to: set[Unit]) -> None:
-    """Add the units in `found` and all their transitive users to `to`. Empties `found`."""
-    while found:
-        unit = found.pop()
+def _propagate(worklist: list[Unit], users: dict[Unit, list[Unit]], to: set[Unit]) -> None:
+    """Add the units in `worklist` and all their transitive users to `to`. Empties `worklist`."""
+    while worklist:
+        unit = worklist.pop()
         if unit not in to:
             to.add(unit)
-            found += users.get(unit, ())
+            worklist += users.get(unit, ())
 
 
 def _stdlib_callbacks(modules: list[TypedModule]) -> list[Unit]:
@@ -264,20 +264,22 @@ _MAX_CALL_DEPTH = 50
 
 
 def _is_brief(
-    unit: Unit, program: ProgramFacts, suspending: set[Unit], known: dict[Unit, bool], depth: int
+    unit: Unit, program: ProgramFacts, suspending: set[Unit], cache: dict[Unit, bool], depth: int
 ) -> bool:
-    """Return whether a unit finishes quickly for all arguments. `known` memoizes the results."""
-    found = known.get(unit)
-    if found is not None:
-        return found
+    """Return whether a unit finishes quickly for all arguments. `cache` memoizes the results."""
+    cached = cache.get(unit)
+    if cached is not None:
+        return cached
     # Assume the worst while visiting the unit, so that recursive functions are not brief.
-    known[unit] = False
+    cache[unit] = False
     facts = program.facts.get(unit)
     if facts is None or facts.is_slow or unit in suspending or depth > _MAX_CALL_DEPTH:
         return False
-    brief = all(_is_brief(called, program, suspending, known, depth + 1) for called in facts.calls)
-    known[unit] = brief
-    return brief
+    is_quick = all(
+        _is_brief(called, program, suspending, cache, depth + 1) for called in facts.calls
+    )
+    cache[unit] = is_quick
+    return is_quick
 
 
 def _library_arity(ref: LibraryRef) -> int:

@@ -132,9 +132,9 @@ class ProgramFacts:
                 for method, ref in impl.methods.items():
                     if (impl.trait, method) in self.dispatched:
                         lookup: Unit = ("trait", impl.trait, method)
-                        found = (ref.module, ref.name, ref.arity)
-                        self.facts.setdefault(lookup, Facts()).calls.add(found)
-                        self.facts.setdefault(found, Facts()).calls.add(lookup)
+                        target = (ref.module, ref.name, ref.arity)
+                        self.facts.setdefault(lookup, Facts()).calls.add(target)
+                        self.facts.setdefault(target, Facts()).calls.add(lookup)
 
 
 _PROCESS_NODES = frozenset({tree.Send, tree.SelfPid, tree.Link})
@@ -275,9 +275,9 @@ class Collector:
                 self.value(at, facts, local)
             elif kind is tree.Interpolation:
                 for part in at.parts:  # type: ignore[attr-defined]
-                    shown = self.module.interpolated.get(part)
-                    if shown is not None:
-                        meant = shown.function
+                    interpolation = self.module.interpolated.get(part)
+                    if interpolation is not None:
+                        meant = interpolation.function
                         facts.calls.add((meant.module, meant.name, meant.arity))
                     elif not isinstance(part, str):
                         facts.may_call_impls |= self.may_call_impl(part)

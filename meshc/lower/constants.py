@@ -8,14 +8,14 @@ from meshc.lower.core import Lowerer
 from meshc.lower.pyast.names import mangle
 
 
-def module_constant(f: Lowerer, key: str, wanted: str, value: ast.expr) -> ast.expr:
+def module_constant(f: Lowerer, key: str, base_name: str, value: ast.expr) -> ast.expr:
     """Return a reference to the constant identified by `key`, adding it to the pool if necessary.
 
-    A new constant is initialized with `value`. Its name is based on `wanted`.
+    A new constant is initialized with `value`. Its name is based on `base_name`.
     """
     constants = f.module.constants
     if key not in constants:
-        constants[key] = f.module.names.claim(wanted), value
+        constants[key] = f.module.names.claim(base_name), value
     return f.py.name(constants[key][0])
 
 

@@ -29,14 +29,14 @@ class Constructor(NamedTuple):
 
 def constructors(module: ModuleContext) -> dict[str, Constructor]:
     """Return the constructors that a module can refer to, keyed by their Python names."""
-    found = {ref.name: Constructor(ref, {"_0": ref.name}) for ref in (SOME, OK, ERR)}
+    by_name = {ref.name: Constructor(ref, {"_0": ref.name}) for ref in (SOME, OK, ERR)}
     for source in (*module.others, module.typed.name):
         for key, owner, slots in _declared(module.effects.modules[source]):
             name = module.imported(source, key)
             if name is not None:
                 labels = {slot: f"{name}.{slot}" if is_ else None for slot, is_ in slots.items()}
-                found[name] = Constructor(owner, labels)
-    return found
+                by_name[name] = Constructor(owner, labels)
+    return by_name
 
 
 def _declared(typed: TypedModule) -> Iterator[tuple[Key, Owner, dict[str, bool]]]:
@@ -50,7 +50,11 @@ def _declared(typed: TypedModule) -> Iterator[tuple[Key, Owner, dict[str, bool]]
         info = typed.interface.types.get(sum_.definition.name)
         if not isinstance(info, SumInfo):
             continue
-        is_tree = any(_is(part, info) for each in info.variants.values() for part in each.payload)
+        is_tree = any(
+            _is(part, info)
+            for alternative in info.variants.values()
+            for part in alternative.payload
+        )
         for variant in info.variants.values():
             # In a recursive type, track only the recursive fields. Tracking the other payloads
             # would require unbounded access paths.

@@ -91,14 +91,16 @@ def lower(
     if "specialize" in enabled:
         typed = specialised(typed)
     bounds = ranges(typed) if "ranges" in enabled else Ranges()
-    own = plan(typed)
+    module_exports = plan(typed)
     python = AstBuilder(typed.source)
-    module = ModuleContext(typed, effects, own.globals, python, own, {}, {}, bounds, [], enabled)
+    module = ModuleContext(
+        typed, effects, module_exports.globals, python, module_exports, {}, {}, bounds, [], enabled
+    )
     module.planned = exports or {}
     if measured:
         module.entries = entries(typed.source, typed.tree)
     if checked:
-        module.assertions = Assertions(typed, effects.modules, python, own.globals)
+        module.assertions = Assertions(typed, effects.modules, python, module_exports.globals)
     module.cycles += _cycles(module)
     _claim_imports(module)
     body: Statements = []
@@ -108,7 +110,7 @@ def lower(
         body += sum_type(module, sum_)
     body += derived_functions(module)
     functions = [*typed.functions, *typed.methods]
-    for function_ in sorted(functions, key=lambda each: each.clauses[0].span):
+    for function_ in sorted(functions, key=lambda definition: definition.clauses[0].span):
         body.append(function(module, function_))
     for actor_ in typed.actors:
         body.append(actor(module, actor_))
@@ -196,30 +198,30 @@ def _cycles(module: ModuleContext) -> list[Cycle]:
         called[ref] = names["fn", function_.name, function_.arity]
     for actor_ in typed.actors:
         node = actor_.definition
-        own = ActorRef(typed.name, node.name, len(node.params))
-        bodies[own] = [node.body]
-        called[own] = names["actor", node.name]
+        actor_ref = ActorRef(typed.name, node.name, len(node.params))
+        bodies[actor_ref] = [node.body]
+        called[actor_ref] = names["actor", node.name]
 
     def means(callee: tree.Expr) -> FunctionRef | ActorRef | None:
         ref = typed.named(callee)
         return ref if isinstance(ref, FunctionRef | ActorRef) else None
 
-    found: list[Cycle] = []
+    module_cycles: list[Cycle] = []
     for group in cycles(bodies, means):
         members = {ref: called[ref] for ref in group}
-        found.append(Cycle(module.names.claim(cycle_name(list(members.values()))), members))
-    return found
+        module_cycles.append(Cycle(module.names.claim(cycle_name(list(members.values()))), members))
+    return module_cycles
 
 
 def _join(module: ModuleContext, cycle: Cycle, body: Statements) -> None:
     """Merge the functions of a cycle into one loop, modifying `body` in place."""
     places = {s.name: at for at, s in enumerate(body) if isinstance(s, ast.FunctionDef)}
-    own = sorted(places[name] for name in cycle.members.values())
+    indices = sorted(places[name] for name in cycle.members.values())
     f = Lowerer(module, Locals(module.names, None), None, False)
-    *entries, loop = merge_cycle(f, cycle.name, [body[at] for at in own])  # type: ignore[misc]
-    for at, entry in zip(own, entries, strict=True):
+    *entries, loop = merge_cycle(f, cycle.name, [body[at] for at in indices])  # type: ignore[misc]
+    for at, entry in zip(indices, entries, strict=True):
         body[at] = entry
-    body.insert(own[-1] + 1, loop)
+    body.insert(indices[-1] + 1, loop)
 
 
 def _portable(module: ModuleContext, body: Statements) -> tuple[tuple[int | str, ...], ...]:
@@ -228,8 +230,8 @@ def _portable(module: ModuleContext, body: Statements) -> tuple[tuple[int | str,
     A key is the function's first line followed by its parameter names. The line is negated for a
     nested function. A key is omitted if a non-portable function has the same key.
     """
-    known = {id(node) for node in module.portable}
-    if not known:
+    portable_ids = {id(node) for node in module.portable}
+    if not portable_ids:
         return ()
     places: dict[tuple[int | str, ...], bool] = {}
     stack: list[tuple[ast.AST, int]] = [(statement, 1) for statement in body]
@@ -241,7 +243,7 @@ def _portable(module: ModuleContext, body: Statements) -> tuple[tuple[int | str,
             if not getattr(node, "name", "").startswith("__mesh_"):
                 parameters = [arg.arg for arg in (*node.args.args, *node.args.kwonlyargs)]
                 place: tuple[int | str, ...] = (sign * node.lineno, *parameters)
-                places[place] = places.get(place, True) and id(node) in known
+                places[place] = places.get(place, True) and id(node) in portable_ids
             sign = -1
         stack += [(child, sign) for child in parts_of(node)]
     return tuple(place for place, is_portable in places.items() if is_portable)
@@ -325,32 +327,32 @@ def _initializer(module: ModuleContext) -> Statements:
         before = py.at(node.span)
         let(f, node, DISCARD, out)
         for name in bound_names(node.pattern, typed.refs):
-            own = module.own.names[("let", name)]
-            names.append(own)
-            if own != name:
-                renamed[own] = name
-            out.append(py.assign(own, f.env[name].value))
+            python_name = module.own.names[("let", name)]
+            names.append(python_name)
+            if python_name != name:
+                renamed[python_name] = name
+            out.append(py.assign(python_name, f.env[name].value))
         py.back(before)
     body: Statements = [*([py.global_(sorted(set(names)))] if names else []), *out]
-    made: Statements = [py.function("__mesh_init__", py.arguments([]), body)]
+    statements: Statements = [py.function("__mesh_init__", py.arguments([]), body)]
     if renamed:
         # The panic for reading a `let` before its initialization needs the Mesh name.
-        keys: list[ast.expr | None] = [py.constant(own) for own in renamed]
+        keys: list[ast.expr | None] = [py.constant(python_name) for python_name in renamed]
         values: list[ast.expr] = [py.constant(name) for name in renamed.values()]
-        made.append(py.assign("__mesh_lets__", ast.Dict(keys, values, **py.place)))
-    return made
+        statements.append(py.assign("__mesh_lets__", ast.Dict(keys, values, **py.place)))
+    return statements
 
 
 def _registration(module: ModuleContext) -> list[ast.stmt]:
     """Return code that registers the actors and functions that other nodes may start."""
     typed, py = module.typed, module.python
     f = Lowerer(module, Locals(module.names, None), None, False)
-    wanted = entry_points(typed, module.effects.remote_targets)
-    if not wanted:
+    signatures = entry_points(typed, module.effects.remote_targets)
+    if not signatures:
         return []
     keys: list[ast.expr] = []
     values: list[ast.expr] = []
-    for ref, type_ in wanted.items():
+    for ref, type_ in signatures.items():
         result = show_result(type_) if isinstance(ref, FunctionRef) else ""
         keys.append(py.tuple_([py.constant(ref.name), py.constant(ref.arity)]))
         printed = [py.constant(show_signature(type_)), py.constant(result)]
@@ -378,7 +380,7 @@ def _cluster_declarations(module: ModuleContext) -> list[ast.stmt]:
     if works or uses_continuity:
         declarations["declare_works"] = ast.Dict(
             [py.constant(name) for name in works],
-            [py.tuple_([py.constant(each) for each in work]) for work in works.values()],
+            [py.tuple_([py.constant(number) for number in work]) for work in works.values()],
             **py.place,
         )
     if routes:
@@ -416,7 +418,9 @@ def _start(module: ModuleContext) -> list[ast.stmt]:
             imported = module.names.import_name(package, name, name + "_module")
             init = py.attribute(py.name(imported), "__mesh_init__")
         inits.append(py.expression(py.call(init, [])))
-    if inits and any(each.entity for other in effects.modules.values() for each in other.services):
+    if inits and any(
+        service.entity for other in effects.modules.values() for service in other.services
+    ):
         # A stored timer must not run a handler that reads a `let` before it is initialized.
         flag = module.runtime("meshrt.loader", "EVALUATING_LETS")
         begin = py.call(py.attribute(py.name(flag), "append"), [py.constant(None)])

@@ -144,9 +144,9 @@ def _marked(f: Lowerer, value: ast.expr | None) -> ast.expr | None:
             return EITHER(**vars(value))
         case ast.IfExp(
             ast.Compare(_, [ast.Is()], [ast.Name("Ok" | "Some" as name)]),
-            ast.Attribute(whole, "_0") as payload,
+            ast.Attribute(subject, "_0") as payload,
         ) if isinstance(payload, Method):
-            return replace(value, body=f.py.field(whole, "_0", OK if name == "Ok" else SOME))
+            return replace(value, body=f.py.field(subject, "_0", OK if name == "Ok" else SOME))
     return value
 
 
@@ -172,19 +172,19 @@ def as_iterable(f: Lowerer, items: ast.expr) -> ast.expr:
     if call is None or body is None or source is None:
         return as_python(items)
     try:
-        made = _expression(f, body._replace(expression=source), call[1]) or items
+        iterable = _expression(f, body._replace(expression=source), call[1]) or items
     except _NotInlinable:
         return items
-    match made:
+    match iterable:
         case ast.Call(
             ast.Name("stepped"),
-            [ast.Call(ast.Name("Range"), bounds) as whole, ast.Constant(int(by)) as step],
+            [ast.Call(ast.Name("Range"), bounds) as range_call, ast.Constant(int(by)) as step],
         ):
             if by > 0:
                 return f.py.call("range", [*bounds, step])
             if by == -1:
-                return f.py.call("reversed", [as_iterable(f, whole)])
-    return made
+                return f.py.call("reversed", [as_iterable(f, range_call)])
+    return iterable
 
 
 def as_eager_iterable(f: Lowerer, items: ast.expr) -> ast.expr:
@@ -195,7 +195,9 @@ def as_eager_iterable(f: Lowerer, items: ast.expr) -> ast.expr:
             return replace(source, args=[as_eager_iterable(f, numbered)])
         case ast.Call(ast.Name("zip"), [first, second] as lists) if _is_suffix(second, first):
             # The loop pairs adjacent items, so neither copy is much longer than the loop.
-            return replace(source, args=[f.py.operation(each, "to_python", []) for each in lists])
+            return replace(
+                source, args=[f.py.operation(operand, "to_python", []) for operand in lists]
+            )
     if source is items and f.type_name(items) == "List":
         return f.py.operation(items, "to_python", [])
     return source
@@ -204,15 +206,15 @@ def as_eager_iterable(f: Lowerer, items: ast.expr) -> ast.expr:
 def _is_suffix(rest: ast.expr, items: ast.expr) -> bool:
     """Return whether `rest` is `items` without a constant number of leading items."""
     match rest:
-        case ast.Call(Operation(whole, "tail" | "drop"), [] | [ast.Constant()]):
-            return is_stable(items) and ast.dump(whole) == ast.dump(items)
+        case ast.Call(Operation(receiver, "tail" | "drop"), [] | [ast.Constant()]):
+            return is_stable(items) and ast.dump(receiver) == ast.dump(items)
     return False
 
 
 def python_list(f: Lowerer, items: ast.expr) -> ast.expr:
     """Return a new Python list of a Mesh list's items, bypassing a temporary Mesh list."""
-    own = as_python(items)
-    return f.py.operation(items, "to_python", []) if own is items else own
+    unwrapped = as_python(items)
+    return f.py.operation(items, "to_python", []) if unwrapped is items else unwrapped
 
 
 def _source(body: Body) -> ast.expr | None:
@@ -262,21 +264,21 @@ def _body_of(function: LibraryFunction, values: Sequence[ast.expr]) -> Body | No
 
 def _expression(f: Lowerer, body: Body, values: Sequence[ast.expr]) -> ast.expr | None:
     """Substitute arguments into a body, or return None if that would change its meaning."""
-    given: Substitution = dict(zip(body.parameters, values, strict=True))
-    expression = rewritten(body.expression, lambda node: _not_negative(f, node, given))
+    substitution: Substitution = dict(zip(body.parameters, values, strict=True))
+    expression = rewritten(body.expression, lambda node: _not_negative(f, node, substitution))
     uses = tuple(_uses(expression, set(body.parameters), True))
     while (
         isinstance(expression, ast.IfExp)
-        and (holds := _fold_condition(expression.test, given)) is not None
+        and (holds := _fold_condition(expression.test, substitution)) is not None
     ):
         expression = expression.body if holds else expression.orelse
         uses = tuple(_uses(expression, set(body.parameters), True))
-    for own in body.locals:
-        given[own] = f.py.name(f.temporary(own))
+    for local in body.locals:
+        substitution[local] = f.py.name(f.temporary(local))
     first = known_variant(values[0]) if values and _tests_variant(expression, body) else None
     if first is not None and all(map(is_unobservable, values[1:])):
         branches = [
-            _substitute(f, expression, {**given, body.parameters[0]: variant})
+            _substitute(f, expression, {**substitution, body.parameters[0]: variant})
             for variant in (first.then, first.orelse)
         ]
         payloads = [first.then.payload, first.orelse.payload]
@@ -293,20 +295,20 @@ def _expression(f: Lowerer, body: Body, values: Sequence[ast.expr]) -> ast.expr 
             return None
         for name, count in Counter(use.name for use in used).items():
             if count > 1:
-                given[name] = f.py.walrus(f.temporary(name), moving[name])
+                substitution[name] = f.py.walrus(f.temporary(name), moving[name])
         used = [firsts[name] for name in dict.fromkeys(use.name for use in used)]
     if not all(use.certain or is_pure(moving[use.name]) for use in used):
         return None
     if [use.name for use in used] != list(moving) and not all(map(is_pure, moving.values())):
         return None
-    return _substitute(f, expression, given)  # type: ignore[no-any-return]
+    return _substitute(f, expression, substitution)  # type: ignore[no-any-return]
 
 
-def _not_negative(f: Lowerer, node: ast.AST, given: Substitution) -> ast.expr | None:
+def _not_negative(f: Lowerer, node: ast.AST, substitution: Substitution) -> ast.expr | None:
     """Fold `a if position >= 0 else b` to `a` if interval analysis proves the condition."""
     match node:
         case ast.IfExp(ast.Compare(ast.Name(name), [ast.GtE()], [ast.Constant(0)]), then):
-            position = given.get(name)
+            position = substitution.get(name)
             if isinstance(position, ast.expr) and f.module.positions.get(position, FULL)[0] >= 0:
                 return then
     return None
@@ -327,15 +329,15 @@ def _evaluates_once(branch: ast.expr, payload: ast.expr | None) -> bool:
     return not has_effects(payload) or sum(node is payload for node in walk(branch)) == 1
 
 
-def _substitute(f: Lowerer, node: Any, given: Substitution) -> Any:
+def _substitute(f: Lowerer, node: Any, substitution: Substitution) -> Any:
     """Copy `node` to the current source position, substituting arguments and folding constants."""
     if isinstance(node, ast.Name):
-        argument = given.get(node.id)
+        argument = substitution.get(node.id)
         if isinstance(argument, Variant):
             return construct_variant(f, argument)
         if argument is not None:
             if isinstance(argument, ast.NamedExpr):
-                given[node.id] = f.py.name(argument.target.id)
+                substitution[node.id] = f.py.name(argument.target.id)
             return argument
         if node.id in _BUILTINS:
             return f.py.name(node.id)
@@ -343,16 +345,21 @@ def _substitute(f: Lowerer, node: Any, given: Substitution) -> Any:
             raise _NotInlinable
         return f.py.name(f.runtime(_MODULES[node.id], node.id))
     if isinstance(node, ast.NamedExpr):
-        return f.py.walrus(given[node.target.id].id, _substitute(f, node.value, given))  # type: ignore[union-attr]
+        return f.py.walrus(
+            substitution[node.target.id].id, _substitute(f, node.value, substitution)
+        )  # type: ignore[union-attr]
     if isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name):
-        owner = given.get(node.value.id)
+        owner = substitution.get(node.value.id)
         if isinstance(owner, Variant) and node.attr == "_0":
             return owner.payload
-    if isinstance(node, ast.IfExp) and (known := _fold_condition(node.test, given)) is not None:
-        return _substitute(f, node.body if known else node.orelse, given)
-    if (known := _fold_condition(node, given)) is not None:
-        return f.py.constant(known)
-    if (number := _number(node, given)) is not None:
+    if (
+        isinstance(node, ast.IfExp)
+        and (folded := _fold_condition(node.test, substitution)) is not None
+    ):
+        return _substitute(f, node.body if folded else node.orelse, substitution)
+    if (folded := _fold_condition(node, substitution)) is not None:
+        return f.py.constant(folded)
+    if (number := _number(node, substitution)) is not None:
         return f.py.constant(number)
     kind = type(node)
     if kind is ast.Attribute:
@@ -360,9 +367,9 @@ def _substitute(f: Lowerer, node: Any, given: Substitution) -> Any:
     fields: dict[str, Any] = {}
     for name, value in ast.iter_fields(node):
         if isinstance(value, list):
-            fields[name] = [_substitute(f, item, given) for item in value]
+            fields[name] = [_substitute(f, item, substitution) for item in value]
         elif isinstance(value, ast.AST):
-            fields[name] = _substitute(f, value, given)
+            fields[name] = _substitute(f, value, substitution)
         else:
             fields[name] = value
     if kind is ast.Call and is_name(fields["func"], "max"):
@@ -382,40 +389,40 @@ def _substitute(f: Lowerer, node: Any, given: Substitution) -> Any:
     return f.keyed(placed)
 
 
-def _fold_condition(test: ast.AST, given: Substitution) -> bool | None:
+def _fold_condition(test: ast.AST, substitution: Substitution) -> bool | None:
     """Evaluate a condition at compile time, or return None.
 
     This handles constant arguments, comparisons of constant Ints, and tests such as
     `option.__class__ is Some` on a known variant.
     """
     if isinstance(test, ast.Name):
-        argument = given.get(test.id)
+        argument = substitution.get(test.id)
         return bool(argument.value) if isinstance(argument, ast.Constant) else None
     if (
         isinstance(test, ast.Compare)
         and len(test.ops) == 1
         and type(test.ops[0]) in _FOLDABLE_COMPARISONS
     ):
-        left, right = _number(test.left, given), _number(test.comparators[0], given)
+        left, right = _number(test.left, substitution), _number(test.comparators[0], substitution)
         if left is None or right is None:
             return None
         return _FOLDABLE_COMPARISONS[type(test.ops[0])](left, right)
     if not (isinstance(test, ast.Compare) and isinstance(test.left, ast.Attribute)):
         return None
     owner, cls = test.left.value, test.comparators[0]
-    value = given.get(owner.id) if isinstance(owner, ast.Name) else None
+    value = substitution.get(owner.id) if isinstance(owner, ast.Name) else None
     if not isinstance(value, Variant) or test.left.attr != "__class__":
         return None
     return is_name(cls, value.name) == isinstance(test.ops[0], ast.Is)
 
 
-def _number(node: ast.AST, given: Substitution) -> int | None:
+def _number(node: ast.AST, substitution: Substitution) -> int | None:
     """Evaluate an Int literal or the length of a string literal, or return None."""
     if isinstance(node, ast.Call) and is_name(node.func, "len"):
-        text = given.get(node.args[0].id) if isinstance(node.args[0], ast.Name) else None
-        known = isinstance(text, ast.Constant) and isinstance(text.value, str)
-        return len(text.value) if known else None  # type: ignore[union-attr]
-    value = given.get(node.id) if isinstance(node, ast.Name) else node
+        text = substitution.get(node.args[0].id) if isinstance(node.args[0], ast.Name) else None
+        is_literal = isinstance(text, ast.Constant) and isinstance(text.value, str)
+        return len(text.value) if is_literal else None  # type: ignore[union-attr]
+    value = substitution.get(node.id) if isinstance(node, ast.Name) else node
     return value.value if isinstance(value, ast.Constant) and type(value.value) is int else None
 
 
@@ -457,8 +464,10 @@ def _body(function: Any) -> Body | None:
         if isinstance(arg.annotation, ast.Name) and arg.annotation.id in _COLLECTIONS
     )
     expression = rewritten(expression, lambda node: _with_fact(node, collections))
-    known = _BUILTINS.union(parameters, bound)
-    expression = rewritten(expression, lambda node: _mask_unavailable(node, function, known))
+    available_names = _BUILTINS.union(parameters, bound)
+    expression = rewritten(
+        expression, lambda node: _mask_unavailable(node, function, available_names)
+    )
     return Body(parameters, bound, expression)
 
 
@@ -471,18 +480,18 @@ def _with_fact(node: ast.AST, collections: frozenset[str]) -> ast.AST | None:
 
 
 def _mask_unavailable(
-    node: ast.AST, function: FunctionType, known: frozenset[str]
+    node: ast.AST, function: FunctionType, available_names: frozenset[str]
 ) -> ast.AST | None:
     """Replace a name that is available only in the function's own module with an invalid name.
 
     Inlining fails on that name later, unless constant folding removes its branch first.
     """
-    if not isinstance(node, ast.Name) or node.id in known:
+    if not isinstance(node, ast.Name) or node.id in available_names:
         return None
     module = _MODULES.get(node.id)
     if module is not None:
-        there = getattr(__import__(module, fromlist=[""]), node.id)
-        if there is function.__globals__[node.id]:
+        imported = getattr(__import__(module, fromlist=[""]), node.id)
+        if imported is function.__globals__[node.id]:
             return None
     return ast.Name("", ast.Load())
 

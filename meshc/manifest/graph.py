@@ -31,11 +31,11 @@ class Requirement(NamedTuple):
 
         Raises ProjectError if it is missing, or outside the fetched package that names it.
         """
-        written = os.path.join(self.directory, self.dependency.source)
-        path = os.path.normpath(written)
+        raw_path = os.path.join(self.directory, self.dependency.source)
+        path = os.path.normpath(raw_path)
         if self.fetched is None:
             # After a link to the project, `..` is the parent of the link's target.
-            real = os.path.realpath(written)
+            real = os.path.realpath(raw_path)
             if real != os.path.realpath(path):
                 path = real
         else:
@@ -63,16 +63,16 @@ def resolve(root: str, locate: Callable[[Requirement], str]) -> dict[str, str]:
     `locate` returns the directory of one dependency, and may install it first. Its exceptions
     propagate. Raises ProjectError for a cycle or for two different packages with the same name.
     """
-    found: dict[str, tuple[Requirement, str]] = {}
-    _visit(root, (), found, locate)
-    _reject_duplicate_names(found)
-    return {name: directory for name, (_, directory) in found.items()}
+    resolved: dict[str, tuple[Requirement, str]] = {}
+    _visit(root, (), resolved, locate)
+    _reject_duplicate_names(resolved)
+    return {name: directory for name, (_, directory) in resolved.items()}
 
 
 def _visit(
     directory: str,
     chain: tuple[str, ...],
-    found: dict[str, tuple[Requirement, str]],
+    resolved: dict[str, tuple[Requirement, str]],
     locate: Callable[[Requirement], str],
     fetched: tuple[Dependency, str] | None = None,
 ) -> None:
@@ -85,8 +85,8 @@ def _visit(
             cycle = " -> ".join((*chain[chain.index(name) :], name))
             message = f"Dependency cycle detected: {cycle}"
             raise requirement.dependency_error(message, "this dependency closes the cycle")
-        if name in found:
-            other = found[name][0]
+        if name in resolved:
+            other = resolved[name][0]
             if _identity(other) != _identity(requirement):
                 message = f"Dependency conflict: two packages are called `{name}`"
                 label = f"{_shown(requirement)}; in {other.manifest.text.path}: {_shown(other)}"
@@ -95,11 +95,11 @@ def _visit(
                 )
             continue
         if dependency.kind == "git":
-            _check_repository(requirement, [other.dependency for other, _ in found.values()])
+            _check_repository(requirement, [other.dependency for other, _ in resolved.values()])
         package = locate(requirement)
-        found[name] = requirement, package
+        resolved[name] = requirement, package
         inside = fetched if dependency.kind == "path" else (dependency, package)
-        _visit(package, (*chain, name), found, locate, inside)
+        _visit(package, (*chain, name), resolved, locate, inside)
 
 
 def _check_repository(requirement: Requirement, others: list[Dependency]) -> None:
@@ -122,15 +122,17 @@ def _check_repository(requirement: Requirement, others: list[Dependency]) -> Non
             raise requirement.dependency_error(message, "rename one of the dependencies")
 
 
-def _reject_duplicate_names(found: dict[str, tuple[Requirement, str]]) -> None:
+def _reject_duplicate_names(resolved: dict[str, tuple[Requirement, str]]) -> None:
     """Raise ProjectError if two dependencies declare the same `[package].name`."""
-    known: dict[str, str] = {}
-    for name, (requirement, directory) in found.items():
+    claimed_by: dict[str, str] = {}
+    for name, (requirement, directory) in resolved.items():
         manifest = manifest_in(directory)
-        own = name if manifest is None else manifest.name
-        other = known.setdefault(own, name)
+        package_name = name if manifest is None else manifest.name
+        other = claimed_by.setdefault(package_name, name)
         if other != name:
-            message = f"Dependency conflict: `{other}` and `{name}` are both the package `{own}`"
+            message = (
+                f"Dependency conflict: `{other}` and `{name}` are both the package `{package_name}`"
+            )
             label = f"{manifest.text.path if manifest else directory} declares that name"
             raise requirement.dependency_error(
                 message, label, "list the package once, under its own name"

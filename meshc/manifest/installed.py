@@ -42,8 +42,12 @@ def package_directories(root: str) -> dict[str, str]:
             raise requirement.dependency_error(
                 f"the package `{dependency.name}` is not installed", "required here", FETCH_HINT
             )
-        known = locked.get(dependency.name)
-        if known is None or not known.answers(dependency) or known.revision != commit:
+        lock_entry = locked.get(dependency.name)
+        if (
+            lock_entry is None
+            or not lock_entry.answers(dependency)
+            or lock_entry.revision != commit
+        ):
             message = f"the package `{dependency.name}` is not installed at the required revision"
             raise requirement.dependency_error(
                 message, "changed since the last `meshc deps`", FETCH_HINT

@@ -58,7 +58,7 @@ def read_lock(root: str) -> dict[str, Locked]:
 
 
 def _locked(package: dict[str, str]) -> Locked:
-    wanted = next(((key, package[key]) for key in REVISIONS if key in package), None)
+    requested_revision = next(((key, package[key]) for key in REVISIONS if key in package), None)
     name, source, revision = (package[key] for key in ("name", "source", "revision"))
     version = package.get("version", "")
     # These values become parts of paths and arguments of git.
@@ -66,7 +66,7 @@ def _locked(package: dict[str, str]) -> Locked:
         raise ValueError(f"the entry {name!r} has an invalid name, version or revision")
     if not isinstance(source, str):
         raise ValueError(f"the source of {name!r} is not a string")
-    return Locked(name, version, source, revision, wanted, package.get("sha256"))
+    return Locked(name, version, source, revision, requested_revision, package.get("sha256"))
 
 
 def lock_text(packages: Iterable[Locked]) -> str:
@@ -74,8 +74,8 @@ def lock_text(packages: Iterable[Locked]) -> str:
     tables = []
     for package in sorted(packages):
         fields = package._asdict()
-        wanted = fields.pop("wanted")
-        fields |= dict([wanted] if wanted else [])
+        requested_revision = fields.pop("wanted")
+        fields |= dict([requested_revision] if requested_revision else [])
         # A JSON string is also a valid TOML string.
         lines = (
             f"{key} = {dumps(value, ensure_ascii=False)}"

@@ -12,33 +12,38 @@ from meshc.manifest.schema import read
 from meshc.source import Source, Span
 
 
-def missing(manifest: bytes, shown: str) -> list[Diagnostic]:
+def missing(manifest: bytes, display_path: str) -> list[Diagnostic]:
     """Return a warning (W0007) for each requirement that this environment does not satisfy.
 
-    `shown` is the path of the manifest, for display.
+    `display_path` is the path of the manifest, for display.
     """
     text = manifest.decode("utf-8")
-    found = []
-    for written in read(manifest, shown).requires:
-        problem = _problem(written)
+    warnings = []
+    for requirement in read(manifest, display_path).requires:
+        problem = _problem(requirement)
         if problem:
-            start = max(text.find(written), 0)
-            span = Span(start, start + len(written))
+            start = max(text.find(requirement), 0)
+            span = Span(start, start + len(requirement))
             helps = ["run `meshc deps` to install the required packages"]
-            found.append(
+            warnings.append(
                 Diagnostic(
-                    "W0007", problem, Source(shown, text), span, helps=helps, severity="warning"
+                    "W0007",
+                    problem,
+                    Source(display_path, text),
+                    span,
+                    helps=helps,
+                    severity="warning",
                 )
             )
-    return found
+    return warnings
 
 
-def _problem(written: str) -> str:
+def _problem(requirement_text: str) -> str:
     """Return why a requirement is invalid or unsatisfied, or an empty string if it is met."""
     try:
-        requirement = Requirement(written)
+        requirement = Requirement(requirement_text)
     except InvalidRequirement:
-        return f"`{written}` is not a valid pip requirement"
+        return f"`{requirement_text}` is not a valid pip requirement"
     if requirement.marker is not None and not requirement.marker.evaluate():
         return ""
     try:

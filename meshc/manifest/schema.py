@@ -100,16 +100,18 @@ def is_version(text: str) -> bool:
 
 
 @lru_cache(maxsize=16)
-def read(data: bytes, shown: str) -> Manifest:
-    """Parse and validate a manifest. `shown` is its path in messages.
+def read(data: bytes, display_path: str) -> Manifest:
+    """Parse and validate a manifest. `display_path` is its path in messages.
 
     Raises ManifestError for invalid TOML, a value of the wrong type, a missing name or version, an
     invalid entrypoint or dependency, or the obsolete `[cluster]` section.
     """
     try:
-        text = Source(shown, data.decode("utf-8"))
+        text = Source(display_path, data.decode("utf-8"))
     except UnicodeDecodeError:
-        raise ManifestError(f"Failed to parse {shown}: the file is not valid UTF-8") from None
+        raise ManifestError(
+            f"Failed to parse {display_path}: the file is not valid UTF-8"
+        ) from None
     try:
         document = tomllib.loads(text.text)
     except tomllib.TOMLDecodeError as error:
@@ -118,17 +120,17 @@ def read(data: bytes, shown: str) -> Manifest:
 
 
 def _bad_toml(text: Source, message: str) -> ManifestError:
-    found = _POSITION.search(message)
+    position = _POSITION.search(message)
     at = len(text.text)
-    if found is not None and found[1]:
-        at = text.line_starts()[int(found[1]) - 1] + int(found[2]) - 1
-    problem = message[: found.start()] if found is not None else message
+    if position is not None and position[1]:
+        at = text.line_starts()[int(position[1]) - 1] + int(position[2]) - 1
+    problem = message[: position.start()] if position is not None else message
     return _error(text, Span(at, at + 1), problem, "invalid TOML")
 
 
 def _error(text: Source, span: Span | None, message: str, label: str, *helps: str) -> ManifestError:
-    found = [] if span is None else [_diagnostic(text, span, message, label, *helps)]
-    return ManifestError(f"Failed to parse {text.path}: {message}", found)
+    diagnostics = [] if span is None else [_diagnostic(text, span, message, label, *helps)]
+    return ManifestError(f"Failed to parse {text.path}: {message}", diagnostics)
 
 
 def _diagnostic(text: Source, span: Span, message: str, label: str, *helps: str) -> Diagnostic:
@@ -141,11 +143,11 @@ def _span_of(text: Source, path: Path, *, value: bool) -> Span | None:
     """Return the span of a key or its value, or of the parent table if the key is missing."""
     from meshc.manifest.toml_spans import places
 
-    known = places(text.text)
-    place = known.get(path)
+    spans = places(text.text)
+    place = spans.get(path)
     if place is not None:
         return place.value if value else place.key
-    return known[path[:-1]].key if path[:-1] in known else None
+    return spans[path[:-1]].key if path[:-1] in spans else None
 
 
 class _Reader:
@@ -178,12 +180,14 @@ class _Reader:
             self._entrypoint(package),
             self._dependencies(),
             tuple(self._strings("python", python, "requires")),
-            tuple(sorted(self.warnings, key=lambda each: each.span)),
+            tuple(sorted(self.warnings, key=lambda diagnostic: diagnostic.span)),
         )
         if self.errors:
-            found = [each for error in self.errors for each in error.diagnostics]
-            found = sorted(found + self.warnings, key=lambda each: each.span)
-            raise ManifestError(str(self.errors[0]), found)
+            diagnostics = [diagnostic for error in self.errors for diagnostic in error.diagnostics]
+            diagnostics = sorted(
+                diagnostics + self.warnings, key=lambda diagnostic: diagnostic.span
+            )
+            raise ManifestError(str(self.errors[0]), diagnostics)
         return read
 
     def _report(
@@ -192,16 +196,18 @@ class _Reader:
         span = _span_of(self.text, path, value=value)
         self.errors.append(_error(self.text, span, message, label, *helps))
 
-    def _unknown(self, table: Path, found: Iterable[str], known: tuple[str, ...]) -> None:
+    def _unknown(self, table: Path, keys: Iterable[str], valid_keys: tuple[str, ...]) -> None:
         """Add a warning (W0008) for each unknown key."""
-        for key in found:
-            if key in known:
+        for key in keys:
+            if key in valid_keys:
                 continue
             from meshc.diagnostics.diagnostic import Diagnostic
             from meshc.diagnostics.suggest import suggest
 
-            nearest = suggest(key, known)
-            advice = f"did you mean `{nearest}`?" if nearest else f"valid keys: {', '.join(known)}"
+            nearest = suggest(key, valid_keys)
+            advice = (
+                f"did you mean `{nearest}`?" if nearest else f"valid keys: {', '.join(valid_keys)}"
+            )
             where = f"[{'.'.join(table)}]" if table else "the manifest"
             message = f"unknown key `{key}` in {where}"
             span = _span_of(self.text, (*table, key), value=False) or Span(0, 1)
@@ -238,22 +244,22 @@ class _Reader:
 
     def _strings(self, section: str, table: dict[str, Any], key: str) -> list[str]:
         value = table.get(key, [])
-        if isinstance(value, list) and all(isinstance(each, str) for each in value):
+        if isinstance(value, list) and all(isinstance(element, str) for element in value):
             return value
         message = f"[{section}].{key} must be a list of strings"
         path: Path = (section, key)
         help_ = f'write `{key} = ["…", "…"]`'
         if isinstance(value, list):
-            at = next(at for at, each in enumerate(value) if not isinstance(each, str))
+            at = next(at for at, element in enumerate(value) if not isinstance(element, str))
             path, value = (*path, str(at)), value[at]
         self._report(path, message, f"this is {_kind(value)}", help_, value=True)
         return []
 
     def _entrypoint(self, package: dict[str, Any]) -> str | None:
-        written = package.get("entrypoint")
-        if not isinstance(written, str):
+        raw_path = package.get("entrypoint")
+        if not isinstance(raw_path, str):
             return None
-        problem, path = _normal_entrypoint(written)
+        problem, path = _normal_entrypoint(raw_path)
         if problem:
             message = f"[package].entrypoint {problem}"
             help_ = 'use a path inside the project, such as "lib/start.mpl"'
@@ -264,10 +270,10 @@ class _Reader:
 
     def _dependencies(self) -> tuple[Dependency, ...]:
         section = self._section("dependencies")
-        found = (self._dependency(name, section[name]) for name in sorted(section))
-        return tuple(each for each in found if each is not None)
+        dependencies = (self._dependency(name, section[name]) for name in sorted(section))
+        return tuple(dependency for dependency in dependencies if dependency is not None)
 
-    def _dependency(self, name: str, written: object) -> Dependency | None:
+    def _dependency(self, name: str, spec: object) -> Dependency | None:
         path = ("dependencies", name)
         if not is_name(name):
             message = f"`{name}` is not a valid package name"
@@ -275,7 +281,7 @@ class _Reader:
                 path, message, "invalid name", "names look like `shapes` or `owner/shapes`"
             )
             return None
-        table = {"version": written} if isinstance(written, str) else written
+        table = {"version": spec} if isinstance(spec, str) else spec
         kinds = [kind for kind in SOURCES if isinstance(table, dict) and kind in table]
         if not isinstance(table, dict) or len(kinds) != 1:
             message = f"dependency `{name}` must have exactly one of `version`, `git` and `path`"
@@ -305,7 +311,7 @@ class _Reader:
                 (*path, "branch"), message, "`tag` and `branch` cannot be used together", help_
             )
             return None
-        return self._checked(name, kind, table, path if isinstance(written, str) else (*path, kind))
+        return self._checked(name, kind, table, path if isinstance(spec, str) else (*path, kind))
 
     def _checked(
         self, name: str, kind: str, table: dict[str, str], path: Path

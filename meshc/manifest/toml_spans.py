@@ -63,12 +63,12 @@ class _Scanner:
         self._skip("=")
         self._note(table + key, len(table), span, self._value(table + key))
 
-    def _note(self, path: Path, known: int, key: Span, value: Span) -> None:
+    def _note(self, path: Path, recorded_length: int, key: Span, value: Span) -> None:
         """Record the spans for `path` and for the tables that a dotted key creates implicitly.
 
-        The first `known` components of `path` are already recorded.
+        The first `recorded_length` components of `path` are already recorded.
         """
-        for length in range(known + 1, len(path) + 1):
+        for length in range(recorded_length + 1, len(path) + 1):
             self.found.setdefault(path[:length], KeySpan(key, value))
 
     def _key(self) -> tuple[Path, Span]:
@@ -76,10 +76,10 @@ class _Scanner:
         start = self.at
         while True:
             quoted = _STRING.match(self.text, self.at)
-            found = quoted or _BARE.match(self.text, self.at)
-            assert found is not None
-            parts.append(tomllib.loads(f"key = {found[0]}")["key"] if quoted else found[0])
-            self.at = end = found.end()
+            match = quoted or _BARE.match(self.text, self.at)
+            assert match is not None
+            parts.append(tomllib.loads(f"key = {match[0]}")["key"] if quoted else match[0])
+            self.at = end = match.end()
             self._next()
             if self.text[self.at] != ".":
                 return tuple(parts), Span(start, end)
@@ -102,9 +102,9 @@ class _Scanner:
                 self._skip(",")
             self.at += 1
         else:
-            found = _STRING.match(self.text, start) or _OTHER.match(self.text, start)
-            assert found is not None
-            self.at = found.end()
+            match = _STRING.match(self.text, start) or _OTHER.match(self.text, start)
+            assert match is not None
+            self.at = match.end()
         return Span(start, self.at)
 
     def _skip(self, mark: str) -> None:

@@ -51,22 +51,22 @@ class Teardown:
     def follows(self, span: tree.Span, statements: _Statements) -> _Statements:
         """Return `statements` wrapped in `test attempt`, followed by the teardown."""
         used = set(used_by(self.statements))
-        wanted = bound_by(self.body) & used
-        if not wanted & bound_by(s for s in statements if s in self.body):
+        needed = bound_by(self.body) & used
+        if not needed & bound_by(s for s in statements if s in self.body):
             return _attempt(span, statements), *deepcopy(self.statements)
-        return self._around(span, statements, wanted, wanted)
+        return self._around(span, statements, needed, needed)
 
     def _around(
-        self, span: tree.Span, statements: _Statements, wanted: set[str], unbound: set[str]
+        self, span: tree.Span, statements: _Statements, needed: set[str], unbound: set[str]
     ) -> _Statements:
         """Nest a `test attempt` after each binding of a name that the teardown needs.
 
-        `wanted` holds those names, and `unbound` the ones that are not bound yet.
+        `needed` holds those names, and `unbound` the ones that are not bound yet.
         """
         for at, statement in enumerate(statements, 1):
-            bound = wanted.intersection(_bound(statement))
+            bound = needed.intersection(_bound(statement))
             if bound and statement in self.body:
-                rest = self._around(span, statements[at:], wanted, unbound - bound)
+                rest = self._around(span, statements[at:], needed, unbound - bound)
                 attempt = _attempt(span, (*statements[:at], *rest))
                 return attempt, self._once(span, _without(self.statements, unbound - {*self.known}))
         return _attempt(span, statements), self._once(

@@ -90,19 +90,19 @@ def rewrite_tests(source: Source, module: tree.Module) -> tuple[tree.Module, lis
         module = _with_sources(source, module)
     rest: list[tree.Statement] = []
     calls = list(_tests(module.items, [_Group(None, is_file=True)], rest, count()))
-    found = list(_misplaced(source, [*rest, *calls]))
-    if found:
+    diagnostics = list(_misplaced(source, [*rest, *calls]))
+    if diagnostics:
         rest = [_without_blocks(statement) for statement in rest]
         calls = [_without_blocks(call) for call in calls]
     if not calls:
-        return replace(module, items=tuple(rest)), found
-    found += _own_main(source, rest)
+        return replace(module, items=tuple(rest)), diagnostics
+    diagnostics += _own_main(source, rest)
     end = tree.Span(module.span.end, module.span.end)
     finish = tree.Call(end, tree.Name(end, _FINISH), (), (), False)
     # The span of `main` must cover the tests, so that a search by position descends into them.
     around = tree.Span(min(call.span.start for call in calls), module.span.end)
     main = _function(around, end, (*calls, finish))
-    return replace(module, items=(*rest, main)), found
+    return replace(module, items=(*rest, main)), diagnostics
 
 
 @recursion_limit(TREE_LIMIT)
@@ -111,13 +111,13 @@ def listed_tests(source: Source, module: tree.Module) -> list[tuple[str, int]]:
 
     An interpolation in a name appears as its source text. A test in a `for` loop is listed once.
     """
-    found = []
+    tests = []
     for call in _calls(_tests(module.items, [_Group(None, is_file=True)], [], count())):
         name = call.args[0]
         parts = name.parts if isinstance(name, tree.Interpolation) else (_literal(name),)
         texts = (part if isinstance(part, str) else _shown(source, part) for part in parts)
-        found.append(("".join(texts), source.position(call.span.start)[0]))
-    return found
+        tests.append(("".join(texts), source.position(call.span.start)[0]))
+    return tests
 
 
 def _calls(statements: Iterable[tree.Statement]) -> Iterator[tree.Call]:
@@ -180,12 +180,12 @@ def _tests(
 
 def _cases(iterable: tree.Expr, bindings: Sequence[tree.Statement]) -> tree.Expr:
     """Return the iterable of a loop around tests, wrapped with the group bindings that it uses."""
-    wanted = set(used_by([iterable]))
+    used_names = set(used_by([iterable]))
     needed: list[tree.Statement] = []
     for statement in reversed(bindings):
-        if wanted & bound_by([statement]):
+        if used_names & bound_by([statement]):
             needed.insert(0, deepcopy(statement))
-            wanted.update(used_by([statement]))
+            used_names.update(used_by([statement]))
     if not needed:
         return iterable
     span = iterable.span
@@ -207,8 +207,10 @@ def _run(test: tree.TestBlock, groups: Sequence[_Group], number: int) -> tree.Ca
     for level in reversed(range(len(groups))):
         group = groups[level]
         if group.teardown is not None:
-            known = bound_by(s for around in groups[: level + 1] for s in around.before)
-            teardown = Teardown(group.teardown.body.statements, level, test.body.statements, known)
+            outer_names = bound_by(s for around in groups[: level + 1] for s in around.before)
+            teardown = Teardown(
+                group.teardown.body.statements, level, test.body.statements, outer_names
+            )
             statements = teardown.follows(test.span, statements)
         statements = (*deepcopy(group.before), *statements)
     place = tree.Int(test.span, number)
@@ -250,9 +252,9 @@ def _with_sources(source: Source, node: _N) -> _N:
         callee = node.callee
         if callee.name == _ASSERT and not node.keywords and not node.trailing:
             inside = source.text[callee.span.end : node.span.end].strip()[1:-1]
-            shown = tree.String(node.span, " ".join(inside.split()))
+            argument_text = tree.String(node.span, " ".join(inside.split()))
             name = tree.Name(callee.span, _ASSERT_SHOWN)
-            return replace(node, callee=name, args=(*node.args, shown))
+            return replace(node, callee=name, args=(*node.args, argument_text))
     return node
 
 

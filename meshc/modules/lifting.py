@@ -164,11 +164,11 @@ class _Lifter:
             scope.modules[item.name] = inner
         scope.open_modules()
 
-    def new_prefix(self, wanted: str) -> str:
-        prefix, n = wanted + ".", 1
+    def new_prefix(self, base_name: str) -> str:
+        prefix, n = base_name + ".", 1
         while prefix in self.prefixes:
             n += 1
-            prefix = f"{wanted}_{n}."
+            prefix = f"{base_name}_{n}."
         self.prefixes.add(prefix)
         return prefix
 
@@ -186,14 +186,14 @@ class _Lifter:
             if isinstance(item, tree.Import):
                 self.import_(item, frame, imports)
         imports.mark_ambiguous()
-        made: list[tree.Statement] = []
+        top_level_items: list[tree.Statement] = []
         for item in items:
             if not isinstance(item, tree.Import):
                 done = self.item(item, frame, scope)
-                made += self.lifted
-                made += done
+                top_level_items += self.lifted
+                top_level_items += done
                 self.lifted = []
-        return made
+        return top_level_items
 
     def item(self, item: tree.Statement, frame: Frame, scope: LocalScope) -> list[tree.Statement]:
         if isinstance(item, tree.ModuleDef):
@@ -209,13 +209,13 @@ class _Lifter:
         outer = self.owner
         name = item.name if isinstance(item, _NAMED) else ""
         self.owner = prefix + (name or "block")
-        made = self.visit(item, frame)
+        lifted_item = self.visit(item, frame)
         self.owner = outer
         if prefix and name:
-            made = replace(made, name=prefix + name)
-            if getattr(made, "public", False):
-                made = replace(made, public=False)
-        return [made]
+            lifted_item = replace(lifted_item, name=prefix + name)
+            if getattr(lifted_item, "public", False):
+                lifted_item = replace(lifted_item, public=False)
+        return [lifted_item]
 
     def global_pattern(self, pattern: tree.Pattern, frame: Frame, prefix: str) -> tree.Pattern:
         """Rewrite the pattern of a file-level or module-level `let`, qualifying its names."""
@@ -252,15 +252,15 @@ class _Lifter:
         self, name: str, span: Span, module: LocalScope, imports: InlineImports
     ) -> None:
         spaces: tuple[Space, ...] = ("value", "type")
-        found = [
+        members = [
             (space, module.table(space)[name]) for space in spaces if name in module.table(space)
         ]
-        public = [(space, member) for space, member in found if member.public]
+        public = [(space, member) for space, member in members if member.public]
         for space, member in public:
             imports.add_member(space, name, member)
         if public:
             return
-        if found:
+        if members:
             self.report(
                 "E0035",
                 f"`{name}` is private and cannot be imported from module `{module.name}`",
@@ -415,8 +415,8 @@ class _Lifter:
     def service_path(self, path: tuple[str, ...], frame: Frame) -> tuple[str, ...]:
         """Return the lifted name of the service in `Pid<path>`, or `path` if it is not one."""
         if len(path) == 1:
-            found = lookup(frame, path[0], "type", "value")
-            member = found[1] if isinstance(found, tuple) and found[0] == "value" else None
+            binding = lookup(frame, path[0], "type", "value")
+            member = binding[1] if isinstance(binding, tuple) and binding[0] == "value" else None
         else:
             outermost = lookup_module(frame, path[0])
             module = outermost.find(path[1:-1]) if outermost is not None else None
@@ -428,11 +428,11 @@ class _Lifter:
 
     def type_path(self, path: tuple[str, ...], span: Span, frame: Frame) -> tuple[str, ...]:
         if len(path) == 1:
-            found = lookup(frame, path[0], "type")
-            if isinstance(found, tuple):
-                self.check_unambiguous(path[0], found[1].rivals, span)
-            if isinstance(found, tuple) and "." in found[1].name:
-                return (found[1].name,)
+            binding = lookup(frame, path[0], "type")
+            if isinstance(binding, tuple):
+                self.check_unambiguous(path[0], binding[1].rivals, span)
+            if isinstance(binding, tuple) and "." in binding[1].name:
+                return (binding[1].name,)
             return path
         outermost = self.used_module(frame, path[0], span)
         if outermost is None:
@@ -503,8 +503,8 @@ class _Lifter:
     # -- expressions
 
     def name(self, node: tree.Name, frame: Frame) -> tree.Expr:
-        found = lookup(frame, node.name, "value", "variant", "type")
-        if isinstance(found, Uncaptured):
+        binding = lookup(frame, node.name, "value", "variant", "type")
+        if isinstance(binding, Uncaptured):
             self.report(
                 "E0004",
                 f"undefined variable: {node.name}",
@@ -516,7 +516,7 @@ class _Lifter:
                 ],
             )
             return tree.ErrorExpr(node.span)
-        if found is None:
+        if binding is None:
             qualifier = lookup_qualifier(frame, node.name)
             if qualifier != node.name:
                 return tree.Name(node.span, qualifier)
@@ -530,12 +530,12 @@ class _Lifter:
                 [f"write `{node.name}.` and the name of a function"],
             )
             return tree.ErrorExpr(node.span)
-        if found[0] == "variant" and self.lifted_sum(node, frame) is None:
+        if binding[0] == "variant" and self.lifted_sum(node, frame) is None:
             return node
-        self.check_unambiguous(node.name, found[1].rivals, node.span)
-        if "." not in found[1].name:
+        self.check_unambiguous(node.name, binding[1].rivals, node.span)
+        if "." not in binding[1].name:
             return node
-        return self.meaning(node.span, node.span, node.name, *found)
+        return self.meaning(node.span, node.span, node.name, *binding)
 
     def meaning(
         self, span: Span, name_span: Span, name: str, space: Space, member: Member
@@ -556,8 +556,8 @@ class _Lifter:
                 return self.meaning(node.span, node.name_span, node.name, space, member)
         if isinstance(node.object, tree.Name) and _is_library_function(node.object.name, node.name):
             return node
-        known = [n for space in spaces for n, m in module.table(space).items() if m.public]
-        near = suggest(node.name, known)
+        public_names = [n for space in spaces for n, m in module.table(space).items() if m.public]
+        near = suggest(node.name, public_names)
         self.report(
             "E0004",
             f"module `{module.name}` has no function `{node.name}`",

@@ -85,8 +85,8 @@ class LocalScope:
             for name in bound_names(item.pattern):
                 self.values[name] = Member(self.prefix + name, False)
         elif isinstance(item, _VALUES):
-            known = self.values.get(item.name)
-            public = getattr(item, "public", True) or (known is not None and known.public)
+            previous = self.values.get(item.name)
+            public = getattr(item, "public", True) or (previous is not None and previous.public)
             self.values[item.name] = Member(self.prefix + item.name, public)
         elif isinstance(item, _TYPES):
             public = item.public or isinstance(item, tree.InterfaceDef)
@@ -221,11 +221,11 @@ def lookup_qualifier(frame: Frame | None, name: str) -> str:
 
 def bound_names(pattern: tree.Pattern) -> list[str]:
     """Return the names that a pattern binds. Every unqualified name is treated as a binding."""
-    found: list[str] = []
+    names: list[str] = []
     stack: list[tree.Node] = [pattern]
     while stack:
         node = stack.pop()
         if isinstance(node, tree.PName | tree.PAs):
-            found.append(node.name)
+            names.append(node.name)
         stack.extend(children(node))
-    return found
+    return names

@@ -91,12 +91,12 @@ def load(path: str | PathLike[str] | Inputs, parsed: Parsed | None = None) -> Pr
     modules: list[ProjectModule] = []
     diagnostics: list[Diagnostic] = []
     for file in inputs.files:
-        known = parsed.get(file) if parsed is not None else None
-        module, found = known or parse_module(file, file.relative == entry, inputs.single)
+        cached = parsed.get(file) if parsed is not None else None
+        module, syntax_errors = cached or parse_module(file, file.relative == entry, inputs.single)
         if parsed is not None and not module.entry:
-            parsed[file] = module, found
+            parsed[file] = module, syntax_errors
         modules.append(module)
-        diagnostics += found
+        diagnostics += syntax_errors
     by_name = index_modules(modules)
     return Project(dependency_order(modules, by_name), diagnostics, by_name)
 
@@ -112,9 +112,9 @@ def parse_module(
         source = decode_source(file.data, file.shown)
     except SourceError as error:
         raise ProjectError(str(error)) from None
-    written, diagnostics = parse(source, item_cache)
-    module_tree, found = rewrite_tests(source, written)
-    diagnostics = diagnostics + found
+    source_tree, diagnostics = parse(source, item_cache)
+    module_tree, test_errors = rewrite_tests(source, source_tree)
+    diagnostics = diagnostics + test_errors
     module_tree, misnamed = lift_definitions(source, module_tree)
     name = module_name(file.relative)
     module = ProjectModule(
@@ -125,7 +125,7 @@ def parse_module(
         module_tree,
         is_entry,
         misnamed + unknown_escapes(source),
-        written,
+        source_tree,
         file.package,
     )
     return module, diagnostics
@@ -160,8 +160,8 @@ def written_entry(inputs: Inputs) -> str:
         return MAIN[0]
     from meshc.manifest.schema import read
 
-    shown = f"{inputs.root.rstrip('/')}/{MANIFEST}"
-    return read(inputs.manifest, shown).entrypoint or MAIN[0]
+    display_path = f"{inputs.root.rstrip('/')}/{MANIFEST}"
+    return read(inputs.manifest, display_path).entrypoint or MAIN[0]
 
 
 def package_name(inputs: Inputs) -> str:
@@ -203,11 +203,11 @@ def index_modules(modules: list[ProjectModule]) -> dict[str, ProjectModule]:
     return by_path_name
 
 
-def _both(one: ProjectModule, other: ProjectModule) -> str:
+def _both(first: ProjectModule, other: ProjectModule) -> str:
     """Name two files for a message. Full paths are used if their relative paths are equal."""
-    if one.relative != other.relative:
-        return f"Files '{one.relative}' and '{other.relative}'"
-    return f"Files '{one.source.path}' and '{other.source.path}'"
+    if first.relative != other.relative:
+        return f"Files '{first.relative}' and '{other.relative}'"
+    return f"Files '{first.source.path}' and '{other.source.path}'"
 
 
 def imported_modules(

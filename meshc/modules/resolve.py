@@ -106,13 +106,15 @@ def _offers(importables: _Importables) -> dict[str, tuple[str, str]]:
 def _inline_or_file(module: ProjectModule, paths: ImportPaths[ProjectModule]) -> list[Diagnostic]:
     """Return E0072 for each import of an inline module that also names another file."""
     diagnostics: list[Diagnostic] = []
-    for written, span in module.tree.inline_imports:
-        files = [other for other in paths.nearest(module.package, written) if other is not module]
+    for import_path, span in module.tree.inline_imports:
+        files = [
+            other for other in paths.nearest(module.package, import_path) if other is not module
+        ]
         if files:
             diagnostics.append(
                 Diagnostic(
                     "E0072",
-                    f"the import of `{written}` is ambiguous",
+                    f"the import of `{import_path}` is ambiguous",
                     module.source,
                     span,
                     label=f"this is an inline module, and also the file '{files[0].source.path}'",
@@ -125,15 +127,15 @@ def _inline_or_file(module: ProjectModule, paths: ImportPaths[ProjectModule]) ->
 def _resolve_import(
     item: tree.Import, scope: ModuleScope, importables: _Importables
 ) -> list[Diagnostic]:
-    written = ".".join(item.path)
-    candidates = importables.paths.nearest(importables.package, written)
+    import_path = ".".join(item.path)
+    candidates = importables.paths.nearest(importables.package, import_path)
     if len(candidates) > 1:
         _leave_unresolved(item, scope)
         return [_ambiguous_import(scope.source, item, candidates)]
     if candidates:
         (module,) = candidates
-        if written not in scope.paths:
-            scope.paths = {**scope.paths, written: module.name}
+        if import_path not in scope.paths:
+            scope.paths = {**scope.paths, import_path: module.name}
         if module.name not in scope.visible:
             scope.visible = (*scope.visible, module.name)
         if item.qualifier != item.path[-1] and item.qualifier in importables.library:
@@ -158,7 +160,7 @@ def _resolve_import(
     elif item.path[0] in importables.library:
         return _import_library_names(item, item.names, scope, importables)
     _leave_unresolved(item, scope)
-    return [_module_not_found(scope.source, item.path_span, written, importables)]
+    return [_module_not_found(scope.source, item.path_span, import_path, importables)]
 
 
 def _bind_qualifier(
@@ -203,14 +205,18 @@ def _cycle(
 ) -> Diagnostic:
     """Return E0054 for the import `item` of `module`, with a label at each other import."""
     chain = import_chain(importables.paths, imported, module)
-    names = [*(each.path_name for each, _ in chain), module.path_name, imported.path_name]
+    names = [*(importer.path_name for importer, _ in chain), module.path_name, imported.path_name]
     message = f"Circular dependency: {' -> '.join(names)}"
     advice = "move the shared definitions into a module that imports none of these"
     if imported is module:
         message, advice = f"Module '{module.path_name}' cannot import itself", "remove the import"
     labels = [
-        Label(step.path_span, f"`{each.path_name}` imports `{'.'.join(step.path)}`", each.source)
-        for each, step in chain
+        Label(
+            step.path_span,
+            f"`{importer.path_name}` imports `{'.'.join(step.path)}`",
+            importer.source,
+        )
+        for importer, step in chain
     ]
     label = "this import closes the cycle"
     return Diagnostic(
@@ -226,7 +232,7 @@ def _import_names(
     exports: Exports,
 ) -> list[Diagnostic]:
     diagnostics: list[Diagnostic] = []
-    written = ".".join(item.path)
+    import_path = ".".join(item.path)
     for name, span in names:
         if name in exports.public:
             _note_clash(item.prefix + name, module, scope)
@@ -243,19 +249,19 @@ def _import_names(
             diagnostics.append(
                 Diagnostic(
                     "E0035",
-                    f"`{name}` is private and cannot be imported from module `{written}`",
+                    f"`{name}` is private and cannot be imported from module `{import_path}`",
                     scope.source,
                     span,
                     label="private item",
-                    helps=[f"add `pub` to the definition of `{name}` in `{written}`"],
+                    helps=[f"add `pub` to the definition of `{name}` in `{import_path}`"],
                 )
             )
         else:
-            diagnostic = _not_exported(scope.source, span, name, written, exports.public)
+            diagnostic = _not_exported(scope.source, span, name, import_path, exports.public)
             if name in exports.variants:
                 diagnostic.helps = [
                     f"`{name}` is a variant of `{exports.variants[name]}`; variants come into "
-                    f"scope with any import of `{written}`"
+                    f"scope with any import of `{import_path}`"
                 ]
             diagnostics.append(diagnostic)
     return diagnostics
@@ -340,11 +346,11 @@ def _library_name_as_alias(source: Source, item: tree.Import) -> Diagnostic:
 def _module_not_found(
     source: Source, span: tree.Span, name: str, importables: _Importables
 ) -> Diagnostic:
-    known = [*sorted(importables.modules), *sorted(importables.library)]
+    module_names = [*sorted(importables.modules), *sorted(importables.library)]
     last = name.rpartition(".")[2]
     # Users often omit the directory from the name of a nested module.
-    same_end = (other for other in known if other.rpartition(".")[2] == last)
-    near = suggest(name, known) or next(same_end, None)
+    same_end = (other for other in module_names if other.rpartition(".")[2] == last)
+    near = suggest(name, module_names) or next(same_end, None)
     helps = [suggestion_for(near)] if near else []
     elsewhere = importables.paths.everywhere(name)
     if elsewhere and importables.package is not None:

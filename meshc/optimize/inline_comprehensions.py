@@ -108,67 +108,86 @@ class _Rewriter:
             path = _path_to_first(value, [])
             if not path or not self._should_inline(path[-1], depth, is_repeated=is_repeated):
                 break
-            made: ast.ListComp | ast.DictComp = path[-1]  # type: ignore[assignment]
-            whole = _consumer(path) or made
-            name, start, step = self._builder(made, whole, node if whole is value else None)
+            comprehension: ast.ListComp | ast.DictComp = path[-1]  # type: ignore[assignment]
+            fused = _consumer(path) or comprehension
+            name, start, step = self._builder(
+                comprehension, fused, node if fused is value else None
+            )
             out += [] if start is None else [py.assign(name, start)]
-            out += self.block([_as_loops(py, made.generators, step)], depth, is_repeated=True)
-            if start is None or (whole is value and (assigned(node) or [""])[0] == name):
+            out += self.block(
+                [_as_loops(py, comprehension.generators, step)], depth, is_repeated=True
+            )
+            if start is None or (fused is value and (assigned(node) or [""])[0] == name):
                 return
-            node = replace(node, **{head: _with_part(value, whole, py.name(name))})
+            node = replace(node, **{head: _with_part(value, fused, py.name(name))})
         out.append(node)
 
-    def _should_inline(self, made: ast.expr, depth: int, *, is_repeated: bool) -> bool:
+    def _should_inline(self, comprehension: ast.expr, depth: int, *, is_repeated: bool) -> bool:
         """Return whether inlining a comprehension is both valid and profitable."""
-        assert isinstance(made, _COMPREHENSIONS)
-        if depth + len(made.generators) > _MAX_LOOP_DEPTH:
+        assert isinstance(comprehension, _COMPREHENSIONS)
+        if depth + len(comprehension.generators) > _MAX_LOOP_DEPTH:
             return False
-        if not is_repeated and not contains(_repeated_parts(made), _COMPREHENSIONS):
+        if not is_repeated and not contains(_repeated_parts(comprehension), _COMPREHENSIONS):
             return False
         # Its variables become locals of the function, so they must not be used anywhere else.
-        own = Counter(node.id for node in walk(made) if isinstance(node, ast.Name))
-        names = {name for loop in made.generators for name in stored_names(loop.target)}
-        return all(own[name] == self._mentions[name] for name in names)
+        inner_mentions = Counter(
+            node.id for node in walk(comprehension) if isinstance(node, ast.Name)
+        )
+        names = {name for loop in comprehension.generators for name in stored_names(loop.target)}
+        return all(inner_mentions[name] == self._mentions[name] for name in names)
 
     def _builder(
-        self, made: ast.ListComp | ast.DictComp, whole: ast.expr, statement: ast.stmt | None
+        self,
+        comprehension: ast.ListComp | ast.DictComp,
+        fused: ast.expr,
+        statement: ast.stmt | None,
     ) -> tuple[str, ast.expr | None, Statements]:
-        """Return the accumulator variable for `whole`, its initial value, and the loop body.
+        """Return the accumulator variable for `fused`, its initial value, and the loop body.
 
-        `statement` is the statement whose value is `whole`, if any. The initial value is None if
+        `statement` is the statement whose value is `fused`, if any. The initial value is None if
         the loop extends an existing list.
         """
         py = self._py
         pair = None if statement is None else assigned(statement)
 
         def variable(hint: str) -> str:
-            return self._f.temporary(hint) if pair is None or mentions(made, pair[0]) else pair[0]
+            return (
+                self._f.temporary(hint)
+                if pair is None or mentions(comprehension, pair[0])
+                else pair[0]
+            )
 
-        if isinstance(made, ast.DictComp):
-            name, key = variable("table"), made.key
+        if isinstance(comprehension, ast.DictComp):
+            name, key = variable("table"), comprehension.key
             steps: Statements = []
             # An assignment evaluates the value before the key, unlike a comprehension.
-            if contains_walrus(key) or not (is_unobservable(key) or is_unobservable(made.value)):
+            if contains_walrus(key) or not (
+                is_unobservable(key) or is_unobservable(comprehension.value)
+            ):
                 key = self._f.saved(key, steps, "key")
-            return name, py.dict_(), [*steps, py.assign_item(py.name(name), key, made.value)]
-        match whole:
+            return (
+                name,
+                py.dict_(),
+                [*steps, py.assign_item(py.name(name), key, comprehension.value)],
+            )
+        match fused:
             case ast.Call(ast.Name("len")):
                 name = variable("count")
                 return name, py.constant(0), [py.augment(name, "+", py.constant(1))]
             case ast.Call(ast.Name("sum")):
                 name = variable("total")
-                return name, py.constant(0), [py.augment(name, "+", made.elt)]
+                return name, py.constant(0), [py.augment(name, "+", comprehension.elt)]
             case ast.Call(Method(_, "fromkeys")):
                 name = variable("table")
                 return (
                     name,
                     py.dict_(),
-                    [py.assign_item(py.name(name), made.elt, py.constant(None))],
+                    [py.assign_item(py.name(name), comprehension.elt, py.constant(None))],
                 )
             case ast.Call(Changing(ast.Name(name) as items, "extend")):
-                return name, None, [py.change(items, "append", [made.elt])]
+                return name, None, [py.change(items, "append", [comprehension.elt])]
         name = variable("items")
-        return name, py.list_([]), [py.change(py.name(name), "append", [made.elt])]
+        return name, py.list_([]), [py.change(py.name(name), "append", [comprehension.elt])]
 
 
 def _path_to_first(value: ast.AST, earlier: list[ast.AST]) -> list[ast.expr]:
@@ -219,9 +238,9 @@ def _consumer(path: list[ast.expr]) -> ast.expr | None:
             return call
         case [
             ast.Call(Changing(ast.Name(name), "extend")) as call,
-            ast.ListComp() as made,
+            ast.ListComp() as comprehension,
         ]:
-            return call if not mentions(made, name) else None
+            return call if not mentions(comprehension, name) else None
     return None
 
 
@@ -246,20 +265,20 @@ def _repeated_functions(body: Statements) -> set[str]:
     named = {
         name: loaded_names(function) & functions.keys() for name, function in functions.items()
     }
-    found = {name for name in functions if name in named[name]}
+    repeated = {name for name in functions if name in named[name]}
     for function in functions.values():
         for part in _repeated_parts(function):
-            found |= loaded_names(part) & functions.keys()
-    waiting = list(found)
+            repeated |= loaded_names(part) & functions.keys()
+    waiting = list(repeated)
     for name in waiting:
-        waiting += named[name] - found
-        found |= named[name]
-    return found
+        waiting += named[name] - repeated
+        repeated |= named[name]
+    return repeated
 
 
-def _repeated_parts(whole: ast.AST) -> Iterator[ast.AST]:
-    """Yield the subtrees of `whole` that may run many times per execution of `whole`."""
-    left = [whole]
+def _repeated_parts(root: ast.AST) -> Iterator[ast.AST]:
+    """Yield the subtrees of `root` that may run many times per execution of `root`."""
+    left = [root]
     while left:
         match node := left.pop():
             case ast.For(_, items, body):

@@ -96,9 +96,9 @@ def _lazy(module: ModuleContext, items: ast.expr) -> ast.expr | None:
 
     def call(name: str, args: list[ast.expr]) -> ast.expr:
         before = py.move_to(items)
-        made = py.call(module.runtime("meshrt.std.string_lazy_split", name), args)
+        lazy_call = py.call(module.runtime("meshrt.std.string_lazy_split", name), args)
         py.back(before)
-        return made
+        return lazy_call
 
     match items:
         case ast.Call(ast.Name("enumerate"), [inner]) if lazy := _lazy(module, inner):

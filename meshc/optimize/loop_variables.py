@@ -223,9 +223,9 @@ class _Fields(_Representation):
         self._variables = {slot: f.temporary(f"{name}_{slot}") for slot in constructor.labels}
 
     def open(self) -> Statements:
-        whole = self.py.name(self.name)
+        struct = self.py.name(self.name)
         return [
-            self.py.assign(variable, self.py.field(whole, slot, self._owner))
+            self.py.assign(variable, self.py.field(struct, slot, self._owner))
             for slot, variable in self._variables.items()
         ]
 
@@ -243,8 +243,10 @@ class _Fields(_Representation):
 
     def read(self, node: ast.AST) -> ast.expr | None:
         match node:
-            case Field(whole, slot, ast.Load()) if is_name(whole, self.name):
-                return replace(whole, id=self._variables[slot]) if slot in self._variables else None
+            case Field(struct, slot, ast.Load()) if is_name(struct, self.name):
+                return (
+                    replace(struct, id=self._variables[slot]) if slot in self._variables else None
+                )
         return None
 
     def new_variables(self) -> list[str]:
@@ -312,8 +314,8 @@ class _Dict(_Representation):
             case ast.Call(KeyedOperation(table, "get"), args) if self._is_table(table):
                 return self.py.method(self.py.name(self.name), "get", [*map(self.translated, args)])
             case ast.Compare(key, [KeyIn() | KeyNotIn()], [table]) if self._is_table(table):
-                own = self.py.name(self.name)
-                return replace(node, left=self.translated(key), comparators=[own])
+                dict_variable = self.py.name(self.name)
+                return replace(node, left=self.translated(key), comparators=[dict_variable])
         return None
 
     def _is_table(self, node: ast.expr) -> bool:
@@ -348,10 +350,10 @@ class _Traversal:
             raise _Escapes
         target = self._item
         match inner:
-            case [ast.Assign([ast.Name(own)], ast.Name(self._item)), *rest] if (
+            case [ast.Assign([ast.Name(variable)], ast.Name(self._item)), *rest] if (
                 self._item not in live_before(rest)
             ):
-                target, inner = own, rest
+                target, inner = variable, rest
         out = [py.for_(target, py.name(self._name), inner)]
         if self._name in live_before(when_empty):
             empty = py.name(self._f.runtime("meshrt.values", "EMPTY_LIST"))
@@ -362,9 +364,11 @@ class _Traversal:
         """Return what the loop does if the list is empty, and what it does otherwise."""
         match body:
             case [
-                ast.If(ast.Compare(Storage(one, "start"), [op], [Storage(other, "stop")])) as test,
+                ast.If(
+                    ast.Compare(Storage(first, "start"), [op], [Storage(other, "stop")])
+                ) as test,
                 *rest,
-            ] if is_name(one, self._name) and is_name(other, self._name):
+            ] if is_name(first, self._name) and is_name(other, self._name):
                 then, orelse = (
                     branch if exits(branch) else [*branch, *rest]
                     for branch in (test.body, test.orelse)
@@ -387,16 +391,26 @@ class _Traversal:
                 self._removed.add(pair[0])
                 tails |= {pair[0]}
             elif isinstance(node, ast.If):
-                then, one = self._block(node.body, tails)
+                then, then_tails = self._block(node.body, tails)
                 orelse, other = self._block(node.orelse, tails)
                 before = self._f.py.move_to(node)
                 out.append(self._f.py.if_(self._with_item(node.test, tails), then, orelse))
                 self._f.py.back(before)
-                if one is None and other is None:
+                if then_tails is None and other is None:
                     return out, None
-                if one is not None and other is not None and (one ^ other) & {self._name}:
+                if (
+                    then_tails is not None
+                    and other is not None
+                    and (then_tails ^ other) & {self._name}
+                ):
                     raise _Escapes
-                tails = frozenset.intersection(*(each for each in (one, other) if each is not None))
+                tails = frozenset.intersection(
+                    *(
+                        branch_tails
+                        for branch_tails in (then_tails, other)
+                        if branch_tails is not None
+                    )
+                )
             elif isinstance(node, ast.Continue):
                 if self._name not in tails:
                     raise _Escapes

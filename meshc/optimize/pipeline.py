@@ -68,7 +68,7 @@ _NESTING_PASSES = frozenset({"inline-callbacks", "inline-comprehensions"})
 
 def passes_after(name: str) -> frozenset[str]:
     """Return the names of the passes that follow the pass `name`. Raises ValueError."""
-    names: list[str] = [each.name for each in PASSES]
+    names: list[str] = [pass_.name for pass_ in PASSES]
     return frozenset(names[names.index(name) + 1 :])
 
 
@@ -94,9 +94,9 @@ def generate(
     """
     if OMIT_ASSERTIONS in disabled:
         return lower(typed, effects, measured=measured, exports=exports, checked=True)
-    passes = [each for each in PASSES if each.name not in disabled]
-    enabled = frozenset(each.name for each in passes)
-    runs = [each.run for each in passes if each.run is not None]
+    passes = [pass_ for pass_ in PASSES if pass_.name not in disabled]
+    enabled = frozenset(pass_.name for pass_ in passes)
+    runs = [pass_.run for pass_ in passes if pass_.run is not None]
     module = lower(typed, effects, enabled, runs, measured=measured, exports=exports)
     if enabled & _NESTING_PASSES and _nesting(module) > _MAX_BLOCKS:
         disabled = _NESTING_PASSES.union(disabled)

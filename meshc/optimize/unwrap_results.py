@@ -57,16 +57,16 @@ def unwrap_results(module: ModuleContext, body: Statements) -> None:
 
 
 def _candidates(module: ModuleContext) -> dict[str, str]:
-    found: dict[str, str] = {}
+    kinds: dict[str, str] = {}
     for name, function in module.private_functions().items():
         type_ = prune(function.scheme.type)
         if isinstance(type_, TFun) and (kind := distinct_kind(module, type_.result)):
-            found[name] = kind
+            kinds[name] = kind
     # Members of a cycle return the result of their merged loop, which is not unwrapped.
     for cycle in module.cycles:
         for name in cycle.members.values():
-            found.pop(name, None)
-    return found
+            kinds.pop(name, None)
+    return kinds
 
 
 def _used_otherwise(node: ast.stmt) -> set[str]:
@@ -101,7 +101,7 @@ def _holders(function: ast.FunctionDef, bare: Kinds) -> dict[str, set[str]]:
     """
     sources: dict[str, set[str]] = {}
     others: Counter[str] = Counter(arg.arg for arg in function.args.args)
-    asked: set[str] = set()
+    tested: set[str] = set()
     for node in walk(function):
         match node:
             case ast.Assign([ast.Name(name)], value) | ast.NamedExpr(ast.Name(name), value):
@@ -112,11 +112,11 @@ def _holders(function: ast.FunctionDef, bare: Kinds) -> dict[str, set[str]]:
             case ast.Lambda() | ast.FunctionDef() if node is not function:
                 others.update(loaded_names(node))
             case ast.Compare() if question := variant_test(node):
-                asked.add(_variable(question[0]))
+                tested.add(_variable(question[0]))
     return {
         name: called
         for name, called in sources.items()
-        if name in asked and not others[name] and _common_kind(called, bare)
+        if name in tested and not others[name] and _common_kind(called, bare)
     }
 
 
@@ -147,14 +147,16 @@ def _variable(value: ast.expr) -> str:
 def _destructured(functions: list[ast.FunctionDef], bare: Kinds) -> set[str]:
     """Return the functions whose results are destructured, directly or after being returned."""
     by_name = {function.name: function for function in functions}
-    waiting = [n for each in functions for called in _holders(each, bare).values() for n in called]
-    found: set[str] = set()
+    waiting = [
+        n for caller in functions for called in _holders(caller, bare).values() for n in called
+    ]
+    destructured: set[str] = set()
     for name in waiting:
-        if name in bare and name not in found:
-            found.add(name)
+        if name in bare and name not in destructured:
+            destructured.add(name)
             ends = (node for node in walk(by_name[name]) if isinstance(node, ast.Return))
             waiting += [other for end in ends if (other := _called(end.value)) in bare]
-    return found
+    return destructured
 
 
 def _shortened(value: ast.expr) -> ast.expr:
@@ -162,11 +164,13 @@ def _shortened(value: ast.expr) -> ast.expr:
     match value:
         case ast.IfExp(
             ast.Compare(
-                ast.NamedExpr(found, ast.Call(_, [key, _]) as get), [ast.Is()], [ast.Name("ABSENT")]
+                ast.NamedExpr(target, ast.Call(_, [key, _]) as get),
+                [ast.Is()],
+                [ast.Name("ABSENT")],
             ),
             ast.Name("NONE") as nothing,
             ast.Name(name),
-        ) if name == found.id:
+        ) if name == target.id:
             return replace(get, args=[key, nothing])
     return value
 
@@ -194,8 +198,10 @@ class _Rewriter:
                 case ast.Return(ast.expr() as value) if self._own:
                     out.append(py.return_(self._unwrapped(value)))
                 case ast.If(test, then, orelse):
-                    asked = variant_test(test)
-                    then = self.block(then, _variable(asked[0]) if asked and not asked[1] else "")
+                    tested = variant_test(test)
+                    then = self.block(
+                        then, _variable(tested[0]) if tested and not tested[1] else ""
+                    )
                     out.append(py.if_(self._wrapped(test), then, self.block(orelse)))
                 case ast.For() | ast.While() | ast.Try():
                     head = self._wrapped(replace(node, body=[]))
@@ -224,9 +230,9 @@ class _Rewriter:
             branches = self._unwrapped(value.body), self._unwrapped(value.orelse)
             return _shortened(py.choose(self._wrapped(value.test), *branches))
         value = self._wrapped(value)
-        known = succeeds(value)
-        if known is not None:
-            return value.args[0] if known and isinstance(value, ast.Call) else value
+        is_success = succeeds(value)
+        if is_success is not None:
+            return value.args[0] if is_success and isinstance(value, ast.Call) else value
         first, again = self._f.named(value, "outcome")
         return py.choose(self._fails(first, self._own), again, py.attribute(again, "_0"))
 
@@ -242,20 +248,20 @@ class _Rewriter:
             return replace(node, value=self._unwrapped(node.value))
         if isinstance(node, ast.Lambda | ast.FunctionDef):
             return node
-        found = None
+        new_node = None
         if isinstance(node, ast.expr):
             before = self._f.py.move_to(node)
-            found = self._use(node)
+            new_node = self._use(node)
             self._f.py.back(before)
-        return found or with_parts(node, self._wrapped)  # type: ignore[return-value]
+        return new_node or with_parts(node, self._wrapped)  # type: ignore[return-value]
 
     def _use(self, node: ast.expr) -> ast.expr | None:
         """Rewrite a use of a bare value, or return None if `node` is not such a use."""
         py = self._f.py
-        asked = variant_test(node)
-        if asked is not None and (kind := self._kind(asked[0])):
-            fails = self._fails(self._keep_bare(asked[0]), kind)
-            return py.negated(fails) if asked[1] else fails
+        tested = variant_test(node)
+        if tested is not None and (kind := self._kind(tested[0])):
+            fails = self._fails(self._keep_bare(tested[0]), kind)
+            return py.negated(fails) if tested[1] else fails
         if isinstance(node, ast.Attribute) and node.attr == "_0":
             kind = self._kind(node.value)
             owner = node.owner if isinstance(node, Field) else None
@@ -264,6 +270,6 @@ class _Rewriter:
             if kind and owner == ERR:
                 return replace(node, value=self._keep_bare(node.value))
         if kind := self._kind(node):
-            whole = self._f.runtime("meshrt.values.builtin", f"as_{kind.lower()}")
-            return py.call(whole, [self._keep_bare(node)])
+            wrapper = self._f.runtime("meshrt.values.builtin", f"as_{kind.lower()}")
+            return py.call(wrapper, [self._keep_bare(node)])
         return None

@@ -54,8 +54,8 @@ class Cluster:
             assert process.stdout is not None
             name = process.stdout.readline().strip()
             if not name or _node(Suspending(node.connect), name):
-                for each in started:
-                    each.kill()
+                for member in started:
+                    member.kill()
                 raise RuntimeError(f"{name or 'a node of the cluster'} failed to start")
             self._members[name] = process
             names.append(name)
@@ -63,8 +63,8 @@ class Cluster:
 
     def nodes(self) -> list[str]:
         """Return the names of the nodes that the test's node is connected to."""
-        found: list[str] = _node(node.list_nodes).to_python()
-        return found
+        names: list[str] = _node(node.list_nodes).to_python()
+        return names
 
     def kill(self, name: str) -> None:
         """Kill a node's OS process, and wait until the test's node detects the failure."""

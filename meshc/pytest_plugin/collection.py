@@ -48,8 +48,8 @@ class TestFile(pytest.File):
             readable(root, os.path.relpath(self.path, root))
         except ProjectError as error:
             raise self.CollectError(str(error)) from None
-        shown = os.path.relpath(self.path)
-        source = Source(shown, self.path.read_text(encoding="utf-8"))
+        display_path = os.path.relpath(self.path)
+        source = Source(display_path, self.path.read_text(encoding="utf-8"))
         module, problems = parse(source)
         if problems:
             raise self.CollectError("\n".join(map(render, problems)))
@@ -67,10 +67,10 @@ class TestFile(pytest.File):
             self._error = result.error
             self._outcomes = {}
             for test in result.tests:
-                known = self._outcomes.setdefault(test.number, test)
-                if known is not test:
+                merged = self._outcomes.setdefault(test.number, test)
+                if merged is not test:
                     # Merge the iterations of a test in a `for` loop.
-                    known.failures += test.failures
+                    merged.failures += test.failures
         if number not in self._outcomes:
             raise Failed(self._error or "the test file exited before this test ran")
         return self._outcomes[number]
@@ -84,11 +84,11 @@ class TestFile(pytest.File):
         with open(shared / name, "a+", encoding="utf-8") as file:
             fcntl.flock(file, fcntl.LOCK_EX)
             file.seek(0)
-            written = file.read()
-            if written:
-                known: dict[str, Any] = json.loads(written)
-                tests = [TestResult(**test) for test in known.pop("tests")]
-                return FileResult(**known, tests=tests)
+            cached_json = file.read()
+            if cached_json:
+                fields: dict[str, Any] = json.loads(cached_json)
+                tests = [TestResult(**test) for test in fields.pop("tests")]
+                return FileResult(**fields, tests=tests)
             result = self._run(chosen)
             json.dump(asdict(result), file)
             return result

@@ -123,12 +123,12 @@ class _Analysis:
         callees: set[tree.Node] = set()
         calls: dict[Key, dict[Key, None]] = {}
         for key, definitions in self._clauses.items():
-            found = calls[key] = {}
+            direct_callees = calls[key] = {}
             for callee in _callees([d.clause for d in definitions], self.module):
                 callees.add(callee)
                 target = self.key(self.refs.get(callee))
                 if target is not None:
-                    found[target] = None
+                    direct_callees[target] = None
         others: list[tree.Node] = [let.value for let in self.module.globals]
         others += [definition.clause for definition in self._definitions()]
         others += [definition for _, definition in self._blocks()]
@@ -140,40 +140,40 @@ class _Analysis:
 
     def _others(self) -> list[Callable[[], Value]]:
         """Return runners for all code outside top-level functions, such as actors and methods."""
-        found: list[Callable[[], Value]] = []
+        runners: list[Callable[[], Value]] = []
         interpreter = self._interpreter
         for _, block in self._blocks():
-            found.append(lambda block=block: interpreter.value(block, {}))  # type: ignore[misc]
+            runners.append(lambda block=block: interpreter.value(block, {}))  # type: ignore[misc]
         for definition in self._definitions():
-            found.append(lambda of=definition.clause: interpreter.inner(of, {}))  # type: ignore[misc]
+            runners.append(lambda of=definition.clause: interpreter.inner(of, {}))  # type: ignore[misc]
         for let in self.module.globals:
-            found.append(lambda let=let: self._run_let(let))  # type: ignore[misc]
+            runners.append(lambda let=let: self._run_let(let))  # type: ignore[misc]
         for service in self.module.services:
             messages = service.definition.messages
             if messages is not None:
                 receive = tree.Receive(messages.span, messages.arms, None, None)
-                found.append(lambda value=receive: interpreter.value(value, {}))  # type: ignore[misc]
-        return found
+                runners.append(lambda value=receive: interpreter.value(value, {}))  # type: ignore[misc]
+        return runners
 
     def _definitions(self) -> list[tree.FunctionDef]:
         """Return the clauses that may receive any arguments: methods, `init` and `upgrade`."""
         module = self.module
-        found = [d for method in module.methods for d in method.clauses]
-        return found + [d for service in module.services for d in service.definition.functions]
+        clauses = [d for method in module.methods for d in method.clauses]
+        return clauses + [d for service in module.services for d in service.definition.functions]
 
     def _blocks(self) -> list[tuple[tuple[tree.Param, ...], tree.Block]]:
         """Return the bodies of actors and handlers, with their parameters."""
-        found: list[tuple[tuple[tree.Param, ...], tree.Block]] = []
+        blocks: list[tuple[tuple[tree.Param, ...], tree.Block]] = []
         for actor in self.module.actors:
             definition = actor.definition
-            found.append((definition.params, definition.body))
+            blocks.append((definition.params, definition.body))
             if definition.terminate is not None:
-                found.append((definition.params, definition.terminate))
+                blocks.append((definition.params, definition.terminate))
         for service in self.module.services:
-            found += [(h.definition.params, h.definition.body) for h in service.handlers]
+            blocks += [(h.definition.params, h.definition.body) for h in service.handlers]
             if service.definition.terminate is not None:
-                found.append(((), service.definition.terminate.body))
-        return found
+                blocks.append(((), service.definition.terminate.body))
+        return blocks
 
     def key(self, ref: Ref | None) -> Key | None:
         ref = target_of(ref)
@@ -263,12 +263,12 @@ class _Analysis:
                 intervals[node] = low, high
             for node, is_exact in unit.notes.exact.items():
                 (exact if is_exact else inexact).add(node)
-        known = {
+        bounded = {
             node: interval
             for node, interval in intervals.items()
             if interval != FULL and interval[0] <= interval[1]
         }
-        return Ranges(known, exact - inexact)
+        return Ranges(bounded, exact - inexact)
 
     # -- callbacks of the interpreter
 
@@ -277,8 +277,8 @@ class _Analysis:
             self._bound.setdefault(unknown, []).append(value)
 
     def top_level(self, name: str) -> Value:
-        found = self._unknowns.read(self._unknowns.number(name), None, self._current)
-        return found and AbstractValue(*found.interval)
+        estimate = self._unknowns.read(self._unknowns.number(name), None, self._current)
+        return estimate and AbstractValue(*estimate.interval)
 
     def returned(self, value: Value) -> None:
         if self._current.key is not None:
@@ -297,26 +297,26 @@ class _Analysis:
         name = (self._current, site)
         unknown = self._unknowns.number(name, linear=True, reduction=True)
         self._bind(unknown, value)
-        found = self._unknowns.read(unknown, inside, self._current)
-        if found is None and value is not None:
+        estimate = self._unknowns.read(unknown, inside, self._current)
+        if estimate is None and value is not None:
             # On the first visit, continue with the accumulator's initial value.
             return contents(value)
-        return found
+        return estimate
 
 
 def _callees(nodes: Iterable[tree.Node], module: TypedModule) -> list[tree.Node]:
     """Return the callee nodes under `nodes`, including standard library callbacks."""
-    found: list[tree.Node] = []
+    callees: list[tree.Node] = []
     stack = list(nodes)
     while stack:
         node = stack.pop()
         if isinstance(node, tree.Call | tree.Pipe):
-            found.append(node.callee)
+            callees.append(node.callee)
             function = applied_function(node, module)
             if function is not None:
-                found.append(function)
+                callees.append(function)
         stack.extend(children(node))
-    return found
+    return callees
 
 
 def _callers_first(calls: dict[Key, dict[Key, None]]) -> list[Key]:

@@ -102,15 +102,15 @@ def of_unknown(unknown: int, interval: Interval, site: object) -> AbstractValue:
 
 def join(*values: Value) -> Value:
     """Return the join of abstract values, which also covers everything between them."""
-    found = [value for value in values if value is not None]
-    if len(found) < 2:
-        return found[0] if found else None
-    low = min(value.low for value in found)
-    high = max(value.high for value in found)
-    if all(value.sums is None for value in found):
+    reachable = [value for value in values if value is not None]
+    if len(reachable) < 2:
+        return reachable[0] if reachable else None
+    low = min(value.low for value in reachable)
+    high = max(value.high for value in reachable)
+    if all(value.sums is None for value in reachable):
         return AbstractValue(low, high)
     return AbstractValue(
-        low, high, _merge_sums([s for value in found for s in value.alternatives()])
+        low, high, _merge_sums([s for value in reachable for s in value.alternatives()])
     )
 
 

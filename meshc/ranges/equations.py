@@ -97,19 +97,19 @@ class Unknowns:
 
     def contribute(self, unit: Unit, values: dict[int, list[AbstractValue]]) -> None:
         """Record the values that a unit binds unknowns to, replacing its previous contributions."""
-        for unknown, known in values.items():
+        for unknown, contribution in values.items():
             before = self._contributions[unknown].get(unit)
-            self._contributions[unknown][unit] = known
-            if _terms(before) != _terms(known):
+            self._contributions[unknown][unit] = contribution
+            if _terms(before) != _terms(contribution):
                 self._group_of = None
-            elif self._group_of is not None and before != known:
+            elif self._group_of is not None and before != contribution:
                 self._forget_bounds(self._group_of[unknown])
         if self.narrowing:
             for unknown in values:
                 self._narrow(unknown)
             return
-        for unknown, known in values.items():
-            low, high = min(v.low for v in known), max(v.high for v in known)
+        for unknown, contribution in values.items():
+            low, high = min(v.low for v in contribution), max(v.high for v in contribution)
             interval = self.intervals[unknown]
             if interval is None:
                 self._change(unknown, (low, high))
@@ -180,8 +180,8 @@ class Unknowns:
         contributions = self._contributions[unknown]
         if not contributions:
             return self.intervals[unknown]
-        low = min(v.low for known in contributions.values() for v in known)
-        high = max(v.high for known in contributions.values() for v in known)
+        low = min(v.low for contribution in contributions.values() for v in contribution)
+        high = max(v.high for contribution in contributions.values() for v in contribution)
         closed = self._closed(unknown)
         if closed is None or not fits(closed):
             return low, high
@@ -214,8 +214,8 @@ class Unknowns:
         entry, steps = EMPTY, (0, 0)
         is_path, is_tree, is_negative = True, True, False
         for unknown in self._members[group]:
-            for known in self._contributions[unknown].values():
-                for value in known:
+            for contribution in self._contributions[unknown].values():
+                for value in contribution:
                     for of in value.alternatives():
                         inner = [t for t in of.terms if self._group_of[t.unknown] == group]
                         if not inner:
@@ -232,8 +232,8 @@ class Unknowns:
         if is_negative:
             entry, steps = _symmetrical(entry), _symmetrical(steps)
         if is_path:
-            alone = len(self._members[group]) == 1
-            is_one = alone and self._is_reduction[self._members[group][0]]
+            is_singleton = len(self._members[group]) == 1
+            is_one = is_singleton and self._is_reduction[self._members[group][0]]
             events = MAX_ELEMENTS if is_one else MAX_STEPS
             return entry[0] + events * steps[0], entry[1] + events * steps[1]
         low, high = _hull((0, 0), _hull(entry, steps))
@@ -255,16 +255,18 @@ class Unknowns:
                 self._members.append(members)
 
     def _terms_of(self, unknown: int) -> list[int]:
-        found: dict[int, None] = {}
-        for known in self._contributions[unknown].values():
-            for value in known:
+        term_unknowns: dict[int, None] = {}
+        for contribution in self._contributions[unknown].values():
+            for value in contribution:
                 for of in value.sums or ():
-                    found.update((term.unknown, None) for term in of.terms)
-        return list(found)
+                    term_unknowns.update((term.unknown, None) for term in of.terms)
+        return list(term_unknowns)
 
 
-def _terms(known: list[AbstractValue] | None) -> set[int]:
-    return {term.unknown for value in known or () for of in value.sums or () for term in of.terms}
+def _terms(contribution: list[AbstractValue] | None) -> set[int]:
+    return {
+        term.unknown for value in contribution or () for of in value.sums or () for term in of.terms
+    }
 
 
 def _entry(value: AbstractValue, of: Sum) -> Interval:

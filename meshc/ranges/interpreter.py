@@ -546,19 +546,21 @@ class Interpreter:
     def _now(self, node: tree.Expr, env: Env) -> Interval:
         """Return the interval of an operand, using the latest refinement if it is a variable."""
         if isinstance(node, tree.Name):
-            known = env.get(node.name)
-            if known is not None:
-                return known.interval  # type: ignore[no-any-return]
+            binding = env.get(node.name)
+            if binding is not None:
+                return binding.interval  # type: ignore[no-any-return]
         return self.interval_of(node)
 
     @staticmethod
     def _compare(node: tree.Expr, op: str, of: Interval, other: Interval, env: Env) -> bool:
-        found = compared(op, of, other)
-        if found is None:
+        interval = compared(op, of, other)
+        if interval is None:
             return False
         if isinstance(node, tree.Name):
-            known = env.get(node.name)
-            env[node.name] = AbstractValue(*found) if known is None else refined(known, found)
+            binding = env.get(node.name)
+            env[node.name] = (
+                AbstractValue(*interval) if binding is None else refined(binding, interval)
+            )
         elif op == "==" and other == (0, 0) and isinstance(node, tree.Binary):
             of_name = node.op == "%" and isinstance(node.left, tree.Name)
             if of_name and isinstance(node.right, tree.Int):
@@ -595,12 +597,12 @@ class Interpreter:
             parts = [self.part(arg, env) for arg in args]
             return None if None in parts else join(NOTHING, *parts)
         values = [self.value(arg, env) for arg in args]
-        known = [value for value in values if value is not None]
-        if len(known) < len(values):
+        reachable = [value for value in values if value is not None]
+        if len(reachable) < len(values):
             return None
         key = self.solver.key(ref)
         if key is not None:
-            return self.solver.passed(key, node, known)
+            return self.solver.passed(key, node, reachable)
         return ANYTHING
 
     def _library(self, node: tree.Node, name: str, args: list[tree.Expr], env: Env) -> Value:

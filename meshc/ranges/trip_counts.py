@@ -10,7 +10,7 @@ from meshc.types.typed import TypedModule
 
 def full_lists(module: TypedModule) -> frozenset[tree.For]:
     """Return the `for` expressions that build a list with one item per iteration, if it is used."""
-    found: set[tree.For] = set()
+    loops: set[tree.For] = set()
     stack: list[tuple[tree.Node, bool]] = [
         (definition.clause.body, True)
         for function in module.functions
@@ -30,7 +30,7 @@ def full_lists(module: TypedModule) -> frozenset[tree.For]:
         elif isinstance(node, tree.For):
             is_used = is_used and module.types.get(node, UNIT) != UNIT
             if is_used and node.guard is None and not _skips(node.body):
-                found.add(node)
+                loops.add(node)
             stack += [(node.iterable, True), (node.body, is_used)]
         elif isinstance(node, tree.Let):
             stack.append((node.value, not isinstance(node.pattern, tree.PWildcard)))
@@ -39,7 +39,7 @@ def full_lists(module: TypedModule) -> frozenset[tree.For]:
             stack += [(child, False) for child in children(node)]
         else:
             stack += [(child, True) for child in children(node)]
-    return frozenset(found)
+    return frozenset(loops)
 
 
 def _skips(body: tree.Node) -> bool:

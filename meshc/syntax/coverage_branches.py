@@ -36,8 +36,8 @@ class Branch:
 
 def branches(source: Source, module: tree.Module) -> list[Branch]:
     """Return all branches of a module, in source order."""
-    found = {branch.start: branch for branch in _below(source, module, "")}
-    return sorted(found.values(), key=lambda branch: branch.start)
+    by_start = {branch.start: branch for branch in _below(source, module, "")}
+    return sorted(by_start.values(), key=lambda branch: branch.start)
 
 
 def entries(source: Source, module: tree.Module) -> dict[Span, int]:

@@ -13,21 +13,21 @@ def _comment_lines(gap: str) -> list[str]:
 
     A gap is the text between two tokens. It contains only whitespace and comments.
     """
-    kept: list[str] = []
+    pieces: list[str] = []
     pos = 0
     while pos < len(gap):
         mark = gap.find("#", pos)
         if mark < 0:
-            kept.append(gap[pos:])
+            pieces.append(gap[pos:])
             break
-        kept.append(gap[pos:mark])
+        pieces.append(gap[pos:mark])
         if gap.startswith("#=", mark):
             pos = _block_end(gap, mark)
         else:
             end = _LINE_END.search(gap, mark)
             pos = end.start() if end else len(gap)
-            kept.append(gap[mark:pos])
-    return [line.strip(" \t") for line in _LINE_END.split("".join(kept))]
+            pieces.append(gap[mark:pos])
+    return [line.strip(" \t") for line in _LINE_END.split("".join(pieces))]
 
 
 def _block_end(gap: str, mark: int) -> int:
@@ -49,18 +49,18 @@ def doc_before(gap: str, *, after_token: bool) -> str | None:
     lines = _comment_lines(gap)
     if after_token:
         lines = lines[1:]
-    found: list[str] = []
+    doc_lines: list[str] = []
     for line in reversed(lines[:-1]):
         if not line.startswith("##") or line.startswith("##!"):
             break
-        found.append(_text(line, "##"))
-    return "\n".join(reversed(found)) if found else None
+        doc_lines.append(_text(line, "##"))
+    return "\n".join(reversed(doc_lines)) if doc_lines else None
 
 
 def module_doc(gap: str) -> str | None:
     """Return the text of the `##!` lines at the start of a file, or None."""
-    found = [_text(line, "##!") for line in _comment_lines(gap) if line.startswith("##!")]
-    return "\n".join(found) if found else None
+    doc_lines = [_text(line, "##!") for line in _comment_lines(gap) if line.startswith("##!")]
+    return "\n".join(doc_lines) if doc_lines else None
 
 
 def _text(line: str, mark: str) -> str:

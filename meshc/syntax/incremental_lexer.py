@@ -20,38 +20,40 @@ _ITEM = kind_set(
 )
 
 
-def rescan(old: str, known: Scan, text: str, problems: SyntaxErrors) -> Scan:
+def rescan(old: str, old_scan: Scan, text: str, problems: SyntaxErrors) -> Scan:
     """Return the result of `scan(text, problems)`, reusing tokens where possible.
 
-    `known` holds the tokens of the previous source `old`, which must have had no lexical errors.
+    `old_scan` holds the tokens of the previous source `old`, which must have had no lexical errors.
     """
     same = common_prefix_length(old, text)
     limit = min(len(old), len(text)) - same
     same_end = common_prefix_length(old[::-1][:limit], text[::-1][:limit])
-    first = bisect_left(known.starts, same) - 1
-    while first > 0 and not _begins_item(old, known, first):
+    first = bisect_left(old_scan.starts, same) - 1
+    while first > 0 and not _begins_item(old, old_scan, first):
         first -= 1
-    last = bisect_left(known.starts, len(old) - same_end) + 1
-    count = len(known.kinds)
-    while last < count and not _begins_item(old, known, last):
+    last = bisect_left(old_scan.starts, len(old) - same_end) + 1
+    count = len(old_scan.kinds)
+    while last < count and not _begins_item(old, old_scan, last):
         last += 1
     if first <= 0 or last >= count:
         return scan(text, problems)
     # Include the newline before the item, because some keywords are lexed differently after it.
     first -= 1
     moved = len(text) - len(old)
-    start = known.starts[first]
-    part = text[start : known.starts[last] + moved]
-    own = SyntaxErrors(Source(problems.source.path, part))
-    kinds, starts, ends = scan(part, own)
-    if own.found:
+    start = old_scan.starts[first]
+    part = text[start : old_scan.starts[last] + moved]
+    part_errors = SyntaxErrors(Source(problems.source.path, part))
+    kinds, starts, ends = scan(part, part_errors)
+    if part_errors.found:
         return scan(text, problems)
     return Scan(
-        known.kinds[:first] + kinds[:-1] + known.kinds[last:],
-        known.starts[:first]
+        old_scan.kinds[:first] + kinds[:-1] + old_scan.kinds[last:],
+        old_scan.starts[:first]
         + [at + start for at in starts[:-1]]
-        + _moved(known.starts, last, moved),
-        known.ends[:first] + [at + start for at in ends[:-1]] + _moved(known.ends, last, moved),
+        + _moved(old_scan.starts, last, moved),
+        old_scan.ends[:first]
+        + [at + start for at in ends[:-1]]
+        + _moved(old_scan.ends, last, moved),
     )
 
 
@@ -59,21 +61,21 @@ def _moved(offsets: list[int], first: int, by: int) -> list[int]:
     return [at + by for at in offsets[first:]] if by else offsets[first:]
 
 
-def _begins_item(text: str, known: Scan, index: int) -> bool:
-    if known.kinds[index] not in _ITEM or known.kinds[index - 1] != _NL:
+def _begins_item(text: str, tokens: Scan, index: int) -> bool:
+    if tokens.kinds[index] not in _ITEM or tokens.kinds[index - 1] != _NL:
         return False
-    if text[known.starts[index] - 1] not in "\r\n":
+    if text[tokens.starts[index] - 1] not in "\r\n":
         return False
-    before = known.kinds[:index]
+    before = tokens.kinds[:index]
     return before.count(_SSTART) == before.count(_SEND)
 
 
-def common_prefix_length(one: str, other: str) -> int:
+def common_prefix_length(first: str, other: str) -> int:
     """Return the length of the common prefix of two strings."""
-    low, high = 0, min(len(one), len(other))
+    low, high = 0, min(len(first), len(other))
     while low < high:
         middle = (low + high + 1) // 2
-        if one[low:middle] == other[low:middle]:
+        if first[low:middle] == other[low:middle]:
             low = middle
         else:
             high = middle - 1

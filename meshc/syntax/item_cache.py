@@ -103,10 +103,10 @@ class ItemCache:
 
     def take(self, key: Key, start: int) -> tuple[tree.Statement, ...] | None:
         """Return the cached statements for `key`, shifted to the offset `start`, or None."""
-        found = self._last.get(key)
-        if not found:
+        candidates = self._last.get(key)
+        if not candidates:
             return None
-        item = found.pop(0)
+        item = candidates.pop(0)
         item.move(start)
         self._next.setdefault(key, []).append(item)
         return item.statements
@@ -120,13 +120,13 @@ class ItemCache:
 
 
 def _all_nodes(statements: tuple[tree.Statement, ...]) -> list[tree.Node]:
-    found: list[tree.Node] = []
+    nodes: list[tree.Node] = []
     stack: list[tree.Node] = list(statements)
     while stack:
         node = stack.pop()
-        found.append(node)
+        nodes.append(node)
         stack.extend(children(node))
-    return found
+    return nodes
 
 
 _SPANS: dict[type, tuple[str, ...]] = {}

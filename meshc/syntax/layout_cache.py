@@ -37,40 +37,42 @@ class Reuse:
     All output before the boundary `begin` is reusable. `rest` returns any reusable suffix.
     """
 
-    def __init__(self, known: KnownLayout, text: str, scan: Scan) -> None:
-        self._known = known
+    def __init__(self, cached_layout: KnownLayout, text: str, scan: Scan) -> None:
+        self._known = cached_layout
         self._scan = scan
-        same = common_prefix_length(known.text, text)
-        limit = min(len(text), len(known.text)) - same
-        same_end = common_prefix_length(known.text[::-1][:limit], text[::-1][:limit])
+        same = common_prefix_length(cached_layout.text, text)
+        limit = min(len(text), len(cached_layout.text)) - same
+        same_end = common_prefix_length(cached_layout.text[::-1][:limit], text[::-1][:limit])
         self._rest_from = len(text) - same_end
-        self._token_shift = len(scan.kinds) - len(known.scan.kinds)
-        self._offset_shift = len(text) - len(known.text)
-        self._by_read = {boundary.read: boundary for boundary in known.boundaries}
-        blamed = known.tokens.blamed
+        self._token_shift = len(scan.kinds) - len(cached_layout.scan.kinds)
+        self._offset_shift = len(text) - len(cached_layout.text)
+        self._by_read = {boundary.read: boundary for boundary in cached_layout.boundaries}
+        blamed = cached_layout.tokens.blamed
         self._last_blamed = max(blamed, default=-1)
-        self.boundaries = self._unchanged(same, min(blamed, default=len(known.tokens.kinds)))
+        self.boundaries = self._unchanged(
+            same, min(blamed, default=len(cached_layout.tokens.kinds))
+        )
         self.begin = self.boundaries[-1] if self.boundaries else ItemBoundary(0, 0, 0)
 
     def _unchanged(self, same: int, blamed: int) -> list[ItemBoundary]:
         """Return the boundaries that precede both the first change and the first error."""
         old, new = self._known.scan, self._scan
         read = bisect_left(old.ends, same) - _LOOKAHEAD
-        found = [p for p in self._known.boundaries if p.read <= read and p.written <= blamed]
-        end = found[-1].read + _LOOKAHEAD if found else 0
+        boundaries = [p for p in self._known.boundaries if p.read <= read and p.written <= blamed]
+        end = boundaries[-1].read + _LOOKAHEAD if boundaries else 0
         # The extent of an unterminated string depends on the source after it.
         is_same = old.kinds[:end] == new.kinds[:end] and old.ends[:end] == new.ends[:end]
-        return found if is_same else []
+        return boundaries if is_same else []
 
     def before(self) -> tuple[list[str], list[int], list[int], list[tuple[int, int]], list[int]]:
         """Return the output tokens, items and depths before `begin`."""
-        tokens, (_, written, items) = self._known.tokens, self.begin
+        tokens, (_, output_count, items) = self._known.tokens, self.begin
         return (
-            list(tokens.kinds[:written]),
-            tokens.starts[:written],
-            tokens.ends[:written],
+            list(tokens.kinds[:output_count]),
+            tokens.starts[:output_count],
+            tokens.ends[:output_count],
             tokens.items[:items],
-            tokens.depths[:written],
+            tokens.depths[:output_count],
         )
 
     def rest(self, boundary: ItemBoundary) -> tuple[Tokens, list[ItemBoundary]] | None:
@@ -80,14 +82,14 @@ class Reuse:
         same = self._by_read.get(boundary.read - self._token_shift)
         if same is None or same.written <= self._last_blamed:
             return None
-        known, by, more = self._known, self._offset_shift, boundary.written - same.written
-        if known.scan.kinds[same.read :] != self._scan.kinds[boundary.read :]:
+        cached_layout, by, more = self._known, self._offset_shift, boundary.written - same.written
+        if cached_layout.scan.kinds[same.read :] != self._scan.kinds[boundary.read :]:
             return None
-        tokens, start = known.tokens, same.written
+        tokens, start = cached_layout.tokens, same.written
         items = boundary.items - same.items
         boundaries = [
-            ItemBoundary(read + self._token_shift, written + more, done + items)
-            for read, written, done in known.boundaries
+            ItemBoundary(read + self._token_shift, output_count + more, done + items)
+            for read, output_count, done in cached_layout.boundaries
             if read > same.read
         ]
         rest = Tokens(

@@ -114,10 +114,10 @@ def _probable_end(text: str, start: int, end: int) -> int:
     The closing brackets and the `do` at the end of the line belong to the code around the string.
     """
     depth = 0
-    for found in _BRACKET.finditer(text, start, end):
-        depth += 1 if found[0] in "([{" else -1
+    for bracket in _BRACKET.finditer(text, start, end):
+        depth += 1 if bracket[0] in "([{" else -1
         if depth < 0:
-            return found.start()
+            return bracket.start()
     code = _CODE_AT_LINE_END.search(text, start + 1, end)
     return code.start() if code else end
 
@@ -450,9 +450,9 @@ class _Scanner:
             )
             self.add(_STR, pos, quoted.end())
             return quoted.end()
-        shown = char if char.isprintable() else f"U+{ord(char):04X}"
+        char_text = char if char.isprintable() else f"U+{ord(char):04X}"
         self.problems.report(
-            f"unexpected character `{shown}`",
+            f"unexpected character `{char_text}`",
             pos,
             pos + 1,
             help=_BAD_CHARACTER_HELP.get(char),

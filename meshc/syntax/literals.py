@@ -39,12 +39,12 @@ def int_value(word: str, *, negative: bool = False) -> int:
     """
     base, digits = 10, word
     if word[:1] == "0" and word[1:2].lower() in _BASES:
-        base, what = _BASES[word[1].lower()]
+        base, base_name = _BASES[word[1].lower()]
         digits = word[2:]
         if not digits.strip("_"):
-            raise LiteralError(f"`{word}` has no {what} digits")
+            raise LiteralError(f"`{word}` has no {base_name} digits")
         if base < 10 and (highest := max(digits.replace("_", ""))) >= str(base):
-            raise LiteralError(f"`{highest}` is not a digit in {what}")
+            raise LiteralError(f"`{highest}` is not a digit in {base_name}")
     digits = digits.replace("_", "").lstrip("0") or "0"
     value = int(digits, base) if len(digits) <= _MAX_DIGITS else INT_MAX + 2
     if value > INT_MAX + negative:

@@ -53,11 +53,11 @@ def may_exceed_python_limits(module: tree.Module) -> bool:
 
 def deepest(root: tree.Node) -> Span:
     """Return the span of the most deeply nested node, or of the first one if there is a tie."""
-    found, depth = root, 0
+    deepest_node, depth = root, 0
     stack: list[tuple[tree.Node, int]] = [(root, 0)]
     while stack:
         node, at = stack.pop()
-        if at > depth or (at == depth and node.span < found.span):
-            found, depth = node, at
+        if at > depth or (at == depth and node.span < deepest_node.span):
+            deepest_node, depth = node, at
         stack += [(child, at + 1) for child in children(node)]
-    return found.span
+    return deepest_node.span

@@ -81,8 +81,8 @@ def _laid_out(
         scan(source.text, problems) if item_cache is None else item_cache.scan(source, problems)
     )
     mark_test_words(source, scanned)
-    known = item_cache.layouts if item_cache is not None else None
-    return layout(source.text, scanned, problems, known=known)
+    layout_cache = item_cache.layouts if item_cache is not None else None
+    return layout(source.text, scanned, problems, cache=layout_cache)
 
 
 def _parse_valid(
@@ -115,10 +115,10 @@ def _parse_valid(
         node = chunk(tokens.kinds, start, defaultdict(dict), None)
         if node is None or node.end != end:
             return None
-        found = build_statements(builder, start, node.children).statements
-        statements += found
+        item_statements = build_statements(builder, start, node.children).statements
+        statements += item_statements
         if item_cache is not None and not problems.found:
-            item_cache.put(key, tokens.starts[start], found)
+            item_cache.put(key, tokens.starts[start], item_statements)
         if chunks is not None:
             chunks.append(node)
     if item_cache is not None:

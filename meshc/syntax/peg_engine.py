@@ -139,10 +139,10 @@ class MemoSequence(LeanSequence):
     __slots__ = ()
 
     def match_core(self, text: str, pos: int, cache: Cache, error: Any) -> Node | None:
-        known = cache[id(self)]
-        if pos in known:
-            return known[pos]
-        node = known[pos] = LeanSequence.match_core(self, text, pos, cache, error)
+        memo = cache[id(self)]
+        if pos in memo:
+            return memo[pos]
+        node = memo[pos] = LeanSequence.match_core(self, text, pos, cache, error)
         return node
 
 
@@ -150,10 +150,10 @@ class MemoOneOf(LeanOneOf):
     __slots__ = ()
 
     def match_core(self, text: str, pos: int, cache: Cache, error: Any) -> Node | None:
-        known = cache[id(self)]
-        if pos in known:
-            return known[pos]
-        node = known[pos] = LeanOneOf.match_core(self, text, pos, cache, error)
+        memo = cache[id(self)]
+        if pos in memo:
+            return memo[pos]
+        node = memo[pos] = LeanOneOf.match_core(self, text, pos, cache, error)
         return node
 
 

@@ -20,8 +20,8 @@ def unknown_escapes(source: Source) -> list[Diagnostic]:
     # Most files have no candidate, and are not scanned again.
     if not any(map(_is_unknown, ESCAPE.finditer(text))):
         return []
-    found = escapes(text, scan(text, SyntaxErrors(source)))
-    return [_warning(source, Span(*escape.span())) for escape in found if _is_unknown(escape)]
+    all_escapes = escapes(text, scan(text, SyntaxErrors(source)))
+    return [_warning(source, Span(*escape.span())) for escape in all_escapes if _is_unknown(escape)]
 
 
 def _is_unknown(escape: re.Match[str]) -> bool:
@@ -30,7 +30,7 @@ def _is_unknown(escape: re.Match[str]) -> bool:
 
 def _warning(source: Source, span: Span) -> Diagnostic:
     char = source.text[span.start + 1 : span.end]
-    shown = f"`\\{char}`" if char.isprintable() else f"`\\` before U+{ord(char):04X}"
+    escape_text = f"`\\{char}`" if char.isprintable() else f"`\\` before U+{ord(char):04X}"
     advice = "write `\\\\` for a backslash, or remove it"
     fix = Fix("Escape the backslash", [(Span(span.start, span.start), "\\")])
     if foreign := _FOREIGN.match(source.text, span.start):
@@ -38,7 +38,7 @@ def _warning(source: Source, span: Span) -> Diagnostic:
         advice = f"write `{meant}` for the character, or `\\\\` for a backslash"
     return Diagnostic(
         "W0009",
-        f"unknown escape {shown}",
+        f"unknown escape {escape_text}",
         source,
         span,
         label="the backslash is dropped",

@@ -30,14 +30,14 @@ def _field_names(cls: type) -> tuple[str, ...]:
 
 def children(node: tree.Node) -> list[tree.Node]:
     """Return the direct children of `node`, in source order."""
-    found: list[tree.Node] = []
+    nodes: list[tree.Node] = []
     for name in _FIELDS.get(node.__class__) or _field_names(node.__class__):
         value = getattr(node, name)
         if value.__class__ is tuple:
-            _add(value, found)
+            _add(value, nodes)
         elif isinstance(value, tree.Node):
-            found.append(value)
-    return found
+            nodes.append(value)
+    return nodes
 
 
 def descendants(node: tree.Node) -> Iterator[tree.Node]:
@@ -49,12 +49,12 @@ def descendants(node: tree.Node) -> Iterator[tree.Node]:
         stack.extend(children(at))
 
 
-def _add(items: tuple[object, ...], found: list[tree.Node]) -> None:
+def _add(items: tuple[object, ...], nodes: list[tree.Node]) -> None:
     for item in items:
         if isinstance(item, tree.Node):
-            found.append(item)
+            nodes.append(item)
         elif item.__class__ is tuple:
-            _add(item, found)
+            _add(item, nodes)
 
 
 def rebuilt(node: N, change: Callable[[Any], Any]) -> N:

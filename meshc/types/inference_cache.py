@@ -135,14 +135,14 @@ class InferenceCache:
 
     def mentioned(self, roots: Sequence[tree.Node]) -> set[Mention]:
         """Return the free names in a declaration, cached per AST node."""
-        found: set[Mention] = set()
+        free_names: set[Mention] = set()
         for root in roots:
-            known = self._earlier.get(root)
-            if known is None:
-                known = mentions([root])
-            self._mentions[root] = known
-            found |= known
-        return found
+            root_mentions = self._earlier.get(root)
+            if root_mentions is None:
+                root_mentions = mentions([root])
+            self._mentions[root] = root_mentions
+            free_names |= root_mentions
+        return free_names
 
     # ------------------------------------------------------------ per-group caching
 
@@ -185,10 +185,10 @@ class InferenceCache:
             if group is not None and reported == _reported(cx):
                 self._pending.append(group)
         if group is None:
-            shown: list[object] = [_shown(subject) for subject in subjects]
+            fingerprints: list[object] = [_shown(subject) for subject in subjects]
         else:
-            shown = [*group.shown]
-        self._shown.update(zip(numbers, shown, strict=True))
+            fingerprints = [*group.shown]
+        self._shown.update(zip(numbers, fingerprints, strict=True))
 
     def _restore(self, cx: Context, group: _Group, subjects: Sequence[Subject]) -> None:
         self.taken += 1
@@ -199,37 +199,39 @@ class InferenceCache:
                 self._types.append(table)
             else:
                 getattr(typed, name).update(table)
-        for name, found in group.sets.items():
-            getattr(typed, name).update(found)
+        for name, nodes in group.sets.items():
+            getattr(typed, name).update(nodes)
         starts = [root.span.start for root in group.roots]
 
         def moved(place: _Place) -> Span:
             start = starts[place[0]]
             return Span(start + place[1], start + place[2])
 
-        for subject, known in zip(subjects, group.known, strict=True):
-            for variable, place in known.reasons:
+        for subject, cached in zip(subjects, group.known, strict=True):
+            for variable, place in cached.reasons:
                 variable.why = moved(place)
             if isinstance(subject, ServiceInfo):
-                for client, type_ in zip(subject.clients.values(), known.types, strict=True):
+                for client, type_ in zip(subject.clients.values(), cached.types, strict=True):
                     client.type = type_
                 continue
-            subject.type = known.types[0]
+            subject.type = cached.types[0]
             if isinstance(subject, Overload):
-                subject.dictionaries = known.dictionaries
+                subject.dictionaries = cached.dictionaries
                 subject.because = tuple(
-                    moved(place) if place is not None else None for place in known.because
+                    moved(place) if place is not None else None for place in cached.because
                 )
 
     def end(self, cx: Context) -> None:
         """Finish a check and update the cache. All types in the module must be resolved."""
-        wrong = [found.span.start for found in cx.diagnostics if found.source is cx.source]
+        wrong = [
+            diagnostic.span.start for diagnostic in cx.diagnostics if diagnostic.source is cx.source
+        ]
         typed = cx.typed
-        kept = {group.roots[0]: group for group in self._groups.values()}
+        groups = {group.roots[0]: group for group in self._groups.values()}
         for group in self._pending:
             spans = [root.span for root in group.roots]
             if any(span.start <= at <= span.end for at in wrong for span in spans):
-                kept.pop(group.roots[0], None)
+                groups.pop(group.roots[0], None)
                 continue
             nodes = _below(group.roots)
             for name in _TABLES:
@@ -237,11 +239,11 @@ class InferenceCache:
                 group.tables[name] = {node: table[node] for node in nodes if node in table}
             for name in _SETS:
                 group.sets[name] = getattr(typed, name).intersection(nodes)
-            kept[group.roots[0]] = group
+            groups[group.roots[0]] = group
         for table in self._types:
             typed.types.update(table)
         present = set(cx.scope.tree.items)
-        self._groups = {root: group for root, group in kept.items() if root in present}
+        self._groups = {root: group for root, group in groups.items() if root in present}
         self._earlier = {}
 
 
@@ -256,13 +258,13 @@ def _types(subject: Subject) -> list[Scheme | Type]:
 
 
 def _below(roots: Iterable[tree.Node]) -> list[tree.Node]:
-    found: list[tree.Node] = []
+    nodes: list[tree.Node] = []
     stack = list(roots)
     while stack:
         node = stack.pop()
-        found.append(node)
+        nodes.append(node)
         stack.extend(children(node))
-    return found
+    return nodes
 
 
 def _shown(subject: Subject) -> object:
@@ -272,17 +274,17 @@ def _shown(subject: Subject) -> object:
     """
     texts = []
     for type_ in _types(subject):
-        known = set(type_.variables) if isinstance(type_, Scheme) else set()
+        quantified = set(type_.variables) if isinstance(type_, Scheme) else set()
         free = free_variables([type_.type if isinstance(type_, Scheme) else type_])
-        if any(variable not in known and variable.level != GENERIC for variable in free):
+        if any(variable not in quantified and variable.level != GENERIC for variable in free):
             return object()
         related = related_types(type_.type if isinstance(type_, Scheme) else type_)
         # A mix of Json and String holds spans, which move with the next edit.
         if any(part.mixed_at for part in related):
             return object()
         kinds = bound_kinds(type_), [part.is_declared for part in related]
-        shown = show_signature(type_), show_result(type_), show_scheme(type_, qualified=True)
-        texts.append(f"{shown}{kinds}")
+        type_texts = show_signature(type_), show_result(type_), show_scheme(type_, qualified=True)
+        texts.append(f"{type_texts}{kinds}")
     dictionaries = len(subject.dictionaries) if isinstance(subject, Overload) else 0
     names = list(subject.clients) if isinstance(subject, ServiceInfo) else _roots(subject)[0].name  # type: ignore[attr-defined]
     # The keyword arguments that a client function accepts depend on these properties.
@@ -297,9 +299,11 @@ def _cache_entry(
     roots: tuple[tree.Node, ...], needs: tuple[object, ...], subjects: Sequence[Subject]
 ) -> _Group | None:
     """Return the cache entry for a newly inferred group, or None if it is not cacheable."""
-    shown = [_shown(subject) for subject in subjects]
-    texts = [text for text in shown if isinstance(text, str)]
-    if len(texts) < len(shown) or any(isinstance(s, ServiceInfo) and s.entity for s in subjects):
+    fingerprints = [_shown(subject) for subject in subjects]
+    texts = [text for text in fingerprints if isinstance(text, str)]
+    if len(texts) < len(fingerprints) or any(
+        isinstance(s, ServiceInfo) and s.entity for s in subjects
+    ):
         return None
     spans = [root.span for root in roots]
 
@@ -309,7 +313,7 @@ def _cache_entry(
                 return number, span.start - around.start, span.end - around.start
         return None
 
-    known = []
+    cached_subjects = []
     for subject in subjects:
         types = _types(subject)
         schemes = [type_ for type_ in types if isinstance(type_, Scheme)]
@@ -329,13 +333,13 @@ def _cache_entry(
                 return None
             because.append(where)
         dictionaries = subject.dictionaries if isinstance(subject, Overload) else []
-        known.append(_Known(types, dictionaries, because, reasons))
-    return _Group(roots, needs, texts, known)
+        cached_subjects.append(_Known(types, dictionaries, because, reasons))
+    return _Group(roots, needs, texts, cached_subjects)
 
 
 def _decided(types: Sequence[Scheme | Type]) -> list[TVar]:
     """Return the variables in `types` that record the span that bound them."""
-    found: dict[TVar, None] = {}
+    variables: dict[TVar, None] = {}
     seen: set[int] = set()
     stack: list[Type] = [type_.type if isinstance(type_, Scheme) else type_ for type_ in types]
     while stack:
@@ -345,12 +349,12 @@ def _decided(types: Sequence[Scheme | Type]) -> list[TVar]:
         seen.add(id(type_))
         if isinstance(type_, TVar):
             if type_.why is not None:
-                found[type_] = None
+                variables[type_] = None
             if type_.ref is not None:
                 stack.append(type_.ref)
         else:
             stack.extend(parts(type_))
-    return list(found)
+    return list(variables)
 
 
 def _reported(cx: Context) -> tuple[int, ...]:

@@ -44,8 +44,8 @@ def declared_types(
             (item.name, item),
             *((f".{name}", part) for name, part in parts if name),
         ):
-            written = text[node.span.start : node.span.end]
-            names[name] = f"{names.get(name, '')}\n{item.name}: {written}"
+            source_text = text[node.span.start : node.span.end]
+            names[name] = f"{names.get(name, '')}\n{item.name}: {source_text}"
     return names, others
 
 
@@ -61,7 +61,7 @@ def changed_names(before: Declared, now: Declared) -> set[str]:
     size = 0
     while size < len(names):
         size = len(names)
-        names |= {name for name, written in mentioned if not written.isdisjoint(names)}
+        names |= {name for name, used_words in mentioned if not used_words.isdisjoint(names)}
     # A local type is prefixed with its function's name, so add the unqualified name too.
     return names | {name.rpartition(".")[2] for name in names}
 
@@ -73,7 +73,7 @@ def words(text: str) -> set[str]:
 
 def type_names(types: Iterable[Type]) -> set[str]:
     """Return the names of all type constructors in `types`."""
-    found: set[str] = set()
+    names: set[str] = set()
     seen: set[int] = set()
     stack = list(types)
     while stack:
@@ -82,6 +82,6 @@ def type_names(types: Iterable[Type]) -> set[str]:
             continue
         seen.add(id(type_))
         if isinstance(type_, TCon):
-            found.add(type_.name)
+            names.add(type_.name)
         stack.extend(children(type_))
-    return found
+    return names

@@ -11,10 +11,10 @@ def missing_main(entry: TypedModule) -> str | None:
     mains = [function for function in entry.functions if function.name == "main"]
     if any(function.arity == 0 for function in mains):
         return None
-    shown = entry.source.path
+    path = entry.source.path
     if mains:
         line, column = entry.source.position(mains[0].clauses[0].name_span.start)
-        return f"{shown}:{line}:{column}: `main` must not take parameters"
-    if is_test_file(shown):
-        return f"'{shown}' has no tests; define one with `test(\"description\") do … end`"
-    return f"Entry file '{shown}' does not define a function `main`"
+        return f"{path}:{line}:{column}: `main` must not take parameters"
+    if is_test_file(path):
+        return f"'{path}' has no tests; define one with `test(\"description\") do … end`"
+    return f"Entry file '{path}' does not define a function `main`"

@@ -35,10 +35,10 @@ _BUILT_IN = frozenset(
 
 def specialised(typed: TypedModule) -> TypedModule:
     """Return a shallow copy of the module with its private functions' types specialized."""
-    known = _known(typed, _candidates(typed))
+    substitution = _known(typed, _candidates(typed))
     types = typed.types
-    if known:
-        types = {node: substitute(type_, known) for node, type_ in types.items()}
+    if substitution:
+        types = {node: substitute(type_, substitution) for node, type_ in types.items()}
     return replace(typed, types=types, refs=typed.refs | dict(_decided(typed.refs, types)))
 
 
@@ -101,18 +101,18 @@ def _is_built_in(type_: Type | None) -> TypeGuard[Type]:
 
 def _known(typed: TypedModule, candidates: set[TVar]) -> dict[TVar, Type]:
     """Return a substitution for the `candidates` that have the same built-in type in every use."""
-    known: dict[TVar, Type] = {}
+    substitution: dict[TVar, Type] = {}
     while candidates:
         # Iterate to a fixed point, because a callee's types depend on those of its callers.
-        given: dict[TVar, Type | None] = {}
+        use_types: dict[TVar, Type | None] = {}
         for mapping in typed.instances.values():
             for variable in candidates & mapping.keys():
-                type_ = substitute(mapping[variable], known)
-                if free_variables([type_]) or given.setdefault(variable, type_) != type_:
-                    given[variable] = None
-        new = {variable: type_ for variable, type_ in given.items() if _is_built_in(type_)}
+                type_ = substitute(mapping[variable], substitution)
+                if free_variables([type_]) or use_types.setdefault(variable, type_) != type_:
+                    use_types[variable] = None
+        new = {variable: type_ for variable, type_ in use_types.items() if _is_built_in(type_)}
         if not new:
             break
-        known |= new
+        substitution |= new
         candidates = candidates - new.keys()
-    return known
+    return substitution

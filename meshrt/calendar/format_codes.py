@@ -42,29 +42,29 @@ class UnknownCode(ValueError):
 
 def pieces(pattern: str) -> tuple[FormatToken, ...]:
     """Return the tokens of a pattern, using a cache. Raises UnknownCode."""
-    found = _known.get(pattern)
-    if found is None:
+    tokens = _known.get(pattern)
+    if tokens is None:
         if len(_known) >= _LIMIT:
             _known.clear()
-        found = _known[pattern] = tuple(_split(pattern))
-    return found
+        tokens = _known[pattern] = tuple(_split(pattern))
+    return tokens
 
 
 def _split(pattern: str) -> list[FormatToken]:
     text, *rest = pattern.split("%")
-    found = [FormatToken(text)]
+    tokens = [FormatToken(text)]
     at = 0
     while at < len(rest):
         part = rest[at]
         at += 1
         if not part and at < len(rest):
             # `%%` is a literal percent sign, and literal text follows it.
-            found.append(FormatToken("%" + rest[at]))
+            tokens.append(FormatToken("%" + rest[at]))
             at += 1
             continue
         short = part[:1] == "-"
         code = part[short : short + 1]
         if code not in CODES or not code or (short and code not in NUMBERS):
             raise UnknownCode(f"%{part[: short + 1]}")
-        found += [FormatToken("", code, short), FormatToken(part[short + 1 :])]
-    return [piece for piece in found if piece.code or piece.text]
+        tokens += [FormatToken("", code, short), FormatToken(part[short + 1 :])]
+    return [piece for piece in tokens if piece.code or piece.text]

@@ -25,8 +25,8 @@ _MAX_LENGTH = 1000
 
 def format_instant(instant: Instant) -> str:
     """Format an instant in UTC: `2024-03-10T06:00:00.999Z`, or `.999001Z` with microseconds."""
-    whole, microseconds = divmod(to_microseconds(instant), 1000)
-    days, rest = divmod(whole, DAY)
+    epoch_ms, microseconds = divmod(to_microseconds(instant), 1000)
+    days, rest = divmod(epoch_ms, DAY)
     year, month, day = civil_from_days(days)
     seconds, milliseconds = divmod(rest, 1000)
     minutes, second = divmod(seconds, 60)

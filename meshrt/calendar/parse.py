@@ -38,11 +38,11 @@ def read(text: str, pattern: str, zone: Zone | None = None) -> Instant:
 
     Raises `ParseError` or `UnknownCode`.
     """
-    found: dict[str, Any] = {}
+    fields: dict[str, Any] = {}
     at = 0
     for piece in pieces(pattern):
         if piece.code:
-            at = _read_code(text, at, piece.code, piece.short, found)
+            at = _read_code(text, at, piece.code, piece.short, fields)
         elif text.startswith(piece.text, at):
             at += len(piece.text)
         else:
@@ -51,28 +51,28 @@ def read(text: str, pattern: str, zone: Zone | None = None) -> Instant:
             break
     if at != len(text):
         raise ParseError(f'"{text}" is not of the form "{pattern}"')
-    days = _date(found)
-    milliseconds, rest = divmod(_time(found), 1000)
-    instant = from_microseconds(_instant(days * DAY + milliseconds, found, zone) * 1000 + rest)
+    days = _date(fields)
+    milliseconds, rest = divmod(_time(fields), 1000)
+    instant = from_microseconds(_instant(days * DAY + milliseconds, fields, zone) * 1000 + rest)
     if not in_range(instant):
         raise ParseError("no such date")
     return instant
 
 
-def _read_code(text: str, at: int, code: str, short: bool, found: dict[str, Any]) -> int:
-    """Parse one directive at index `at` into `found`. Return the end index, or -1 on a mismatch."""
+def _read_code(text: str, at: int, code: str, short: bool, fields: dict[str, Any]) -> int:
+    """Parse one directive at index `at` into `fields`. Return the end index, or -1 on a mismatch."""
     if code in NUMBERS:
-        return _read_number(text, at, code, short, found)
+        return _read_number(text, at, code, short, fields)
     if code in _NAMES:
         for number, name in enumerate(_NAMES[code]):
             if text[at : at + len(name)].lower() == name.lower():
-                found[code.lower()] = number
+                fields[code.lower()] = number
                 return at + len(name)
         return -1
-    return _read_offset(text, at, found) if code == "z" else _read_zone(text, at, found)
+    return _read_offset(text, at, fields) if code == "z" else _read_zone(text, at, fields)
 
 
-def _read_number(text: str, at: int, code: str, short: bool, found: dict[str, Any]) -> int:
+def _read_number(text: str, at: int, code: str, short: bool, fields: dict[str, Any]) -> int:
     width = NUMBERS[code]
     sign = ""
     if code == "Y" and text[at : at + 1] in ("+", "-"):
@@ -83,11 +83,11 @@ def _read_number(text: str, at: int, code: str, short: bool, found: dict[str, An
         return -1
     if code in "Lf" and not short:
         # These digits follow a decimal point, so `.5` is half a second.
-        found["f"] = int(digits.ljust(6, "0"))
+        fields["f"] = int(digits.ljust(6, "0"))
     elif code == "L":
-        found["f"] = int(digits) * 1000
+        fields["f"] = int(digits) * 1000
     else:
-        found[code] = int(sign + digits)
+        fields[code] = int(sign + digits)
     return at + len(digits)
 
 
@@ -98,10 +98,10 @@ def _digits(text: str, at: int, max_digits: int) -> str:
     return text[at:stop]
 
 
-def _read_offset(text: str, at: int, found: dict[str, Any]) -> int:
+def _read_offset(text: str, at: int, fields: dict[str, Any]) -> int:
     """Read `Z`, `+02`, `+0200` or `+02:00`, optionally with seconds. Return the end, or -1."""
     if text[at : at + 1] in ("Z", "z"):
-        found["z"] = 0
+        fields["z"] = 0
         return at + 1
     sign = text[at : at + 1]
     at += 1
@@ -120,50 +120,50 @@ def _read_offset(text: str, at: int, found: dict[str, Any]) -> int:
     if hours > 23 or minutes > 59 or seconds > 59:
         return -1
     offset = hours * 3600 + minutes * 60 + seconds
-    found["z"] = -offset if sign == "-" else offset
+    fields["z"] = -offset if sign == "-" else offset
     return at
 
 
-def _read_zone(text: str, at: int, found: dict[str, Any]) -> int:
+def _read_zone(text: str, at: int, fields: dict[str, Any]) -> int:
     """Read a zone abbreviation such as `CEST` or `-03`. Return the end, or -1."""
     stop = at
     while (
         stop < len(text) and text[stop].isascii() and (text[stop].isalnum() or text[stop] in "+-")
     ):
         stop += 1
-    found["Z"] = text[at:stop]
+    fields["Z"] = text[at:stop]
     return stop if stop > at else -1
 
 
-def _date(found: dict[str, Any]) -> int:
+def _date(fields: dict[str, Any]) -> int:
     """Return the days since 1970 for the parsed fields."""
-    year = found.get("Y")
+    year = fields.get("Y")
     if year is None:
         # As in POSIX, a two-digit year is between 1969 and 2068.
-        short = found.get("y", 70)
+        short = fields.get("y", 70)
         year = short + (1900 if short >= 69 else 2000)
-    month = found.get("m", found.get("b", 0) + 1)
-    day = found.get("d", 1)
+    month = fields.get("m", fields.get("b", 0) + 1)
+    day = fields.get("d", 1)
     if not is_date(year, month, day):
         raise ParseError("no such date")
-    if "j" not in found or found.keys() & {"m", "b", "d"}:
+    if "j" not in fields or fields.keys() & {"m", "b", "d"}:
         return days_from_civil(year, month, day)
     first = days_from_civil(year, 1, 1)
-    day_of_year: int = found["j"]
+    day_of_year: int = fields["j"]
     if not 1 <= day_of_year <= days_from_civil(year + 1, 1, 1) - first:
         raise ParseError("no such date")
     return first + day_of_year - 1
 
 
-def _time(found: dict[str, Any]) -> int:
+def _time(fields: dict[str, Any]) -> int:
     """Return the microseconds since midnight."""
-    hour = found.get("H")
+    hour = fields.get("H")
     if hour is None:
-        hour = found.get("I", 12)
+        hour = fields.get("I", 12)
         if not 1 <= hour <= 12:
             raise ParseError("no such time")
-        hour = hour % 12 + 12 * found.get("p", 0)
-    minute, second, microsecond = found.get("M", 0), found.get("S", 0), found.get("f", 0)
+        hour = hour % 12 + 12 * fields.get("p", 0)
+    minute, second, microsecond = fields.get("M", 0), fields.get("S", 0), fields.get("f", 0)
     if hour > 23 or minute > 59 or second > 60:
         raise ParseError("no such time")
     if second == 60:
@@ -172,10 +172,10 @@ def _time(found: dict[str, Any]) -> int:
     return int(((hour * 60 + minute) * 60 + second) * 1_000_000 + microsecond)
 
 
-def _instant(local: int, found: dict[str, Any], zone: Zone | None) -> int:
-    name = found.get("Z")
-    if "z" in found:
-        return int(local - found["z"] * 1000)
+def _instant(local: int, fields: dict[str, Any], zone: Zone | None) -> int:
+    name = fields.get("Z")
+    if "z" in fields:
+        return int(local - fields["z"] * 1000)
     if zone is None:
         if name not in (None, "UTC", "GMT"):
             raise ParseError(f'"{name}" is an ambiguous time zone abbreviation')

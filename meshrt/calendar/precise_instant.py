@@ -17,8 +17,8 @@ class PreciseInstant(Fraction):
 
     def mesh_display(self) -> str:
         """Return the milliseconds with three decimal places."""
-        whole, fraction = divmod(int(abs(self) * 1000), 1000)
-        return f"{'-' if self < 0 else ''}{whole}.{fraction:03}"
+        milliseconds, fraction = divmod(int(abs(self) * 1000), 1000)
+        return f"{'-' if self < 0 else ''}{milliseconds}.{fraction:03}"
 
     # When the static type is unknown, a whole-millisecond DateTime is also encoded as a number.
     mesh_to_json = mesh_display

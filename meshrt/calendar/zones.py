@@ -40,8 +40,8 @@ class Zone:
 
     def moment(self, instant: Instant) -> Moment:
         """Return the local date and time of an instant in this zone."""
-        there = _python(instant // 1).astimezone(self._info)
-        return Moment(instant, _seconds(there), there.tzname() or "")
+        local_time = _python(instant // 1).astimezone(self._info)
+        return Moment(instant, _seconds(local_time), local_time.tzname() or "")
 
     def instant(self, local: int, time: str | None = None) -> int | None:
         """Convert a local time, in milliseconds since 1970, to an instant.
@@ -52,9 +52,9 @@ class Zone:
         """
         naive = _python(local).replace(tzinfo=self._info)
         for fold in (0, 1):
-            there = naive.replace(fold=fold)
-            if time is None or there.tzname() == time:
-                return local - _seconds(there) * 1000
+            local_time = naive.replace(fold=fold)
+            if time is None or local_time.tzname() == time:
+                return local - _seconds(local_time) * 1000
         return None
 
 

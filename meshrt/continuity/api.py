@@ -140,8 +140,8 @@ def submit_work(me: Process, work: str, key: str, payload: str) -> Later:
     return (yield from _decide(me, key, new))
 
 
-def _size_error(key: str, what: str, text: str) -> Any:
-    for name, value, limit in (("key", key, MAX_NAME), (what, text, MAX_PAYLOAD)):
+def _size_error(key: str, description: str, text: str) -> Any:
+    for name, value, limit in (("key", key, MAX_NAME), (description, text, MAX_PAYLOAD)):
         if (size := len(value.encode("utf-8", "surrogatepass"))) > limit:
             return Err(f"the {name} has {size} bytes, but the limit is {limit}")
     return None
@@ -216,7 +216,7 @@ def _health() -> str:
     assert _workers.value is not None
     others = _workers.value.records.driver.host.membership.others()
     records = _workers.value.records.types[0].name
-    return "healthy" if any(records in each.types for each in others) else "local_only"
+    return "healthy" if any(records in member.types for member in others) else "local_only"
 
 
 def _public(key: str, record: Record, owner: str) -> ContinuityRecord:

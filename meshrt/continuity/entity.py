@@ -74,11 +74,11 @@ class Records:
         records.is_idempotent = True
         self.keys = records.keys
         self._clients = {
-            name: records.call(name, handler, brief=True) for name, handler in _HANDLERS.items()
+            name: records.call(name, handler, inline=True) for name, handler in _HANDLERS.items()
         }
-        records.cast("check", _check, brief=True)
+        records.cast("check", _check, inline=True)
         for runner in runners:
-            runner.cast("run", run, brief=True)
+            runner.cast("run", run, inline=True)
         driver.host.on_view.append(self._note_departures)
         driver.synchronize()
 
@@ -122,7 +122,7 @@ def _record(state: State) -> Record | None:
 
 def _is_hosted(work: str) -> bool:
     membership = current_driver().host.membership
-    return any(_runner(work) in each.types for each in (membership.me, *membership.others()))
+    return any(_runner(work) in member.types for member in (membership.me, *membership.others()))
 
 
 # Handlers.
@@ -189,8 +189,8 @@ def _apply(state: State, rule: Callable[..., Record], *arguments: Any) -> State:
 
 
 def _reply(state: State, outcome: str = "", *, with_payload: bool = False) -> tuple[State, State]:
-    shown = state if with_payload or not state else tuple(Record(*state)._replace(payload=""))
-    return state, (outcome, shown, current_driver().host.membership.me.node)
+    reply_state = state if with_payload or not state else tuple(Record(*state)._replace(payload=""))
+    return state, (outcome, reply_state, current_driver().host.membership.me.node)
 
 
 def _store(state: State, record: Record) -> State:

@@ -63,24 +63,24 @@ class Record(NamedTuple):
         return self.phase >= REJECTED
 
 
-def submit(known: Record | None, new: Record) -> tuple[Record, str]:
+def submit(stored: Record | None, new: Record) -> tuple[Record, str]:
     """Return the record after the submission `new`, and `accepted`, `duplicate` or `conflict`."""
-    if known is None:
+    if stored is None:
         return new, "accepted"
-    if known.origin == new.origin:
+    if stored.origin == new.origin:
         # The submitter has not received the first reply.
-        return known, "accepted"
-    is_new_life = known.life != new.life and known.life and new.life
-    if known.phase == REJECTED or (known.finished and is_new_life):
+        return stored, "accepted"
+    is_new_life = stored.life != new.life and stored.life and new.life
+    if stored.phase == REJECTED or (stored.finished and is_new_life):
         return new, "accepted"
-    if known.digest != new.digest:
-        return known, "conflict"
-    if new.life and not known.finished:
+    if stored.digest != new.digest:
+        return stored, "conflict"
+    if new.life and not stored.finished:
         # A node that starts runs a failed startup function again. It may start before the failure
         # is detected, so it renews the attempts.
-        left = new.limit if is_new_life else max(known.left, new.limit - 1)
-        return known._replace(life=new.life, left=left), "duplicate"
-    return known, "duplicate"
+        left = new.limit if is_new_life else max(stored.left, new.limit - 1)
+        return stored._replace(life=new.life, left=left), "duplicate"
+    return stored, "duplicate"
 
 
 def begin(record: Record, attempt: str, member: int, node: str, life: int) -> Record:

@@ -82,10 +82,10 @@ def _forward(
 ) -> Generator[Any, Any, Response]:
     """Run the handler on the nodes in their order for the request. Respond with 503 on failure."""
     key = f"http-route::{handler}::{next(_numbers)}"
-    own, values = api.self_name(), http_codec.request_to_wire(request)
+    local_node, values = api.self_name(), http_codec.request_to_wire(request)
     deadline = monotonic() + CLUSTER_ANSWER_MS.seconds()
-    for node in ranked(key, [own, *_peers(handler)]):
-        arguments = (handler, node == own, values)
+    for node in ranked(key, [local_node, *_peers(handler)]):
+        arguments = (handler, node == local_node, values)
         reply = yield from api.call(me, node, max(deadline - monotonic(), 0), _FUNCTION, arguments)
         if reply.__class__ is Ok:
             if reply._0:
@@ -94,7 +94,7 @@ def _forward(
             continue
         error = NOCONNECTION.text if reply._0 in _LOST else reply._0
         count -= 1
-        if error != NOCONNECTION.text or not count or node == own:
+        if error != NOCONNECTION.text or not count or node == local_node:
             break
         log_event("lost", key, node=node)
     log_event("rejected", key, node=node, error=error)
@@ -127,7 +127,9 @@ def start() -> None:
 
 
 def _update_offers() -> None:
-    for handler in [each for each in _offers if each not in DECLARED.served]:
+    for handler in [
+        offered_handler for offered_handler in _offers if offered_handler not in DECLARED.served
+    ]:
         _offers.pop(handler).interrupt(SHUTDOWN)
     for handler in DECLARED.served:
         if handler not in _offers:

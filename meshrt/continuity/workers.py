@@ -83,15 +83,15 @@ class Workers:
         try:
             await self._driver.until(lambda: False)
         finally:
-            for each in self.records.types:
-                if TYPES.get(each.name) is each:
-                    del TYPES[each.name]
+            for entity_type in self.records.types:
+                if TYPES.get(entity_type.name) is entity_type:
+                    del TYPES[entity_type.name]
 
     async def _drain(self) -> None:
         """Wait until the attempts, which stop like the bodies of leases, have been handed back."""
         self._is_draining = True
         self.gate.interrupt(SHUTDOWN)
-        await _exits(each for each in self._attempts.values() if each not in self._spared)
+        await _exits(attempt for attempt in self._attempts.values() if attempt not in self._spared)
 
     async def _finish_attempts(self) -> None:
         """Wait for the spared work, and until the store knows how each attempt has ended.

@@ -117,10 +117,10 @@ def check_end(value: object, code: CodeType | None, *, of_main: bool) -> None:
 
 
 @preemptible_in_callback
-def end_process(found: _T) -> _T:
+def end_process(exit_value: _T) -> _T:
     """Check the value with which `?` exits a process. An `Err` is a crash, but `None` is not."""
-    check_end(found, None, of_main=False)
-    return found
+    check_end(exit_value, None, of_main=False)
+    return exit_value
 
 
 @preemptible_in_callback
@@ -145,28 +145,32 @@ def report(failure: BaseException, *, title: str = "Mesh panic", limited: bool =
 def _report(failure: BaseException, summary: str, file: str, line: int) -> None:
     mode = crash_mode()
     stack = _stack_trace(failure)
-    named = shown = Context()
+    named = full_context = Context()
     if HISTORY.call_later is not None and hooks.describe_process is not None:
         # Even its import can fail, if no file descriptor is left. The crash is still reported.
         with suppress(Exception):
-            named, shown = hooks.describe_process(failure, mode == "full")
+            named, full_context = hooks.describe_process(failure, mode == "full")
     cause = getattr(failure, "crash_site", "")
-    details = _details(shown, stack, cause)
+    details = _details(full_context, stack, cause)
     text, full_text = (
-        "\n".join(safe_line(each)[:_KEPT_LENGTH] for each in (summary, *lines))
+        "\n".join(safe_line(report_line)[:_KEPT_LENGTH] for report_line in (summary, *lines))
         for lines in (_details(named, stack, cause), details)
     )
-    kept = {"time": time.time(), "file": file, "line": line, "count": 1, "text": text}
-    kept |= {"full_text": full_text, "process": safe_line(named.process)}
-    kept["cause"] = safe_line(cause)[:_KEPT_LENGTH]
-    HISTORY.add(f"{file}:{line}", kept | {"summary": text.partition("\n")[0]})
+    history_entry = {"time": time.time(), "file": file, "line": line, "count": 1, "text": text}
+    history_entry |= {"full_text": full_text, "process": safe_line(named.process)}
+    history_entry["cause"] = safe_line(cause)[:_KEPT_LENGTH]
+    HISTORY.add(f"{file}:{line}", history_entry | {"summary": text.partition("\n")[0]})
     fields: dict[str, Any] = {"file": file, "line": line, **getattr(failure, "mesh_log_fields", {})}
     if mode == "short":
         _write(summary, [], fields)
         return
-    fields |= {"stack": [each.strip() for each in stack], "caused_by": cause}
-    fields |= {"last_message": shown.message, "state": shown.state, "supervisor": shown.supervisor}
-    _write(summary, details, fields | {"process": shown.definition.split(" ", 1)[-1]})
+    fields |= {"stack": [report_line.strip() for report_line in stack], "caused_by": cause}
+    fields |= {
+        "last_message": full_context.message,
+        "state": full_context.state,
+        "supervisor": full_context.supervisor,
+    }
+    _write(summary, details, fields | {"process": full_context.definition.split(" ", 1)[-1]})
 
 
 def _details(context: Context, stack: list[str], cause: str) -> list[str]:
@@ -191,10 +195,10 @@ def _write(summary: str, details: list[str], fields: dict[str, Any]) -> None:
         from meshrt import log
     except (ImportError, OSError):
         # A program without processes loads the module now, and may have no descriptor left.
-        write_error("".join(f"{safe_line(each)}\n" for each in (summary, *details)))
+        write_error("".join(f"{safe_line(line)}\n" for line in (summary, *details)))
     else:
-        known = {name: value for name, value in fields.items() if value}
-        log.report("error", "mesh.crash", summary, details=details, fields=known)
+        nonempty_fields = {name: value for name, value in fields.items() if value}
+        log.report("error", "mesh.crash", summary, details=details, fields=nonempty_fields)
 
 
 def _report_suppressed(position: str, count: int) -> None:
@@ -213,7 +217,7 @@ def recent_reports() -> list[dict[str, Any]]:
     (one more than the number of later reports at this position that were suppressed) and `cause`
     (the `crash_site` that made a call fail, or "").
     """
-    return [each.copy() for each in HISTORY.reports]
+    return [crash_report.copy() for crash_report in HISTORY.reports]
 
 
 def node_name() -> str:
@@ -402,16 +406,16 @@ def mesh_steps(failure: BaseException) -> list[TracebackType]:
 
 def _stack(failure: BaseException) -> list[tuple[CodeType, int, int]]:
     """Return the code, its own line and the line to show for each Mesh frame, innermost first."""
-    found = []
+    frames = []
     for step in traceback_steps(failure):
         code = step.tb_frame.f_code
         if "__mesh__" in step.tb_frame.f_globals and code not in FOREIGN:
             if not is_part(code):
-                found.append((code, step.tb_lineno, step.tb_lineno))
-            elif found and code.co_filename == found[-1][0].co_filename:
-                found[-1] = (*found[-1][:2], step.tb_lineno)
-    found.reverse()
-    return found
+                frames.append((code, step.tb_lineno, step.tb_lineno))
+            elif frames and code.co_filename == frames[-1][0].co_filename:
+                frames[-1] = (*frames[-1][:2], step.tb_lineno)
+    frames.reverse()
+    return frames
 
 
 def is_part(code: CodeType) -> bool:
@@ -438,9 +442,9 @@ def title(code: CodeType, line: int = 0) -> str:
         return code.co_qualname
     name = ""
     for part in code.co_qualname.split(" "):
-        own, _, first = part.partition(":")
+        function_name, _, first = part.partition(":")
         if not name or int(first) <= line:
-            name = own
+            name = function_name
     return name
 
 

@@ -65,7 +65,10 @@ class Census:
             totals.set_aside += count.set_aside
             if count.oldest is not None:
                 totals.oldest = min(totals.oldest, count.oldest)
-        start, self._last_id = self._last_id, max((each.last_id for each in counts), default=0)
+        start, self._last_id = (
+            self._last_id,
+            max((type_count.last_id for type_count in counts), default=0),
+        )
         if self._last_id - start >= _FULL_PAGE:
             return False
         self.is_running, self._totals, self._counted_at = False, self._partial, clock.wall()

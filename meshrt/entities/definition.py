@@ -80,14 +80,14 @@ class EntityType(Behaviour):
         function: Callable[..., Any],
         types: str = "",
         *,
-        brief: bool = False,
+        inline: bool = False,
         suspends: bool = False,
     ) -> Callable[..., Generator[Any, Any, Any]]:
         """Register a call handler, and return `client(me, key, *arguments, id, timeout)`.
 
         Other builds identify the handler by `name` and `types`. `timeout` is in milliseconds.
         """
-        self.handlers[name] = Handler(function, types, True, brief and not suspends, suspends)
+        self.handlers[name] = Handler(function, types, True, inline and not suspends, suspends)
 
         def client(
             me: Process,
@@ -106,7 +106,7 @@ class EntityType(Behaviour):
         function: Callable[..., Any],
         types: str = "",
         *,
-        brief: bool = False,
+        inline: bool = False,
         suspends: bool = False,
     ) -> Any:
         """Register a cast handler, and return its client function.
@@ -115,7 +115,7 @@ class EntityType(Behaviour):
         stores a message and does not wait. Its attribute `in_turn` does only that, takes no
         process, and is not a generator.
         """
-        self.handlers[name] = Handler(function, types, False, brief and not suspends, suspends)
+        self.handlers[name] = Handler(function, types, False, inline and not suspends, suspends)
 
         def in_turn(
             key: Key, *arguments: Any, after: int | None = None, timer: str | None = None

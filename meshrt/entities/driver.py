@@ -260,9 +260,9 @@ class Driver:
             host.wants_view = True
         if node is not None and name:
             sessions = {session.name: session for session in node.cluster.sessions.all()}
-            known, self._sessions = self._sessions, sessions
+            old_sessions, self._sessions = self._sessions, sessions
             connections = {
-                peer: membership.connections[peer] if known.get(peer) is session else now
+                peer: membership.connections[peer] if old_sessions.get(peer) is session else now
                 for peer, session in sessions.items()
             }
             if connections != membership.connections:

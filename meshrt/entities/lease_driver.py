@@ -107,7 +107,7 @@ class _Watchdog:
 
     async def _drain(self) -> None:
         self._check()
-        for body in [each for each in self.bodies if each not in self.spared]:
+        for body in [process for process in self.bodies if process not in self.spared]:
             await quiescence_of(body)
 
 
@@ -153,7 +153,7 @@ def hold(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any,
     if watchdog.bodies.get(me) == name:
         raise Panic(f"the process already holds the lease `{name}`, and would wait forever")
     while orphans := [
-        each for each in _orphans if _orphans[each] == name and not is_quiescent(each)
+        orphan for orphan in _orphans if _orphans[orphan] == name and not is_quiescent(orphan)
     ]:
         yield from await_quiescence(me, orphans[0])
         watchdog = _current_watchdog()

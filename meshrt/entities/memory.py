@@ -39,8 +39,11 @@ async def measure_entities(entities: list[Activation], meter: Meter) -> list[dic
         for entity in batch:
             types.setdefault(entity.address[0], []).append(entity)
         await checkpoint()
-    found = [{"type": name, **await _measure_type(each, meter)} for name, each in types.items()]
-    return sorted(found, key=itemgetter("state"), reverse=True)
+    measurements = [
+        {"type": name, **await _measure_type(activations, meter)}
+        for name, activations in types.items()
+    ]
+    return sorted(measurements, key=itemgetter("state"), reverse=True)
 
 
 async def _measure_type(entities: list[Activation], meter: Meter) -> dict[str, Any]:

@@ -243,7 +243,7 @@ class Writer:
 
     def _report_conflict(self, node: str) -> None:
         host = self._host
-        others = [each.node for each in host.membership.others()]
+        others = [member.node for member in host.membership.others()]
         if node and node in others:
             text = _duplicate_name(node)
         elif not node or "" in others:
@@ -284,7 +284,9 @@ class Writer:
 
     async def _evict(self) -> None:
         # The members take turns, so that a locked row does not protect the others.
-        member = min(self._expired, key=lambda each: (each.id <= self._evicted_id, each.id))
+        member = min(
+            self._expired, key=lambda candidate: (candidate.id <= self._evicted_id, candidate.id)
+        )
         self._expired.remove(member)
         self._evicted_id = member.id
         await self._store.evict(member.id, member.seq)

@@ -67,8 +67,8 @@ def written_exponent(text: str) -> int:
 
 def _normalized(text: str) -> tuple[str, int]:
     """Return the significant digits of a number and the power of ten of the last one."""
-    whole, _, fraction = text.lower().partition("e")[0].removeprefix("-").partition(".")
-    digits = (whole + fraction).lstrip("0")
+    integer_part, _, fraction = text.lower().partition("e")[0].removeprefix("-").partition(".")
+    digits = (integer_part + fraction).lstrip("0")
     significant = digits.rstrip("0")
     if not significant:
         return "", 0

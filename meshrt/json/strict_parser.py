@@ -62,8 +62,8 @@ class Reader:
         column = len(before[before.rfind("\n") + 1 :].encode("utf-8", "surrogatepass"))
         raise JsonSyntaxError(f"{message} at line {line} column {column}")
 
-    def _ended(self, what: str) -> NoReturn:
-        self._fail(f"EOF while parsing {what}", len(self._text))
+    def _ended(self, construct: str) -> NoReturn:
+        self._fail(f"EOF while parsing {construct}", len(self._text))
 
     def _skip(self) -> str:
         """Skip whitespace and return the next character, or `""` at the end of the input."""
@@ -96,10 +96,10 @@ class Reader:
 
     def _name(self, name: str, value: Any) -> Any:
         for position, expected in enumerate(name):
-            found = self._text[self._at + position : self._at + position + 1]
-            if not found:
+            character = self._text[self._at + position : self._at + position + 1]
+            if not character:
                 self._ended("a value")
-            if found != expected:
+            if character != expected:
                 self._fail("expected ident", self._at + position + 1)
         self._at += len(name)
         return value
@@ -180,7 +180,7 @@ class Reader:
     def _number(self) -> Any:
         text = self._text
         start = self._at
-        whole = True
+        is_integer = True
         if text[self._at] == "-":
             self._at += 1
         if text.startswith("0", self._at):
@@ -190,17 +190,17 @@ class Reader:
         else:
             self._some_digits()
         if text.startswith(".", self._at):
-            whole = False
+            is_integer = False
             self._at += 1
             self._some_digits()
         if text[self._at : self._at + 1] in ("e", "E"):
-            whole = False
+            is_integer = False
             self._at += 1
             if text[self._at : self._at + 1] in ("+", "-"):
                 self._at += 1
             self._some_digits()
         number = text[start : self._at]
-        return integer_or_numeral(number) if whole else number.encode()
+        return integer_or_numeral(number) if is_integer else number.encode()
 
     def _some_digits(self) -> None:
         text = self._text

@@ -118,7 +118,7 @@ class _Launcher:
     def run(self) -> int | None:
         """Return None in a new node, or the exit status when all nodes have exited."""
         while True:
-            node = min(self._nodes, key=lambda each: each.due)
+            node = min(self._nodes, key=lambda candidate: candidate.due)
             if node.due <= time.monotonic():
                 if self._fork(node) == 0:
                     return None

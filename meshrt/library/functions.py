@@ -74,7 +74,7 @@ class LibraryFunction:
         value: bool,
         python_module: str,
         python_name: str,
-        alone: Any = None,
+        blocking: Any = None,
         documentation: str | None = None,
         choices: tuple[str, ...] = (),
         parks: bool = False,
@@ -88,7 +88,7 @@ class LibraryFunction:
         self.literals = literals
         self.choices = choices
         self._documentation = documentation or ""
-        self.alone = alone
+        self.alone = blocking
         self.name = name
         self.signature = signature
         self.function = function
@@ -111,8 +111,8 @@ class LibraryFunction:
         code = getattr(self.function, "__code__", None)
         if code is None:
             return f"{name} :: {self.signature}"
-        written = code.co_argcount - len(self.function.__defaults__ or ())
-        names = code.co_varnames[1 if self.suspends else 0 : written]
+        required_count = code.co_argcount - len(self.function.__defaults__ or ())
+        names = code.co_varnames[1 if self.suspends else 0 : required_count]
         types, rest = _parameters(self.signature)
         if len(names) != len(types):
             return f"{name} :: {self.signature}"
@@ -174,7 +174,7 @@ def mesh(
     *,
     suspends: bool = False,
     process: bool = False,
-    alone: Any = None,
+    blocking: Any = None,
     choices: tuple[str, ...] = (),
     parks: bool = False,
     literals: tuple[LiteralCheck, ...] = (),
@@ -190,7 +190,7 @@ def mesh(
             process.
         process: The function needs the scheduler but does not suspend. A program that uses neither
             kind of function runs without Trio.
-        alone: A blocking equivalent of a function that suspends only to let other processes run,
+        blocking: A blocking equivalent of a function that suspends only to let other processes run,
             such as a database query. A program that has no other use for processes calls it
             instead, and does not need Trio.
         choices: The allowed names of the last Atom argument, which the compiler checks.
@@ -213,11 +213,11 @@ def mesh(
             signature,
             function,
             suspends,
-            process or (suspends and alone is None),
+            process or (suspends and blocking is None),
             False,
             function.__module__,
             function.__name__,
-            alone,
+            blocking,
             function.__doc__,
             choices,
             parks,

@@ -62,11 +62,15 @@ def write(level: str, text: str, fields: str = "{}", logger: str = _PROGRAM_LOGG
         tree = {} if fields == "{}" else parse(fields)
     except JsonSyntaxError:
         tree = fields
-    own = tree if isinstance(tree, dict) else {"value": tree}
+    user_fields = tree if isinstance(tree, dict) else {"value": tree}
     if logger != _PROGRAM_LOGGER:
-        text, own = redacted(text), redact_data(own)
-    members = context() | without_reserved_names(own)
-    line = json_line(level, logger, text, members) if is_json() else text_line(level, text, own)
+        text, user_fields = redacted(text), redact_data(user_fields)
+    members = context() | without_reserved_names(user_fields)
+    line = (
+        json_line(level, logger, text, members)
+        if is_json()
+        else text_line(level, text, user_fields)
+    )
     _emit(
         level, logger, text if logger == _PROGRAM_LOGGER else escape_controls(text), members, line
     )
@@ -130,7 +134,7 @@ def _emit(level: str, name: str, text: str, fields: dict[str, Any], line: str) -
 def _with_floats(value: Any) -> Any:
     """Convert a JSON document to the plain Python values that other handlers expect."""
     if isinstance(value, dict):
-        return {name: _with_floats(each) for name, each in value.items()}
+        return {name: _with_floats(child) for name, child in value.items()}
     if isinstance(value, list):
-        return [_with_floats(each) for each in value]
+        return [_with_floats(child) for child in value]
     return float(value) if isinstance(value, Numeral) else value

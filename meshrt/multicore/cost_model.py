@@ -93,9 +93,9 @@ class CostEstimate:
         """
         self.here = min(seconds, 4 * self.here + MIN_SECONDS / 10) if self.here else seconds
 
-    def learn(self, there: float, sending: float) -> None:
+    def learn(self, worker_seconds: float, sending: float) -> None:
         """Record the duration of a call in a worker, and the local cost of sending it."""
-        self.here = there + _JOB
+        self.here = worker_seconds + _JOB
         self.sending = sending
 
     def should_offload(self, cores: Cores, calls: int) -> bool:
@@ -121,7 +121,7 @@ def cost_estimate_of(function: Callable[..., Any]) -> CostEstimate:
     if function.__class__ is Suspending:
         function = function.generator
     code: CodeType = function.__code__
-    found = _estimates.get(id(code))
-    if found is None:
-        found = _estimates[id(code)] = CostEstimate(code)
-    return found
+    estimate = _estimates.get(id(code))
+    if estimate is None:
+        estimate = _estimates[id(code)] = CostEstimate(code)
+    return estimate

@@ -256,7 +256,7 @@ class Cores:
                 return await worker.reply()
             finally:
                 del self._cancel_scopes[batch]
-        raise WorkerExited(wanted=True)
+        raise WorkerExited(is_intentional=True)
 
     def _deliver(self, batch: Batch, reply: Any) -> None:
         if reply[1] is None:

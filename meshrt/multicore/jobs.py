@@ -42,41 +42,41 @@ def start(owner: Process, function: Callable[..., Any]) -> Process:
 @preemptible_in_callback
 def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
     """Run a job with a portable function, either in a worker or locally."""
-    known = cost_estimate_of(function)
-    if known.is_brief():
+    estimate = cost_estimate_of(function)
+    if estimate.is_brief():
         # Measurements since the job was started show that it is short.
         return (yield from call(me, function))
     # A job cannot move once it has started, so wait until the cost is known. One time slice of the
     # running job says little, especially on a busy machine.
-    while known.is_growing and not cores.has_burst and not _pays(cores, known):
+    while estimate.is_growing and not cores.has_burst and not _pays(cores, estimate):
         yield from me.sleep(_POLL_MS)
-    asked = _pays(cores, known) and not cores.wants_probe()
-    if asked:
-        outcome = yield from _ask(me, cores, known, function)
+    is_offloaded = _pays(cores, estimate) and not cores.wants_probe()
+    if is_offloaded:
+        outcome = yield from _ask(me, cores, estimate, function)
         if outcome is not None:
             if len(outcome) == 1:
                 return outcome[0]
             raise WorkerPanic(*outcome)
-    known.began = began = thread_time()
-    known.timed = me
+    estimate.began = started_at = thread_time()
+    estimate.timed = me
     try:
         return (yield from call(me, function))
     finally:
-        seconds = thread_time() - began
-        known.note(seconds)
-        known.began = known.timed = None
+        seconds = thread_time() - started_at
+        estimate.note(seconds)
+        estimate.began = estimate.timed = None
         if seconds > MIN_SECONDS:
             cores.missed += seconds
-        if asked:
+        if is_offloaded:
             cores.done_here()
 
 
 _ONE: Final = Suspending(_run)
 
 
-def _pays(cores: Cores, known: CostEstimate) -> bool:
+def _pays(cores: Cores, estimate: CostEstimate) -> bool:
     """Return whether it pays to offload a single job."""
-    return known.seconds > MIN_SECONDS and known.should_offload(cores, cores.jobs)
+    return estimate.seconds > MIN_SECONDS and estimate.should_offload(cores, cores.jobs)
 
 
 class _Reply:
@@ -84,9 +84,9 @@ class _Reply:
 
     __slots__ = ("has_come", "known", "value", "waiter")
 
-    def __init__(self, waiter: Process, known: CostEstimate) -> None:
+    def __init__(self, waiter: Process, estimate: CostEstimate) -> None:
         self.waiter = waiter
-        self.known = known
+        self.known = estimate
         self.value: Any = None
         self.has_come = False
 
@@ -106,7 +106,7 @@ class _Reply:
 
 
 def _ask(
-    me: Process, cores: Cores, known: CostEstimate, function: Callable[..., Any]
+    me: Process, cores: Cores, estimate: CostEstimate, function: Callable[..., Any]
 ) -> Generator[Any, Any, tuple[Any, ...] | None]:
     """Run `function` in a worker and return the outcome.
 
@@ -114,16 +114,16 @@ def _ask(
     """
     from meshrt.multicore.serialization import NotPortable, decode, encode
 
-    began = thread_time()
-    reply = _Reply(me, known)
+    started_at = thread_time()
+    reply = _Reply(me, estimate)
     try:
-        written = encode(function), encode([()])
-        batch = Batch(new_key(), *written, reply.deliver, brief=known.seconds < BRIEF)
+        payloads = encode(function), encode([()])
+        batch = Batch(new_key(), *payloads, reply.deliver, is_short=estimate.seconds < BRIEF)
     except NotPortable:
-        known.stays = True
+        estimate.stays = True
         cores.pool.here += 1
         return None
-    sending = thread_time() - began
+    sending = thread_time() - started_at
     scheduler.operations += 1
     try:
         cores.submit(batch)
@@ -139,10 +139,10 @@ def _ask(
     finally:
         scheduler.operations -= 1
     if not reply.is_outcome:
-        known.stays |= reply.value is not None
+        estimate.stays |= reply.value is not None
         return None
     seconds, outcomes = reply.value
-    began = thread_time()
+    started_at = thread_time()
     outcome: tuple[Any, ...] = decode(outcomes)[0]
-    known.learn(seconds, sending + thread_time() - began)
+    estimate.learn(seconds, sending + thread_time() - started_at)
     return outcome

@@ -102,18 +102,18 @@ class _Mapping:
         The estimate uses only CPU time. On a busy machine, a job may have made no progress when a
         timeout expires, and must not be mistaken for a short one.
         """
-        known = self.known
-        size = min(int(_BATCH / known.here), job.MAX_CONCURRENT) if known.here else 1
+        estimate = self.known
+        size = min(int(_BATCH / estimate.here), job.MAX_CONCURRENT) if estimate.here else 1
         first = self.next
         # The size at most doubles, because the first items may be cheaper than the rest.
         last = self.next = min(first + max(1, min(size, first)), len(self.items))
-        began = thread_time()
+        started_at = thread_time()
         measured = last - first
         timer: Timer
 
         def measure() -> float:
-            seconds = thread_time() - began
-            known.here = seconds / measured
+            seconds = thread_time() - started_at
+            estimate.here = seconds / measured
             return seconds
 
         def cut_short(_timer: Timer) -> None:
@@ -121,7 +121,7 @@ class _Mapping:
             nonlocal measured, timer
             if jobs[0].start is not None:
                 timer = scheduler.timers.start(monotonic() + _BATCH, cut_short)
-            elif not known.stays:
+            elif not estimate.stays:
                 while jobs[-1].start is not None:
                     jobs.pop().interrupt(KILLED)
                 if first + len(jobs) < last:
@@ -191,19 +191,19 @@ class _Mapping:
         size = max(left // (2 * self.cores.count or 1), int(_MIN_BATCH / seconds), 1)
         most = int(_SENDING / self.known.sending) if self.known.sending else _FIRST_CALLS
         last = first + min(size, max(1, int(_BATCH / seconds)), max(1, most), left)
-        began = thread_time()
+        started_at = thread_time()
         try:
             calls = encode([(item,) for item in self.items[first:last]])
         except NotPortable:
             self.known.stays = True
             return
-        sending = thread_time() - began
+        sending = thread_time() - started_at
 
         def deliver(reply: Any) -> None:
             self.take(batch, first, last, sending, reply)
 
-        brief = seconds * (last - first) < BRIEF
-        batch = Batch(self.key, function, calls, deliver, brief=brief)
+        is_short = seconds * (last - first) < BRIEF
+        batch = Batch(self.key, function, calls, deliver, is_short=is_short)
         self.next = last
         self.batches[batch] = None
         self.cores.submit(batch)
@@ -217,10 +217,10 @@ class _Mapping:
         from meshrt.multicore.serialization import decode
 
         seconds, outcomes = reply
-        began = thread_time()
+        started_at = thread_time()
         self.outcomes[first:last] = [_result(outcome) for outcome in decode(outcomes)]
         calls = last - first
-        self.known.learn(seconds / calls, (sending + thread_time() - began) / calls)
+        self.known.learn(seconds / calls, (sending + thread_time() - started_at) / calls)
         self.finish(batch)
 
     def do_here(self, batch: Batch, first: int, last: int) -> None:

@@ -47,9 +47,9 @@ class Batch:
         calls: bytes,
         deliver: Callable[[Any], object],
         *,
-        brief: bool = False,
+        is_short: bool = False,
     ) -> None:
-        self.brief = brief
+        self.brief = is_short
         self.key = key
         self.function = function
         self.calls = calls

@@ -23,11 +23,11 @@ def is_portable(function: Callable[..., Any]) -> bool:
     if function.__class__ is not FunctionType:
         return False
     code = function.__code__
-    known = _known.get(id(code))
-    if known is None:
+    cache_entry = _known.get(id(code))
+    if cache_entry is None:
         marks = function.__globals__.get("__mesh_portable__", ())
         line = -code.co_firstlineno if code.co_flags & _NESTED else code.co_firstlineno
         parameters = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
         marked = (line, *parameters) in marks
-        known = _known[id(code)] = code, marked
-    return known[1]
+        cache_entry = _known[id(code)] = code, marked
+    return cache_entry[1]

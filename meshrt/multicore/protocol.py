@@ -26,9 +26,9 @@ FUNCTION_CACHE_SIZE: Final = 16
 class WorkerExited(Exception):
     """The exit of a worker or the fork server. `wanted` is true if the exit was intentional."""
 
-    def __init__(self, *, wanted: bool = False) -> None:
+    def __init__(self, *, is_intentional: bool = False) -> None:
         super().__init__()
-        self.wanted = wanted
+        self.wanted = is_intentional
 
 
 def frame(message: Any) -> bytes:

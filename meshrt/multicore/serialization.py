@@ -129,15 +129,19 @@ def reduce_closure(function: FunctionType) -> Any:
     decides whether the function may run there.
     """
     code = function.__code__
-    written = _written.get(id(code))
-    if written is None:
-        written = _written[id(code)] = code, marshal.dumps(code)
+    encoded_code = _written.get(id(code))
+    if encoded_code is None:
+        encoded_code = _written[id(code)] = code, marshal.dumps(code)
     cells = function.__closure__
     # Captured values may refer to the function itself, so they are restored after its creation.
-    made = written[1], function.__globals__["__name__"], 0 if cells is None else len(cells)
+    arguments = (
+        encoded_code[1],
+        function.__globals__["__name__"],
+        0 if cells is None else len(cells),
+    )
     captured = [cell.cell_contents for cell in cells or ()]
     state = captured, function.__defaults__, function.__kwdefaults__
-    return _new_function, made, state, None, None, _complete_function
+    return _new_function, arguments, state, None, None, _complete_function
 
 
 def _is_portable_stdlib(function: FunctionType) -> bool:
@@ -145,8 +149,8 @@ def _is_portable_stdlib(function: FunctionType) -> bool:
     if function.__module__.startswith(("meshrt.json.", "meshrt.values.")):
         return True
     return any(
-        known.function is function and is_portable_stdlib_function(known)
-        for known in LIBRARY.values()
+        library_function.function is function and is_portable_stdlib_function(library_function)
+        for library_function in LIBRARY.values()
     )
 
 
@@ -159,11 +163,11 @@ def _global_function(module: str, name: str) -> Any:
     return getattr(sys.modules[module], name)
 
 
-def _new_function(written: bytes, module: str, cells: int) -> FunctionType:
+def _new_function(marshalled_code: bytes, module: str, cells: int) -> FunctionType:
     # Reuse the code object, so that the interpreter's specialization of it is preserved.
-    code = _read.get(written)
+    code = _read.get(marshalled_code)
     if code is None:
-        code = _read[written] = marshal.loads(written)
+        code = _read[marshalled_code] = marshal.loads(marshalled_code)
     names = vars(import_module(module))
     return FunctionType(code, names, None, None, tuple(CellType() for _ in range(cells)))
 

@@ -116,10 +116,10 @@ def exit_with_parent(life: int) -> None:
     flags = fcntl.fcntl(life, fcntl.F_GETFL)
     fcntl.fcntl(life, fcntl.F_SETFL, flags | os.O_ASYNC | os.O_NONBLOCK)
     try:
-        ended = os.read(life, 1) == b""
+        is_closed = os.read(life, 1) == b""
     except BlockingIOError:
-        ended = False
-    if ended:
+        is_closed = False
+    if is_closed:
         os._exit(0)
 
 
@@ -147,7 +147,7 @@ def answer(
         arguments = decode(calls)
         called = functions[key]
         start = thread_time()
-        outcomes = [_outcome(called, given) for given in arguments]
+        outcomes = [_outcome(called, call_arguments) for call_arguments in arguments]
         seconds = thread_time() - start
         return seconds, encode(outcomes, _ENCODE_TIMEOUT)
     except (NeedsScheduler, Exception):

@@ -44,11 +44,11 @@ def query_status(target: str, cookie: str, timeout: float) -> dict[str, Any]:
     """
     reply = _query_node(target, cookie, timeout, StatusRequest(1))
     assert isinstance(reply, StatusReply)
-    found: dict[str, Any] = redact_data(asdict(reply))
-    for entry in found["names"]:
+    status: dict[str, Any] = redact_data(asdict(reply))
+    for entry in status["names"]:
         pid = entry["pid"]
         entry["pid"] = f"<{pid['node']}.{pid['number']}.{pid['creation']}>"
-    return found
+    return status
 
 
 def query_subject(
@@ -64,8 +64,8 @@ def query_subject(
     if not reply.ok:
         raise AdminRequestError(f"{target}: {reply.text}")
     with suppress(ValueError, TypeError, RecursionError):
-        if isinstance(found := redact_data(json.loads(reply.value)), dict):
-            return found
+        if isinstance(document := redact_data(json.loads(reply.value)), dict):
+            return document
     raise AdminRequestError(f"{target} sent an invalid reply")
 
 
@@ -81,8 +81,8 @@ async def request(
     assert isinstance(reply, CallReply)
     if not reply.ok:
         raise AdminRequestError(f"{target}: {reply.text}")
-    found: tuple[Any, ...] = reply.value
-    return found
+    reply_values: tuple[Any, ...] = reply.value
+    return reply_values
 
 
 def _query_node(

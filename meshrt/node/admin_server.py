@@ -141,12 +141,12 @@ class AdminServer:
     def messages_received(self, connection: Connection, messages: list[Message]) -> None:
         """Handle the connection's single query. Abort the connection on any other message."""
         message = messages[0]
-        asks = len(messages) == 1 and connection not in self._asked
-        if asks and isinstance(message, StatusRequest):
+        is_first_query = len(messages) == 1 and connection not in self._asked
+        if is_first_query and isinstance(message, StatusRequest):
             self._asked.add(connection)
             self._host.cluster.request_status(connection, message.request, trio.current_time())
             self._host.flush()
-        elif asks and isinstance(message, Call) and message.name in _ALL_SUBJECTS:
+        elif is_first_query and isinstance(message, Call) and message.name in _ALL_SUBJECTS:
             self._asked.add(connection)
             scheduler.nursery.start_soon(_handle_query, self._host.cluster, connection, message)
         else:
@@ -163,8 +163,8 @@ class AdminServer:
 
 async def _handle_query(cluster: Cluster, connection: Connection, call: Call) -> None:
     try:
-        answer = await _answer(cluster, connection, call)
-        connection.send(CallReply(call.request, True, answer, ""))
+        reply_value = await _answer(cluster, connection, call)
+        connection.send(CallReply(call.request, True, reply_value, ""))
     except ValueError as error:
         connection.send(CallReply(call.request, False, None, str(error)))
     except Exception as error:

@@ -66,27 +66,27 @@ def start_from_env(me: Process, started: Callable[[], object]) -> Generator[Any,
     Returns `Ok(BootstrapStatus)` or `Err(message)`.
     """
     try:
-        wanted = LAUNCHED[0] if LAUNCHED else plan(socket.gethostname())
+        startup_plan = LAUNCHED[0] if LAUNCHED else plan(socket.gethostname())
     except BadEnvironment as error:
         return Err(str(error))
-    if not wanted.name:
-        return Ok(BootstrapStatus("standalone", "", "", wanted.port))
-    code = yield from start(me, wanted.name, wanted.cookie, wanted.cookie_file)
+    if not startup_plan.name:
+        return Ok(BootstrapStatus("standalone", "", "", startup_plan.port))
+    code = yield from start(me, startup_plan.name, startup_plan.cookie, startup_plan.cookie_file)
     if code == STARTED:
         node = program_node()
-        for peer in wanted.peers:
+        for peer in startup_plan.peers:
             node.cluster.join(peer, _now())
             node.flush()
-        status = BootstrapStatus("cluster", self_name(), wanted.seed, wanted.port)
+        status = BootstrapStatus("cluster", self_name(), startup_plan.seed, startup_plan.port)
         # The peers that are connected already may send work during the wait.
         started()
-        yield from me.trio(wait_for_peers, node, wanted.peers)
+        yield from me.trio(wait_for_peers, node, startup_plan.peers)
         return Ok(status)
     if code == ALREADY_STARTED:
         return Err("this node is already started")
     if code == CANNOT_BIND:
-        return Err(f"cannot listen on {describe_bind(wanted.name)}")
-    return Err(f"cannot start {wanted.name}: invalid node name, cookie or TLS files")
+        return Err(f"cannot listen on {describe_bind(startup_plan.name)}")
+    return Err(f"cannot start {startup_plan.name}: invalid node name, cookie or TLS files")
 
 
 def stop(me: Process) -> IntLater:
@@ -126,9 +126,9 @@ def ping(me: Process, name: str) -> Generator[Any, Any, bool]:
 def disconnect(name: str) -> int:
     """Disconnect from a node. Return 0, or 1 if it is not connected."""
     node = program_node()
-    ended = node.cluster.disconnect(name, _now())
+    was_connected = node.cluster.disconnect(name, _now())
     node.flush()
-    return 0 if ended else 1
+    return 0 if was_connected else 1
 
 
 def self_name() -> str:

@@ -37,17 +37,17 @@ class Discovery:
 
         `connected` lists the nodes that this node has a session with.
         """
-        found = self._found = list(dict.fromkeys(addresses))[:MAX_ADDRESSES]
-        known = set(found)
+        unique_addresses = self._found = list(dict.fromkeys(addresses))[:MAX_ADDRESSES]
+        address_set = set(unique_addresses)
         self._round += 1
         for table in (self._names, self._content):
-            for address in [address for address in table if address not in known]:
+            for address in [address for address in table if address not in address_set]:
                 del table[address]
-        if known:
+        if address_set:
             # The claim that an address is our own is unauthenticated, and addresses can be
             # reassigned.
-            self._own &= known
-        return [address for address in found if self._wanted(address, connected)]
+            self._own &= address_set
+        return [address for address in unique_addresses if self._wanted(address, connected)]
 
     def unreached(self, connected: Collection[str]) -> list[str] | None:
         """Return the addresses that belong neither to this node nor to one in `connected`.
@@ -60,7 +60,11 @@ class Discovery:
             return None
         reached = {address for address in self._found if not self._wanted(address, connected)}
         families = {":" in address for address in reached or self._found}
-        return [each for each in self._found if each not in reached and (":" in each) in families]
+        return [
+            candidate
+            for candidate in self._found
+            if candidate not in reached and (":" in candidate) in families
+        ]
 
     def _wanted(self, address: str, connected: Collection[str]) -> bool:
         if address in self._own or self._names.get(address) in connected:

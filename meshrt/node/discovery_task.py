@@ -132,7 +132,7 @@ class DiscoveryTask:
 
         host = f"[{address}]" if ":" in address else address
         where = NodeName(f"discovery@{host}:{self._port}", "discovery", address, self._port)
-        met: list[tuple[str, int]] = []
+        attempts: list[tuple[str, int]] = []
         scope = trio.CancelScope()
 
         def inspect(peer: PeerInfo) -> str | None:
@@ -141,7 +141,7 @@ class DiscoveryTask:
             attempt = self._host.cluster.meet(peer.name, peer.creation, trio.current_time())
             if attempt is None:
                 return "no connection is needed"
-            met.append((peer.name, attempt))
+            attempts.append((peer.name, attempt))
             scope.deadline = trio.current_time() + PROOF_TIME
             return None
 
@@ -151,8 +151,8 @@ class DiscoveryTask:
             if scope.cancelled_caught:
                 raise DialFailed(f"{where} did not authenticate in time")
         except DialFailed as failure:
-            if met:
-                self._host.dial_failed(*met[0], failure)
+            if attempts:
+                self._host.dial_failed(*attempts[0], failure)
                 if failure.rejection is not None:
                     # The cluster logs the rejection if necessary.
                     return
@@ -185,12 +185,12 @@ def configured_discovery(host: Host, wire: TransportConfig) -> DiscoveryTask | N
 async def _resolve(seed: str) -> list[str]:
     """Return the sorted addresses of a host name. Raises OSError."""
     try:
-        found = await trio.socket.getaddrinfo(seed, None, type=socket.SOCK_STREAM)
+        address_infos = await trio.socket.getaddrinfo(seed, None, type=socket.SOCK_STREAM)
     except socket.gaierror as error:
         raise real_cause(error) from None
     except UnicodeError:
         raise OSError(f"not a host name: {seed}") from None
-    return sorted({str(address[0]) for *_, address in found})
+    return sorted({str(address[0]) for *_, address in address_infos})
 
 
 def outcome_of(failure: DialFailed) -> Outcome:

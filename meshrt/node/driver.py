@@ -196,8 +196,8 @@ class Node:
         try:
             listener = await trio.to_thread.run_sync(bind, bind_address(name))
         except (OSError, names.InvalidName) as error:
-            why = getattr(error, "strerror", None) or error
-            self.report(f"start: cannot listen on {describe_bind(text)}: {why}")
+            reason = getattr(error, "strerror", None) or error
+            self.report(f"start: cannot listen on {describe_bind(text)}: {reason}")
             return CANNOT_BIND
         if name.port == 0:
             name = name.with_port(listener.port)

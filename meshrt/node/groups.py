@@ -127,7 +127,7 @@ class Groups:
         members = [] if key is None else [*MEMBERS.get(key, ())]
         value: object = None
         if request.handler == "members":
-            value = List.adopt([each.number for each in members if isinstance(each, Process)])
+            value = List.adopt([member.number for member in members if isinstance(member, Process)])
         elif members and not isinstance(members[0], Process):
             value = members[0].backlog()
         try:

@@ -26,24 +26,24 @@ async def wait_for_peers(node: Node, peers: Collection[str]) -> None:
     """
     cluster = node.cluster
     # A peer that has left again, for example in a rolling restart, is not awaited a second time.
-    met = {cluster.name, *cluster.nodes()}
+    seen_nodes = {cluster.name, *cluster.nodes()}
 
     def missing() -> list[str]:
         if not cluster.started:
             return []
-        names = sorted({*peers, *cluster.pending_peers()} - met)
-        return names + (node.discovery.unreached(met) if node.discovery else [])
+        names = sorted({*peers, *cluster.pending_peers()} - seen_nodes)
+        return names + (node.discovery.unreached(seen_nodes) if node.discovery else [])
 
     timeout = cluster.settings.join_time
-    cluster.on_ready = met.add
+    cluster.on_ready = seen_nodes.add
     try:
         with trio.move_on_after(timeout):
             while missing():
                 await node.changed()
     finally:
         cluster.on_ready = None
-    if timeout and (late := missing()):
-        names = ", ".join(late[:_SHOWN]) + (", …" if len(late) > _SHOWN else "")
+    if timeout and (missing_nodes := missing()):
+        names = ", ".join(missing_nodes[:_SHOWN]) + (", …" if len(missing_nodes) > _SHOWN else "")
         node.report(
             f"start: continuing without {names} after {timeout:g} s ({JOIN_TIMEOUT_MS}). "
             "Global names may conflict when they connect"

@@ -48,33 +48,33 @@ async def answer(
             return json.dumps(await processes(order, limit, names))
         case "snapshot", str(), int():
             return json.dumps(await _snapshot(shows_values))
-        case "process", str(wanted), int(depth) if depth > 0:
-            process = _find(cluster, wanted)
+        case "process", str(name_or_pid), int(depth) if depth > 0:
+            process = _find(cluster, name_or_pid)
             if isinstance(process, str):
                 return json.dumps({"home": process})
-            found = {
+            details = {
                 "process": dict(information(process), names=", ".join(names(process))),
                 "stack": stack(process, depth),
                 "memory": await Meter().measure(process),
             }
-            return json.dumps({**found, "shows_messages": shows_values})
+            return json.dumps({**details, "shows_messages": shows_values})
     raise ValueError("invalid query from meshc observe")
 
 
-def _find(cluster: Cluster, wanted: str) -> Process | str:
+def _find(cluster: Cluster, name_or_pid: str) -> Process | str:
     """Return the process with this name or pid, or the name of its node if that is another one."""
-    number = _PID.fullmatch(wanted)
+    number = _PID.fullmatch(name_or_pid)
     # A name that looks like a pid must not hide that process. A bare number can be a name.
-    is_pid = number is not None and not wanted.isdigit()
-    process = None if is_pid else NAMES.find(wanted)
-    if process is None and not is_pid and (pid := cluster.whereis(wanted)):
+    is_pid = number is not None and not name_or_pid.isdigit()
+    process = None if is_pid else NAMES.find(name_or_pid)
+    if process is None and not is_pid and (pid := cluster.whereis(name_or_pid)):
         if pid.node != cluster.name:
             return pid.node
         process = PROCESSES.get(pid.number)
     if process is None and number:
         process = PROCESSES.get(int(number[1] or number[2]))
     if process is None or not process.alive:
-        raise ValueError(f"no such process {wanted}")
+        raise ValueError(f"no such process {name_or_pid}")
     return process
 
 

@@ -66,10 +66,10 @@ class Host(Protocol):
 
 
 class _Replies(dict[object, Any]):
-    """The replies to `wanted` requests, by key. The last one ends the sleep of `process`."""
+    """The replies to `expected_count` requests, by key. The last one ends the sleep of `process`."""
 
-    def __init__(self, process: Process, wanted: int) -> None:
-        self._process, self._wanted = process, wanted
+    def __init__(self, process: Process, expected_count: int) -> None:
+        self._process, self._wanted = process, expected_count
 
     def answer(self, key: object, reply: object) -> None:
         """Record a reply."""
@@ -213,10 +213,12 @@ class Requests:
         """
         calls = self._host.cluster.calls
         end = self._now() + responsiveness.MAX_SILENCE
-        asked = {next(self._keys): session for session in sessions if is_responsive(session)}
-        replies = _Replies(me, len(asked))
+        sessions_by_key = {
+            next(self._keys): session for session in sessions if is_responsive(session)
+        }
+        replies = _Replies(me, len(sessions_by_key))
         try:
-            for key, session in asked.items():
+            for key, session in sessions_by_key.items():
                 try:
                     session.connection.send(request(session, key))
                 except Exception as error:
@@ -224,15 +226,16 @@ class Requests:
                 calls.expect(key, session, inf)
                 self._waiting[key] = (replies, key)
             while self._now() < end and any(
-                key not in replies and is_responsive(session) for key, session in asked.items()
+                key not in replies and is_responsive(session)
+                for key, session in sessions_by_key.items()
             ):
                 yield from me.sleep(round(responsiveness.CHECK_INTERVAL * 1000))
         finally:
-            for key, session in asked.items():
+            for key, session in sessions_by_key.items():
                 calls.finish(session, key)
                 self._waiting.pop(key, None)
-        found = [(session, replies.get(key)) for key, session in asked.items()]
-        return [(session, reply.value) for session, reply in found if reply and reply.ok]
+        session_replies = [(session, replies.get(key)) for key, session in sessions_by_key.items()]
+        return [(session, reply.value) for session, reply in session_replies if reply and reply.ok]
 
     def _exchange(
         self, me: Process, session: Session | None, message: Call | Request, timeout: float

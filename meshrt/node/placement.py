@@ -16,8 +16,8 @@ def ranked(key: str, nodes: Iterable[str]) -> list[str]:
     start = blake2b(key.encode("utf-8", "replace"), digest_size=8)
 
     def rank(node: str) -> tuple[bytes, str]:
-        own = start.copy()
-        own.update(node.encode())
-        return own.digest(), node
+        hasher = start.copy()
+        hasher.update(node.encode())
+        return hasher.digest(), node
 
     return sorted(nodes, key=rank)

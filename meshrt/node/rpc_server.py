@@ -63,12 +63,12 @@ def start_process(host: Host, effect: StartProcess) -> None:
     """Spawn a process for a peer. If requested, it is linked before it runs."""
     request = effect.spawn
     cluster = host.cluster
-    found = find_function(FUNCTIONS, request.name, request.arity, request.signature)
-    if isinstance(found, str) or len(request.args) != request.arity:
-        text = found if isinstance(found, str) else "wrong number of arguments"
+    entry_point = find_function(FUNCTIONS, request.name, request.arity, request.signature)
+    if isinstance(entry_point, str) or len(request.args) != request.arity:
+        text = entry_point if isinstance(entry_point, str) else "wrong number of arguments"
         cluster.process_started(effect.connection, request, None, text)
         return
-    process = spawn_entry(found, *request.args)
+    process = spawn_entry(entry_point, *request.args)
     if request.linked:
         process.add_link(host.pid(request.requester))
         cluster.link_before_start(effect.connection, request, process.number)
@@ -77,16 +77,16 @@ def start_process(host: Host, effect: StartProcess) -> None:
 
 def start_call(host: Host, connection: Connection | None, call: Call) -> None:
     """Run a function for a peer, or for a local caller if `connection` is None."""
-    found = find_function(FUNCTIONS, call.name, call.arity, call.signature, call.result)
-    if isinstance(found, str) or len(call.args) != call.arity:
-        text = found if isinstance(found, str) else "wrong number of arguments"
+    entry_point = find_function(FUNCTIONS, call.name, call.arity, call.signature, call.result)
+    if isinstance(entry_point, str) or len(call.args) != call.arity:
+        text = entry_point if isinstance(entry_point, str) else "wrong number of arguments"
         reject_call(host, connection, call, text)
         return
     if _IS_TRACING and isinstance(call, TracedCall):
-        found = traced_function(call, found)
+        entry_point = traced_function(call, entry_point)
     task = _CallTask(host, connection, call.request, 0)
     task.requester = call.requester
-    process = spawn(_perform, task, found, call.args)
+    process = spawn(_perform, task, entry_point, call.args)
     task.number = process.number
     process.role = task
     process.at_exit(task.ended)
@@ -106,18 +106,18 @@ def serve(host: Host, connection: Connection, request: Request) -> None:
     if request.request:
         client = _Caller(host, connection, request.request, request.number)
     if process is None:
-        why: str | None = NOPROC.text
+        reason: str | None = NOPROC.text
     else:
         name = (request.service, request.handler, request.types)
         context = request.context if request.__class__ is TracedRequest else ""
-        why = accept(process, name, request.args, client, context)
-    if why is None:
+        reason = accept(process, name, request.args, client, context)
+    if reason is None:
         return
     if client is not None:
-        client.fail(why)
+        client.fail(reason)
     elif process is not None:
         # A cast has no reply, so log the error.
-        host.report(f"cast from {connection.peer.name} dropped: {CallFailed(why).text}")
+        host.report(f"cast from {connection.peer.name} dropped: {CallFailed(reason).text}")
 
 
 class _Caller:
@@ -146,9 +146,9 @@ class _Caller:
         process.
         """
         reply = CallReply(self._request, True, value, "")
-        why = self._host.handle_call(self._connection, reply, self.number)
-        if why is not None:
-            self.fail(f"refused: {why}")
+        reason = self._host.handle_call(self._connection, reply, self.number)
+        if reason is not None:
+            self.fail(f"refused: {reason}")
 
     def fail(self, text: str) -> None:
         """Reply with the error `text`, and with its crash site if it has one."""

@@ -48,7 +48,9 @@ async def collect() -> list[dict[str, Any]]:
     status, checks = readiness.result()
     collected: dict[Metric, dict[Labels, float]] = {
         metrics.READY: {(): int(status == "ready")},
-        metrics.READINESS_STATUS: {(each,): int(each == status) for each in STATUSES},
+        metrics.READINESS_STATUS: {
+            (status_label,): int(status_label == status) for status_label in STATUSES
+        },
         metrics.READINESS_CHECK: {(name,): int(passed) for name, passed in checks.items()},
     }
     for samples in list(COLLECTORS):

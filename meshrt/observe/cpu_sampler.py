@@ -49,11 +49,11 @@ def shares() -> dict[Process, float] | None:
     _asked = now
     if now - _begun < WINDOW / 2:
         return None
-    found: dict[Process, float] = {}
+    cpu_shares: dict[Process, float] = {}
     for at, process, spent in list(_samples):
         if at > now - WINDOW:
-            found[process] = found.get(process, 0.0) + spent / WINDOW
-    return found
+            cpu_shares[process] = cpu_shares.get(process, 0.0) + spent / WINDOW
+    return cpu_shares
 
 
 def _possible() -> bool:

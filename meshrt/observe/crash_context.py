@@ -52,14 +52,16 @@ def describe(failure: BaseException, with_values: bool) -> tuple[Context, Contex
     """
     process = scheduler.running if isinstance(scheduler.running, Process) else None
     activity = _entity_turn(failure) or _service(failure) or _actor(failure)
-    who, supervisor = [activity.definition], ""
+    process_labels, supervisor = [activity.definition], ""
     if process is not None:
         names = ", ".join(NAMES.of(process))
-        who.insert(0, f"{process} ({names})" if names else str(process))
+        process_labels.insert(0, f"{process} ({names})" if names else str(process))
         supervisor = _supervisor(process)
-    who.append(f"on {node}" if (node := node_name()) else "")
+    process_labels.append(f"on {node}" if (node := node_name()) else "")
     waiting = process.unread if process is not None else 0
-    base = Context(", ".join(filter(None, who)), activity.definition, "", "", supervisor, waiting)
+    base = Context(
+        ", ".join(filter(None, process_labels)), activity.definition, "", "", supervisor, waiting
+    )
     named = _with_activity(base, activity, None)
     return named, _with_activity(base, activity, _Previews().show) if with_values else named
 
@@ -157,12 +159,12 @@ def _received(step: TracebackType, start: int, stop: int) -> list[Any]:
     """Return the last message, if any, of the `receive`s on the lines `start` to `stop`."""
     variables, line = step.tb_frame.f_locals, step.tb_lineno
     # Prefer the innermost `receive` around the crash, and then the nearest one before it.
-    found = [
+    candidates = [
         (first <= line <= last, first <= line, first, name)
         for first, last, name in step.tb_frame.f_globals.get("__mesh_receives__", ())
         if start <= first <= stop and name in variables
     ]
-    message = variables[max(found)[-1]] if found else TIMEOUT
+    message = variables[max(candidates)[-1]] if candidates else TIMEOUT
     return [] if message is TIMEOUT else [message]
 
 

@@ -58,7 +58,7 @@ class Meter:
         # The mailbox is first, because `receive` keeps the skipped messages in a variable.
         seen: dict[int, object] = {}
         mailbox = await self.size(
-            [each for each in (process.mailbox, process.passed) if each], seen
+            [queue for queue in (process.mailbox, process.passed) if queue], seen
         )
         return {"state": await self.size(_state(process), seen), "mailbox": mailbox}
 
@@ -87,17 +87,17 @@ class Meter:
 
 
 def _state(process: Process) -> list[object]:
-    found: list[object] = [*process.start[1]] if process.start else []
+    roots: list[object] = [*process.start[1]] if process.start else []
     if isinstance(process.role, Server):
-        found.append(process.role.state)
+        roots.append(process.role.state)
     for frame in frames(process):
         if frame.f_code.co_flags & CO_OPTIMIZED:
             variables = frame.f_locals
-            found += [value for value in variables.values() if value is not process]
+            roots += [value for value in variables.values() if value is not process]
             if sys.version_info < (3, 13):
                 # The frame keeps this copy, which would keep old values alive.
                 variables.clear()
-    return found
+    return roots
 
 
 def _own_size(value: object) -> int:
@@ -154,10 +154,10 @@ def _thinned(level: list[tuple[object, float]]) -> list[tuple[object, float]]:
     step = len(level) / _LEVEL_SIZE
     if step <= 1:
         return level
-    kept = []
+    sample = []
     for at, (value, weight) in enumerate(level):
         if _own_size(value) >= _LARGE:
-            kept.append((value, weight))
+            sample.append((value, weight))
         elif at * _GOLDEN_RATIO % 1 * step < 1:
-            kept.append((value, weight * step))
-    return kept
+            sample.append((value, weight * step))
+    return sample

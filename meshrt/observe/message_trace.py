@@ -28,18 +28,18 @@ _keepers: Final[dict[Process, Callable[[object], object]]] = per_run({})
 _listeners: Final[dict[Process, list[Callable[[object], object]]]] = per_run({})
 
 
-def listen(process: Process, hear: Callable[[object], object]) -> None:
-    """Call `hear` with each message that is sent to `process`, before it is delivered."""
+def listen(process: Process, listener: Callable[[object], object]) -> None:
+    """Call `listener` with each message that is sent to `process`, before it is delivered."""
     if not _listeners:
         set_tap(_notify)
-    _listeners.setdefault(process, []).append(hear)
+    _listeners.setdefault(process, []).append(listener)
 
 
-def leave(process: Process, hear: Callable[[object], object]) -> None:
+def leave(process: Process, listener: Callable[[object], object]) -> None:
     """Remove a listener that was added with `listen`."""
-    heard = _listeners[process]
-    heard.remove(hear)
-    if not heard:
+    process_listeners = _listeners[process]
+    process_listeners.remove(listener)
+    if not process_listeners:
         del _listeners[process]
     if not _listeners:
         set_tap(None)
@@ -47,8 +47,8 @@ def leave(process: Process, hear: Callable[[object], object]) -> None:
 
 def _notify(process: Process, message: object) -> None:
     if process in _listeners and process.mailbox is not CLOSED:
-        for hear in [*_listeners[process]]:
-            hear(message)
+        for listener in [*_listeners[process]]:
+            listener(message)
 
 
 def keep(process: Process) -> None:

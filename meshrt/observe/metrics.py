@@ -173,15 +173,17 @@ def declare(metric: Metric) -> Metric:
 
     Raises `Panic` if the declaration is invalid or conflicts with another.
     """
-    known = REGISTRY.get(metric.name)
-    if error := name_error(metric.name) or (known is None and _declaration_error(metric)):
+    registered_metric = REGISTRY.get(metric.name)
+    if error := name_error(metric.name) or (
+        registered_metric is None and _declaration_error(metric)
+    ):
         raise Panic(error)
-    if known is None:
+    if registered_metric is None:
         return REGISTRY.setdefault(metric.name, metric)
     for part in ("kind", "labels", "buckets", "help"):
-        if getattr(known, part) != getattr(metric, part):
+        if getattr(registered_metric, part) != getattr(metric, part):
             raise Panic(f"the declarations of the metric `{metric.name}` differ in their {part}")
-    return known
+    return registered_metric
 
 
 def _declaration_error(metric: Metric) -> str | None:

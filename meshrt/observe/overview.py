@@ -91,16 +91,16 @@ async def definitions() -> dict[str, dict[str, int]]:
     They are the number of live processes, the longest mailbox and the number of restarts.
     """
     restarts = await _restarts(await _supervisors())
-    found: dict[str, dict[str, int]] = {}
+    statistics: dict[str, dict[str, int]] = {}
     async for batch in _batches(list(PROCESSES.values())):
         for process in filter(_lives, batch):
-            known = found.setdefault(
+            counters = statistics.setdefault(
                 qualified_definition(process), {"live": 0, "mailbox": 0, "restarts": 0}
             )
-            known["live"] += 1
-            known["mailbox"] = max(known["mailbox"], process.unread)
-            known["restarts"] += restarts.get(process, 0)
-    return found
+            counters["live"] += 1
+            counters["mailbox"] = max(counters["mailbox"], process.unread)
+            counters["restarts"] += restarts.get(process, 0)
+    return statistics
 
 
 async def _sizes(meter: Meter) -> tuple[dict[Process, dict[str, int]], int]:

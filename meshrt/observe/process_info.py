@@ -85,11 +85,15 @@ def position(process: Process) -> tuple[str, str, int]:
         frame = next(reversed([*_waiting(process)]), None)
     if frame is None:
         return _of_service(process)
-    whole: FrameType | None = frame
-    while whole is not None and is_part(whole.f_code):
-        whole = whole.f_back
-    whole = whole or frame
-    return title(whole.f_code, whole.f_lineno), frame.f_code.co_filename, frame.f_lineno
+    function_frame: FrameType | None = frame
+    while function_frame is not None and is_part(function_frame.f_code):
+        function_frame = function_frame.f_back
+    function_frame = function_frame or frame
+    return (
+        title(function_frame.f_code, function_frame.f_lineno),
+        frame.f_code.co_filename,
+        frame.f_lineno,
+    )
 
 
 def frames(process: Process) -> list[FrameType]:
@@ -99,27 +103,27 @@ def frames(process: Process) -> list[FrameType]:
     frame = process.left_at
     if frame is None:
         return [*_waiting(process)][::-1]
-    found = []
+    mesh_frames = []
     while frame := _innermost(frame):
-        found.append(frame)
+        mesh_frames.append(frame)
         frame = frame.f_back
-    return found
+    return mesh_frames
 
 
 def stack(process: Process, limit: int) -> list[dict[str, Any]]:
     """Return the `function`, `file` and `line` of the innermost `limit` calls of a process."""
-    found = []
+    calls = []
     line = 0
     for frame in frames(process):
         # A part of a function has the line, and its caller has the name.
         code, line = frame.f_code, line or frame.f_lineno
         if not is_part(code):
             name = title(code, frame.f_lineno)
-            found.append({"function": name, "file": code.co_filename, "line": line})
+            calls.append({"function": name, "file": code.co_filename, "line": line})
             line = 0
-            if len(found) == limit:
+            if len(calls) == limit:
                 break
-    return found
+    return calls
 
 
 def _of_service(process: Process) -> tuple[str, str, int]:

@@ -62,7 +62,7 @@ def _family(metric: dict[str, Any]) -> Metric:
     name, help_, labels = metric["name"], metric["help"], metric["labels"]
     # One lone surrogate, for example from a file name, would otherwise fail every scrape.
     series = [
-        ([each.encode(errors="backslashreplace").decode() for each in values], value)
+        ([label_value.encode(errors="backslashreplace").decode() for label_value in values], value)
         for values, value in metric["series"]
     ]
     if metric["kind"] == "histogram":

@@ -126,7 +126,11 @@ class _Program:
         if scheduler.stopping:
             if not scheduler.held and scheduler.is_quiescent():
                 # These processes ignored the signal, and no message can arrive any more.
-                for process in [each for each in STOP_DEADLINES if each.waiting]:
+                for process in [
+                    stopping_process
+                    for stopping_process in STOP_DEADLINES
+                    if stopping_process.waiting
+                ]:
                     scheduler.nursery.start_soon(_interrupt, process)
             return
         main = self.process

@@ -41,8 +41,8 @@ def entity_request(client: Callable[..., Any], **options: object) -> Suspending:
     for name, value in options.items():
         expected = str if name == "id" else int
         if value is not None and value.__class__ is not expected:
-            found = value.__class__.__name__
-            raise TypeError(f"the option `{name}` must be {expected.__name__}, not {found}")
+            actual_type = value.__class__.__name__
+            raise TypeError(f"the option `{name}` must be {expected.__name__}, not {actual_type}")
         if isinstance(value, int) and value.bit_length() > 63:
             raise OverflowError(f"the option `{name}` does not fit in 64 bits")
     return Suspending(partial(client, **options))

@@ -27,8 +27,8 @@ def managed_here(
     with manager as value:
         try:
             return body(convert(value))
-        except Exception as found:
-            failure = own_panic(found)
+        except Exception as error:
+            failure = own_panic(error)
             raise failure from None
     assert failure is not None
     raise failure

@@ -24,7 +24,9 @@ def add_project(root: str) -> None:
     if not is_shared(os.stat(root)):
         installed = (at for at, path in enumerate(sys.path) if path.endswith("-packages"))
         sys.path.insert(next(installed, len(sys.path)), root)
-    elif not any(isinstance(each, _SharedFinder) and each.root == root for each in sys.meta_path):
+    elif not any(
+        isinstance(finder, _SharedFinder) and finder.root == root for finder in sys.meta_path
+    ):
         sys.meta_path.append(_SharedFinder(root))
 
 

@@ -33,19 +33,19 @@ def package(dotted: str) -> Any:
     """
     first, *rest = dotted.split(".")
     _find_project(sys._getframe(1).f_globals, first)
-    found: Any = _module(first)
+    target: Any = _module(first)
     path = first
     for part in rest:
         path = f"{path}.{part}"
         try:
-            found = getattr(found, part)
+            target = getattr(target, part)
         except AttributeError:
             try:
-                found = import_module(path)
+                target = import_module(path)
             except ImportError:
                 before = path.rpartition(".")[0]
                 raise Panic(f"`{before}` has no `{part}`") from None
-    return found
+    return target
 
 
 def load_program(modules: Sequence[str]) -> None:
@@ -95,11 +95,11 @@ def _module(name: str) -> Any:
         raise Panic(f"cannot import `{name}`: {text_of(failure)}") from failure
 
 
-def _find_project(module: dict[str, Any], wanted: str) -> None:
+def _find_project(module: dict[str, Any], top_module: str) -> None:
     """Put the directory of an emitted module's project on the module path.
 
     A built program uses the directory of its runnable file. A directory that is not a project may
-    hold unrelated files, so it is added only if it has the top-level module `wanted`.
+    hold unrelated files, so it is added only if it has the top-level module `top_module`.
     """
     file: str = module.get("__file__") or ""
     if file.endswith(".mpl"):
@@ -113,7 +113,7 @@ def _find_project(module: dict[str, Any], wanted: str) -> None:
     else:
         root = os.path.dirname(os.path.abspath(sys.argv[0]))
     signs = ["mesh.toml", "main.mpl"]
-    if wanted not in sys.stdlib_module_names:
-        signs += [wanted, *(wanted + suffix for suffix in all_suffixes())]
+    if top_module not in sys.stdlib_module_names:
+        signs += [top_module, *(top_module + suffix for suffix in all_suffixes())]
     if root not in sys.path and any(os.path.exists(os.path.join(root, name)) for name in signs):
         add_project(root)

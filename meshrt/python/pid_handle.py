@@ -34,15 +34,15 @@ class PidHandle:
 
     def send(self, message: Any) -> None:
         """Send a message from any thread. Does nothing if the process has exited."""
-        own = self._convert(message)
+        mesh_message = self._convert(message)
         if threading.get_ident() == scheduler.thread:
-            scheduler.hooks.in_turn(self.pid.send, own)
+            scheduler.hooks.in_turn(self.pid.send, mesh_message)
             return
         if self._token is None:
             return
-        own = copy_for_thread(own)
+        mesh_message = copy_for_thread(mesh_message)
         with suppress(trio.RunFinishedError):
-            self._token.run_sync_soon(scheduler.post, lambda: self.pid.send(own))
+            self._token.run_sync_soon(scheduler.post, lambda: self.pid.send(mesh_message))
 
     def __eq__(self, other: object) -> bool:
         return other.__class__ is PidHandle and other.pid == self.pid

@@ -54,7 +54,7 @@ def schema_of(cls: Any, handler: Callable[[Any], Any]) -> Any:
     else:
         parts = dict(zip(cls.mesh_class.mesh_fields, schemas, strict=True))
     defaults = () if is_variant else cls.mesh_class.mesh_defaults
-    written = core_schema.typed_dict_schema(
+    dict_schema = core_schema.typed_dict_schema(
         {
             part: core_schema.typed_dict_field(schema, required=part not in defaults)
             for part, schema in parts.items()
@@ -65,12 +65,12 @@ def schema_of(cls: Any, handler: Callable[[Any], Any]) -> Any:
     def validate(value: Any, validate_parts: Callable[[Any], Any]) -> Any:
         if isinstance(value, cls):
             return value
-        found = validate_parts(value)
+        field_values = validate_parts(value)
         try:
             if is_variant:
-                return cls(*found["fields"])
+                return cls(*field_values["fields"])
             slots = zip(cls.__match_args__, parts, strict=True)
-            return cls(**{slot: found[part] for slot, part in slots if part in found})
+            return cls(**{slot: field_values[part] for slot, part in slots if part in field_values})
         except Mismatch as failure:
             # pydantic reports a ValueError as a validation error.
             raise ValueError(str(failure)) from None
@@ -79,16 +79,18 @@ def schema_of(cls: Any, handler: Callable[[Any], Any]) -> Any:
         if not isinstance(value, cls):
             # Let pydantic try the other variants of the type.
             raise PydanticSerializationUnexpectedValue(f"expected {name}")
-        found = cls.mesh_parts(value)
+        field_values = cls.mesh_parts(value)
         return (
-            {"fields": found, "tag": name} if is_variant else dict(zip(parts, found, strict=True))
+            {"fields": field_values, "tag": name}
+            if is_variant
+            else dict(zip(parts, field_values, strict=True))
         )
 
     return core_schema.no_info_wrap_validator_function(
         validate,
-        written,
+        dict_schema,
         serialization=core_schema.plain_serializer_function_ser_schema(
-            write, return_schema=written
+            write, return_schema=dict_schema
         ),
         ref=ref,
     )

@@ -51,8 +51,8 @@ def managed(
         value = yield from in_thread(me, _site, enter)
         try:
             result = yield from call(me, body, convert(value))
-        except Exception as found:
-            failure = own_panic(found)
+        except Exception as error:
+            failure = own_panic(error)
             yield from in_thread(me, _site, lambda: leave(failure))
             raise failure from None
         yield from in_thread(me, _site, lambda: leave(None))

@@ -99,9 +99,9 @@ def _character(reader: PatternReader) -> str | CharSet:
     reader.at += 1
     if character != "\\":
         return character
-    found = reader.read_set_escape(start)
-    if found is not None:
-        chars, negated = found
+    set_escape = reader.read_set_escape(start)
+    if set_escape is not None:
+        chars, negated = set_escape
         return complement(chars, reader.flags.unicode_fold) if negated else chars
     if reader.accept("b"):
         return "\b"

@@ -159,19 +159,19 @@ def _property(name: str) -> CharSet | None:
     kind, marker, value = name.partition("=")
     if not marker:
         kind, value = "", name
-    wanted = value.lower().replace("_", "").replace("-", "").replace(" ", "")
+    normalized_name = value.lower().replace("_", "").replace("-", "").replace(" ", "")
     if kind.lower() in ("", "gc", "generalcategory"):
-        if wanted == "any":
+        if normalized_name == "any":
             return ANY
-        if wanted == "ascii":
+        if normalized_name == "ascii":
             return CharSet(r"\x{0}-\x{7F}")
-        if wanted in ("whitespace", "wspace"):
+        if normalized_name in ("whitespace", "wspace"):
             return CharSet(_SPACE)
-        if wanted in ("lowercase", "uppercase"):
-            return _cased(wanted)
-        if wanted == "assigned":
+        if normalized_name in ("lowercase", "uppercase"):
+            return _cased(normalized_name)
+        if normalized_name == "assigned":
             return CharSet(_ASSIGNED)
-        short = _CATEGORIES.get(wanted) or wanted.capitalize()
+        short = _CATEGORIES.get(normalized_name) or normalized_name.capitalize()
         if short in ("C", "Cn"):
             return complement(CharSet(_NOT_OTHER if short == "C" else _ASSIGNED))
         if short == "Lc":
@@ -189,10 +189,10 @@ def _cased(name: str) -> CharSet:
     """Return the property Lowercase or Uppercase, which Python knows and RE2 does not."""
     # RE2 may know a later version of Unicode, and so more letters.
     has, letters = (str.islower, r"\p{Ll}") if name == "lowercase" else (str.isupper, r"\p{Lu}")
-    known = _found.get((name, False))
-    if known is None:
-        known = _found[name, False] = [(code, code) for code in range(_LAST + 1) if has(chr(code))]
-    return CharSet(letters + _written(known))
+    ranges = _found.get((name, False))
+    if ranges is None:
+        ranges = _found[name, False] = [(code, code) for code in range(_LAST + 1) if has(chr(code))]
+    return CharSet(letters + _written(ranges))
 
 
 # A cache of the properties that RE2 supports. Only valid names are added, so it is bounded.
@@ -222,10 +222,10 @@ _MAX_CACHED = 256
 
 def _ranges(inside: str, fold: bool) -> Ranges:
     """Return the sorted code point ranges that RE2 matches for a class."""
-    known = _found.get((inside, fold))
-    if known is not None:
-        return known
-    found: Ranges = []
+    cached_ranges = _found.get((inside, fold))
+    if cached_ranges is not None:
+        return cached_ranges
+    ranges: Ranges = []
     if inside:
         global _everything
         if not _everything:
@@ -238,11 +238,11 @@ def _ranges(inside: str, fold: bool) -> Ranges:
             text = _everything[start:at].decode()
             first, last = ord(text[0]), ord(text[-1])
             # The input has no surrogates, so a range may span the gap from U+D7FF to U+E000.
-            found.append((first, last))
+            ranges.append((first, last))
     if len(_found) >= _MAX_CACHED:
         _found.clear()
-    _found[inside, fold] = found
-    return found
+    _found[inside, fold] = ranges
+    return ranges
 
 
 def _complement(ranges: Ranges) -> Ranges:
@@ -258,18 +258,18 @@ def _complement(ranges: Ranges) -> Ranges:
 
 
 def _intersection(left: Ranges, right: Ranges) -> Ranges:
-    found: Ranges = []
+    overlaps: Ranges = []
     i = j = 0
     while i < len(left) and j < len(right):
         first = max(left[i][0], right[j][0])
         last = min(left[i][1], right[j][1])
         if first <= last:
-            found.append((first, last))
+            overlaps.append((first, last))
         if left[i][1] < right[j][1]:
             i += 1
         else:
             j += 1
-    return found
+    return overlaps
 
 
 def _written(ranges: Ranges) -> str:

@@ -148,8 +148,8 @@ class Regex:
     def captures(self, text: str) -> list[str] | None:
         """Return the leftmost match and its groups, or None. Unmatched groups are empty."""
         if (len(text) <= self._longest_line or self._count(text)) and text.isascii():
-            found = self._for_lines.search(text)
-            return None if found is None else [found[0], *found.groups("")]
+            match = self._for_lines.search(text)
+            return None if match is None else [match[0], *match.groups("")]
         return self._search(self._captures, text)
 
     def find_all(self, text: str) -> list[str]:
@@ -157,7 +157,7 @@ class Regex:
         if (len(text) <= self._longest_line or self._count(text, for_all=True)) and text.isascii():
             if not self._for_lines.groups:
                 return self._for_lines.findall(text)
-            return [found[0] for found in self._for_lines.finditer(text)]
+            return [match[0] for match in self._for_lines.finditer(text)]
         return self._search(self._find_all, text)
 
     def parts(self, text: str) -> tuple[list[str], list[list[str]]]:
@@ -166,12 +166,12 @@ class Regex:
             self._count(text)
         # Closer to the length limit, backtracking in `re` may cost more than the RE2 calls.
         if 4 * len(text) <= self._longest_line and text.isascii():
-            between, found, last = [], [], 0
-            for each in self._for_lines.finditer(text):
-                between.append(text[last : each.start()])
-                found.append([each[0], *each.groups("")])
-                last = each.end()
-            return [*between, text[last:]], found
+            between, matches, last = [], [], 0
+            for match in self._for_lines.finditer(text):
+                between.append(text[last : match.start()])
+                matches.append([match[0], *match.groups("")])
+                last = match.end()
+            return [*between, text[last:]], matches
         return self._search(self._parts, text)
 
     def replace(self, text: str, template: str) -> str:
@@ -203,14 +203,14 @@ class Regex:
     def _parts(self, text: str) -> tuple[list[str], list[list[str]]]:
         subject = self._subject(text)
         between: list[str] = []
-        found: list[list[str]] = []
+        matches: list[list[str]] = []
         last = 0
         for spans in _matches(subject):
             between.append(subject.slice(last, spans[0][0]))
-            found.append(_texts(subject, spans))
+            matches.append(_texts(subject, spans))
             last = spans[0][1]
         between.append(subject.slice(last, subject.size))
-        return between, found
+        return between, matches
 
     def _replace(self, text: str, template: str) -> str:
         subject = self._subject(text)
@@ -388,11 +388,11 @@ def _by_number(spans: list[Span] | None, numbers: list[int]) -> list[Span] | Non
     """Map the spans of duplicated groups to the original groups. The last matched copy wins."""
     if spans is None:
         return None
-    found = [spans[0], *[(-1, -1)] * max(numbers)]
+    group_spans = [spans[0], *[(-1, -1)] * max(numbers)]
     for number, span in zip(numbers, spans[1:], strict=True):
         if span[0] >= 0:
-            found[number] = span
-    return found
+            group_spans[number] = span
+    return group_spans
 
 
 def _matches(subject: Subject) -> Iterator[list[Span]]:

@@ -41,11 +41,13 @@ class Members:
         self._known: dict[str, bool] = {}
 
     def __contains__(self, character: str) -> bool:
-        known = self._known.get(character)
-        if known is None:
-            known = search(self._class, character.encode("utf-8", "surrogatepass"), 0) is not None
-            self._known[character] = known
-        return known
+        is_member = self._known.get(character)
+        if is_member is None:
+            is_member = (
+                search(self._class, character.encode("utf-8", "surrogatepass"), 0) is not None
+            )
+            self._known[character] = is_member
+        return is_member
 
 
 _word: list[Members] = []
@@ -145,9 +147,9 @@ class PikeVM:
         code = self._code
         empty: Slots = (-1,) * self._slots
         threads: list[tuple[int, Slots]] = []
-        found: Slots | None = None
+        matched_slots: Slots | None = None
         for at in range(start, len(text) + 1):
-            if found is None:
+            if matched_slots is None:
                 # Start a new thread here, with a lower priority than the running threads.
                 self._follow(0, (at, *empty[1:]), text, at, threads, {pc for pc, _ in threads})
             elif not threads:
@@ -158,14 +160,14 @@ class PikeVM:
             for pc, slots in threads:
                 operation, members, _ = code[pc]
                 if operation == MATCH:
-                    found = (slots[0], at, *slots[2:])
+                    matched_slots = (slots[0], at, *slots[2:])
                     break  # The remaining threads have a lower priority.
                 if character and character in members:
                     self._follow(pc + 1, slots, text, at + 1, following, visited)
             threads = following
-        if found is None:
+        if matched_slots is None:
             return None
-        return list(zip(found[::2], found[1::2], strict=True))
+        return list(zip(matched_slots[::2], matched_slots[1::2], strict=True))
 
     def _follow(
         self,

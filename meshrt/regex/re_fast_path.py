@@ -100,9 +100,9 @@ def for_lines(pattern: Pattern) -> Simple | None:
     if not longest:
         return None
     choices = root.choices if isinstance(root, Alternate) else [root]
-    found = [_brackets(choice) for choice in choices]
-    others = [choice for choice, pair in zip(choices, found, strict=True) if pair is None]
-    brackets = [pair for pair in found if pair is not None]
+    choice_brackets = [_brackets(choice) for choice in choices]
+    others = [choice for choice, pair in zip(choices, choice_brackets, strict=True) if pair is None]
+    brackets = [pair for pair in choice_brackets if pair is not None]
     closed = _longest(Alternate(others)) if brackets else 0
     return Simple(re.compile(text, re.ASCII), longest, closed, brackets)
 

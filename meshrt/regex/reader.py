@@ -111,8 +111,8 @@ class PatternReader:
         letter = self.peek()
         if letter and letter in "dDsSwW":
             self.at += 1
-            known = {"d": classes.DIGIT, "s": classes.SPACE, "w": classes.WORD}[letter.lower()]
-            return (known if self.flags.unicode else CharSet(known.ascii)), letter.isupper()
+            char_set = {"d": classes.DIGIT, "s": classes.SPACE, "w": classes.WORD}[letter.lower()]
+            return (char_set if self.flags.unicode else CharSet(char_set.ascii)), letter.isupper()
         if letter and letter in "pP":
             self.at += 1
             return self._property(start, letter == "P")
@@ -136,10 +136,10 @@ class PatternReader:
         kind, different, value = name.partition("!=")
         if different:
             name, negated = f"{kind}={value}", not negated
-        found = property_set(name.replace(":", "="))
-        if found is None:
+        char_set = property_set(name.replace(":", "="))
+        if char_set is None:
             self.fail("Unicode property not found", start, self.at)
-        return self.class_item(found), negated
+        return self.class_item(char_set), negated
 
     def read_character_escape(self, start: int) -> str:
         """Parse an escape that represents a single character."""

@@ -63,7 +63,7 @@ def _weigh(node: Node, unicode: bool) -> tuple[int, int]:
     return 1, 1
 
 
-def _of_class(written: str) -> int:
-    if properties := written.count(r"\p"):
-        return _PROPERTIES + _EACH_PROPERTY * properties + _WRITTEN * len(written)
-    return _CLASS + _WRITTEN * len(written)
+def _of_class(class_text: str) -> int:
+    if properties := class_text.count(r"\p"):
+        return _PROPERTIES + _EACH_PROPERTY * properties + _WRITTEN * len(class_text)
+    return _CLASS + _WRITTEN * len(class_text)

@@ -174,9 +174,9 @@ class _Parser:
                 return Assertion("ascii word" if letter == "b" else "not ascii word")
             self._boundary = True
             return Assertion("word" if letter == "b" else "not word")
-        found = reader.read_set_escape(start)
-        if found is not None:
-            return Chars(found[0], reader.flags.unicode_fold, found[1])
+        set_escape = reader.read_set_escape(start)
+        if set_escape is not None:
+            return Chars(set_escape[0], reader.flags.unicode_fold, set_escape[1])
         return self._literal(reader.read_character_escape(start))
 
     # Groups.

@@ -40,8 +40,8 @@ class Modules:
         fresh: list[str] = []
         self._finder.add(codes)
         for name, code in codes.items():
-            known = self._codes.get(name) or _loaded_code(name)
-            if known == code and name not in renewed and changed.isdisjoint(code.co_names):
+            old_code = self._codes.get(name) or _loaded_code(name)
+            if old_code == code and name not in renewed and changed.isdisjoint(code.co_names):
                 continue
             self._codes[name] = code
             changed.add(name)
@@ -65,9 +65,9 @@ def _loaded_code(name: str) -> CodeType | None:
 
 
 def _run_again(name: str, before: ModuleType) -> None:
-    known = dict(TYPES)
+    old_types = dict(TYPES)
     __import__(name)
-    TYPES.update(known)
+    TYPES.update(old_types)
     names = sys.modules[name].__dict__
     for key, value in before.__dict__.items():
         if not key.startswith("__") and not isinstance(value, FunctionType | ModuleType):

@@ -49,11 +49,13 @@ def process_of(text: str) -> Process | None:
 def _processes(session: Process) -> str:
     rows = [("pid", "name", "status", "mailbox", "location")]
     for process in list(PROCESSES.values()):
-        known = dict(information(process))
-        place = f"{known['function']} {known['file']}:{known['line']}" if known["file"] else ""
-        status = "this session" if process is session else known["status"]
-        names = safe_line(known["names"])
-        rows.append((known["pid"], names, status, known["mailbox"], safe_line(place)))
+        details = dict(information(process))
+        place = (
+            f"{details['function']} {details['file']}:{details['line']}" if details["file"] else ""
+        )
+        status = "this session" if process is session else details["status"]
+        names = safe_line(details["names"])
+        rows.append((details["pid"], names, status, details["mailbox"], safe_line(place)))
     widths = [max(len(row[at]) for row in rows) for at in range(len(rows[0]))]
     lines = ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
     return "".join(f"{line}\n" for line in lines)

@@ -38,12 +38,12 @@ async def messages(_tool: str, arguments: tuple[Any, ...]) -> str:
     exist.
     """
     match arguments:
-        case (str(wanted), int()):
-            process = NAMES.find(wanted) or process_of(wanted)
+        case (str(name_or_pid), int()):
+            process = NAMES.find(name_or_pid) or process_of(name_or_pid)
         case _:
             raise ValueError("invalid meshc observe request")
     if process is None or not process.alive:
-        raise ValueError(f"no such process {wanted}")
+        raise ValueError(f"no such process {name_or_pid}")
     if process not in _asked:
         log.report(
             "warning",
@@ -56,10 +56,10 @@ async def messages(_tool: str, arguments: tuple[Any, ...]) -> str:
     texts: list[str] = []
     # Formatting a value can run user code, so do it in a separate process.
     writer = spawn(_write, list(RECORDS[process]), texts)
-    ended = trio.Event()
-    writer.at_exit(lambda _process: ended.set())
+    writer_exited = trio.Event()
+    writer.at_exit(lambda _process: writer_exited.set())
     with trio.move_on_after(_RECORDING_SECONDS / 2):
-        await ended.wait()
+        await writer_exited.wait()
     writer.interrupt(KILLED)
     return json.dumps({"process": dict(information(process)), "messages": texts})
 
@@ -74,7 +74,7 @@ async def _forget_later(process: Process) -> None:
 
 
 @preemptible_in_callback
-def _write(_me: Process, found: list[object], texts: list[str]) -> None:
-    for message in found:
+def _write(_me: Process, recorded_messages: list[object], texts: list[str]) -> None:
+    for message in recorded_messages:
         text = format_value(content_of(message))
         texts.append(safe_line(text, _MAX_TEXT_LENGTH))

@@ -60,11 +60,15 @@ def draw_plan(
     Outages of one machine never overlap. Of several machines, at least one is always up.
     """
     kinds = random.sample(kinds, random.randint(1, len(kinds)))
-    wanted = random.randint(1, _MAX_FAULTS)
+    fault_count = random.randint(1, _MAX_FAULTS)
     plan: list[PlannedFault] = []
     for _ in range(_MAX_DRAWS):
         fault = _draw_fault(random, names, random.choice(kinds), ms)
-        down = {one.victim for one in plan if one.kind in _OUTAGES and one.overlaps(fault)}
+        down = {
+            planned_fault.victim
+            for planned_fault in plan
+            if planned_fault.kind in _OUTAGES and planned_fault.overlaps(fault)
+        }
         if (
             fault.kind in _OUTAGES
             and down
@@ -72,7 +76,7 @@ def draw_plan(
         ):
             continue
         plan.append(fault)
-        if len(plan) == wanted:
+        if len(plan) == fault_count:
             break
     return sorted(plan, key=lambda fault: fault.earliest)
 
@@ -149,16 +153,20 @@ def run(me: Any, ms: int, kinds: Sequence[str]) -> Generator[Any, Any, None]:
 
     Panics if a kind is unknown, or if none of the kinds can affect these machines.
     """
-    known = ", ".join(f":{kind}" for kind in KINDS)
+    kind_list = ", ".join(f":{kind}" for kind in KINDS)
     for kind in kinds:
         if kind not in KINDS:
-            raise Panic(f"Sim.chaos: there is no kind of fault :{kind}. The kinds are {known}")
+            raise Panic(f"Sim.chaos: there is no kind of fault :{kind}. The kinds are {kind_list}")
     if not kinds:
-        raise Panic(f"Sim.chaos: the list of kinds is empty. Choose from {known}")
+        raise Panic(f"Sim.chaos: the list of kinds is empty. Choose from {kind_list}")
     names = [name for name, machine in sim.machines.items() if name != TEST and _is_up(machine)]
     if not names:
         raise Panic("Sim.chaos: no machine is running. Start one with `Sim.start`")
-    usable = [one for one in KINDS if one in kinds and (names[1:] or one not in _NETWORK_KINDS)]
+    usable = [
+        candidate
+        for candidate in KINDS
+        if candidate in kinds and (names[1:] or candidate not in _NETWORK_KINDS)
+    ]
     if not usable:
         raise Panic(f"Sim.chaos: :{kinds[0]} needs two running machines, but only one is running")
     plan = draw_plan(sim.stream("chaos", sim.planned), names, usable, ms)

@@ -59,11 +59,11 @@ def _try_pack(value: object) -> tuple[bytes, str, list[FunctionType]]:
     return file.getvalue(), "", []
 
 
-def pack(value: object, what: str = "the function") -> bytes:
+def pack(value: object, description: str = "the function") -> bytes:
     """Serialize a value for `unpack`.
 
     Panics if it contains a pid, a connection or another value that belongs to one machine. The
-    message names the captured variable, or otherwise `what`.
+    message names the captured variable, or otherwise `description`.
     """
     packed, obstacle, closures = _try_pack(value)
     if packed:
@@ -75,6 +75,6 @@ def pack(value: object, what: str = "the function") -> bytes:
         if _try_pack(captured)[1]
     )
     raise Panic(
-        f"{next(culprits, what)} cannot be copied to another machine, because it contains "
+        f"{next(culprits, description)} cannot be copied to another machine, because it contains "
         f"{obstacle}. Create or look up that value on the machine that uses it"
     )

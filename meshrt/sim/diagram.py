@@ -119,15 +119,15 @@ def _select(trace: list[Event]) -> tuple[list[str], list[_Row]]:
     """Return the names of the columns and the rows of the diagram."""
     machines = list(dict.fromkeys(e.machine for e in trace if e.machine not in ("", TEST)))
     only = "" if len(machines) > 1 else (machines or [TEST])[0]
-    shown = [(e, row) for e in trace if (row := _row(e, only))]
-    rows = _folded(shown)
+    event_rows = [(e, row) for e in trace if (row := _row(e, only))]
+    rows = _folded(event_rows)
     # Faults explain the recent events, and each machine's last notes describe its state.
-    notes = {(e.machine, e.source): row for e, row in shown if e.kind == "note"}
+    notes = {(e.machine, e.source): row for e, row in event_rows if e.kind == "note"}
     earlier, recent = rows[:-_RECENT], rows[-_RECENT:]
     last_notes = set(notes.values())
-    kept = [row for row in earlier if row in last_notes][-_EARLIER // 2 :]
+    pinned_notes = [row for row in earlier if row in last_notes][-_EARLIER // 2 :]
     faults = [row for row in earlier if row.time is not None and not row.source]
-    pinned = {*kept, *faults[len(kept) - _EARLIER :]}
+    pinned = {*pinned_notes, *faults[len(pinned_notes) - _EARLIER :]}
     # A fault often does its damage at once, long before a check notices it.
     centres = [at for at, row in enumerate(earlier) if row in pinned and not row.source]
     reach = _CONTEXT // (2 * len(centres) or 1)
@@ -168,22 +168,24 @@ def _row(event: Event, only: str) -> _Row | None:
     return _Row(event.time, event.text, source) if is_entity_call and source != TEST else None
 
 
-def _folded(shown: list[tuple[Event, _Row]]) -> list[_Row]:
+def _folded(event_rows: list[tuple[Event, _Row]]) -> list[_Row]:
     """Fold repetitions, which are events that differ only in their numbers.
 
     Between two other events, such as faults, the first and the last of each series remain.
     """
     rows: list[_Row] = []
-    for _, group in groupby(shown[:-_UNFOLDED], lambda pair: pair[0].kind in _REPEATING or pair):
+    for _, group in groupby(
+        event_rows[:-_UNFOLDED], lambda pair: pair[0].kind in _REPEATING or pair
+    ):
         series = [row for _, row in group]
         shapes = [(row.source, row.target, re.sub(r"\d+", "", row.text)) for row in series]
         numbered = list(zip(shapes, range(len(series)), strict=True))
-        kept = {*dict(numbered).values(), *dict(reversed(numbered)).values()}
-        for is_end, numbers in groupby(range(len(series)), kept.__contains__):
+        endpoints = {*dict(numbered).values(), *dict(reversed(numbered)).values()}
+        for is_end, numbers in groupby(range(len(series)), endpoints.__contains__):
             run = [series[number] for number in numbers]
             summary = _Row(None, f"{len(run)} similar events", events=len(run))
             rows += run if is_end or len(run) < 3 else [summary]
-    return rows + [row for _, row in shown[-_UNFOLDED:]]
+    return rows + [row for _, row in event_rows[-_UNFOLDED:]]
 
 
 def _cells(text: str, ascii_only: bool) -> list[str]:

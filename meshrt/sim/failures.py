@@ -144,10 +144,12 @@ def fail_with_processes(kind: str, heading: str) -> NoReturn:
             from meshrt.process import PROCESSES
 
             state = " (paused)" if machine.incarnation.paused else ""
-            found = [(pid, *at) for pid in PROCESSES.values() if (at := position(pid))[0]]
-            for pid, function, file, line in found[:_LISTED]:
+            located_processes = [
+                (pid, *at) for pid in PROCESSES.values() if (at := position(pid))[0]
+            ]
+            for pid, function, file, line in located_processes[:_LISTED]:
                 lines.append(f"  {pid} on {machine.name}{state} in {function} at {file}:{line}")
                 positions.append((file, line))
-            if len(found) > _LISTED:
-                lines.append(f"  … and {len(found) - _LISTED} more on {machine.name}")
+            if len(located_processes) > _LISTED:
+                lines.append(f"  … and {len(located_processes) - _LISTED} more on {machine.name}")
     sim.fail(kind, "\n".join(lines), name=kind, position=next(iter(positions), None))

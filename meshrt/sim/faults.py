@@ -81,7 +81,7 @@ def heal(only: network.Cut | None = None) -> None:
     _record(f"heal {only}" if network.CUTS else "heal")
 
 
-def reset(one: str, other: str) -> None:
+def reset(first: str, other: str) -> None:
     """Break all connections between two machines."""
-    network.break_connections(one, other)
-    _record(f"reset {one}, {other}")
+    network.break_connections(first, other)
+    _record(f"reset {first}, {other}")

@@ -97,7 +97,9 @@ class Importer:
             if not is_private(cls.__module__):
                 self.shared_types[name] = entry
         self.active = self.host = Isolate()
-        self.host.modules = {name: each for name, each in sys.modules.items() if is_private(name)}
+        self.host.modules = {
+            name: module for name, module in sys.modules.items() if is_private(name)
+        }
         self.host.imported = [*self.host.modules]
         sys.meta_path.insert(0, self)
 
@@ -108,13 +110,15 @@ class Importer:
         if name not in self._found:
             if not is_private(name):
                 return None
-            others = (each.find_spec(name, path) for each in sys.meta_path if each is not self)
-            found: Any = next(filter(None, others), None)
-            if found is None:
+            others = (
+                finder.find_spec(name, path) for finder in sys.meta_path if finder is not self
+            )
+            real_spec: Any = next(filter(None, others), None)
+            if real_spec is None:
                 return None
             # Each machine has its own working directory.
-            found.origin = found.origin and os.path.abspath(found.origin)
-            self._found[name] = found, marshal.dumps(found.loader.get_code(name))
+            real_spec.origin = real_spec.origin and os.path.abspath(real_spec.origin)
+            self._found[name] = real_spec, marshal.dumps(real_spec.loader.get_code(name))
         original = self._found[name][0]
         spec = ModuleSpec(name, self, origin=original.origin)  # type: ignore[arg-type]
         spec.submodule_search_locations = original.submodule_search_locations

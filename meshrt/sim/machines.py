@@ -159,11 +159,11 @@ def _main(me: Process) -> Generator[Any, Any, None]:
 
 def _finish() -> None:
     """Finish the run, because the function of `Sim.run` has returned."""
-    for each in _starting:
+    for incarnation in _starting:
         # `Sim.chaos` may have paused a machine from its start until now.
-        if each.alive and not (each.paused or each.number or sim.faults):
+        if incarnation.alive and not (incarnation.paused or incarnation.number or sim.faults):
             message = (
-                f'the test returned before the machine "{each.name}" could run. '
+                f'the test returned before the machine "{incarnation.name}" could run. '
                 "Wait for it with `Sim.eventually`, `Sim.on` or `Timer.sleep`"
             )
             sim.fail("panic", message)
@@ -235,11 +235,11 @@ def call_on(me: Process, machine: Machine, function: Any) -> Generator[Any, Any,
     post_when_started(target, start)
     target.resources.append(waiter)
     try:
-        answer = yield from waiter.wait(_CALL_SECONDS)
+        reply = yield from waiter.wait(_CALL_SECONDS)
     finally:
         if target.alive:
             target.resources.remove(waiter)
-    if answer is None:
+    if reply is None:
         return Err("timeout" if target.alive else "down")
-    result: Variant = unpack(answer)
+    result: Variant = unpack(reply)
     return result

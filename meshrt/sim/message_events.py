@@ -33,9 +33,15 @@ def _show(values: Iterable[object]) -> str:
 
 
 def _record(text: str, sender: object = None, receiver: object = None) -> None:
-    here = sim.running.name
-    source = f"{here} {sender}" if sender else _origins.get(sim.running, here)
-    sim.record(here, "message", text, source, f"{here} {receiver}" if receiver else here)
+    machine_name = sim.running.name
+    source = f"{machine_name} {sender}" if sender else _origins.get(sim.running, machine_name)
+    sim.record(
+        machine_name,
+        "message",
+        text,
+        source,
+        f"{machine_name} {receiver}" if receiver else machine_name,
+    )
 
 
 @cache

@@ -70,10 +70,10 @@ def retransmit() -> None:
     _held.clear()
 
 
-def break_connections(one: str, other: str) -> None:
+def break_connections(first: str, other: str) -> None:
     """Break all connections between two machines at both ends."""
     for sock in _connected:
-        if (sock.owner.name, sock.peer.owner.name) in ((one, other), (other, one)):
+        if (sock.owner.name, sock.peer.owner.name) in ((first, other), (other, first)):
             sock.break_connection()
 
 

@@ -100,11 +100,11 @@ def _compared(first: Result, second: Result) -> Result:
     if first == second:
         return first
     pairs = enumerate(zip_longest(first.trace, second.trace))
-    at = next((at for at, (one, other) in pairs if one != other), len(first.trace))
-    one, other = _line(first, at), _line(second, at)
+    at = next((at for at, (first_line, other) in pairs if first_line != other), len(first.trace))
+    first_line, other = _line(first, at), _line(second, at)
     message = (
         f"not reproducible: two runs of this seed differ at line {at + 1} of the trace\n"
-        f"  first:  {one}\n  second: {other}\n"
+        f"  first:  {first_line}\n  second: {other}\n"
         "  Look for Python code that reads a real clock, random numbers or memory addresses."
     )
     if failure := first.failure or second.failure:

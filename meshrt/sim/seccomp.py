@@ -68,10 +68,10 @@ def is_available() -> bool:
 @patches.once
 def _skip_name_service_cache() -> None:
     # glibc tries to connect to nscd in the first of every 100 lookups, as in `expanduser`.
-    for owner, name, own in (pwd, "getpwuid", os.getuid()), (grp, "getgrgid", os.getgid()):
+    for owner, name, owner_id in (pwd, "getpwuid", os.getuid()), (grp, "getgrgid", os.getgid()):
         patches.replace(owner, name, staticmethod(cache(getattr(owner, name))))
         with suppress(KeyError):
-            getattr(owner, name)(own)
+            getattr(owner, name)(owner_id)
 
 
 def _on_load(name: object, file: object = True, *_arguments: object) -> None:
@@ -100,7 +100,9 @@ def _install(incarnation: Incarnation) -> None:
     for number in SYSTEM_CALLS:
         program += [(_JUMP_IF_EQUAL, 0, 1, number), (_RETURN, 0, 0, _TRAP)]
     program.append((_RETURN, 0, 0, _ALLOW))
-    code = create_string_buffer(b"".join(struct.pack("HBBI", *each) for each in program))
+    code = create_string_buffer(
+        b"".join(struct.pack("HBBI", *instruction) for instruction in program)
+    )
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     _LIBC.signal(signal.SIGSYS, _HANDLER)
     _LIBC.prctl(_SET_NO_NEW_PRIVS, *map(c_ulong, (1, 0, 0, 0)))

@@ -121,9 +121,9 @@ class _Queue:
         self._owner = sim.running
         self._requests: deque[tuple[Callable[[], Any], Callable[[Any], object], Any]] = deque()
 
-    def submit(self, call: Callable[[], Any], answer: Callable[[Any], object]) -> None:
-        """Run `call()` later, and even later pass its outcome to `answer`."""
-        self._requests.append((call, answer, mesh_position(sys._getframe())))
+    def submit(self, call: Callable[[], Any], on_reply: Callable[[Any], object]) -> None:
+        """Run `call()` later, and even later pass its outcome to `on_reply`."""
+        self._requests.append((call, on_reply, mesh_position(sys._getframe())))
         if len(self._requests) == 1:
             self._later(delay(self._owner), self._run, 0.0)
 
@@ -150,10 +150,10 @@ class _Queue:
                 sim.fire_triggers(self._owner.machine)
 
     def _finish(self, result: object) -> None:
-        _, answer, _ = self._requests.popleft()
+        _, on_reply, _ = self._requests.popleft()
         if self._requests:
             self._later(delay(self._owner), self._run, 0.0)
-        answer(result)
+        on_reply(result)
 
 
 @patches.once
@@ -240,15 +240,15 @@ def _patch_store(module: Any) -> None:
         database = store._database
         if database not in queues:
             queues[database] = _Queue(lock_timeout, lambda: database._connection)
-        answered, results = trio.Event(), []
+        reply_event, results = trio.Event(), []
 
         def answer(result: Any) -> None:
             results.append(result)
-            answered.set()
+            reply_event.set()
 
         # Like the child process, the queue runs the request even if the caller is cancelled.
         queues[database].submit(partial(database.run, *request), answer)
-        await answered.wait()
+        await reply_event.wait()
         return results[0].unwrap()
 
     patches.replace(module.SqliteProcessStore, "_exchange", exchange)

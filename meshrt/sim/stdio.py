@@ -43,8 +43,8 @@ def _redirect(_incarnation: Incarnation) -> None:
 def _streams() -> list[io.TextIOWrapper[Any]]:
     binaries: list[Any] = [io.BytesIO(), _Output(), _Output()]
     return [
-        io.TextIOWrapper(each, "utf-8", "backslashreplace", line_buffering=True)
-        for each in binaries
+        io.TextIOWrapper(binary_stream, "utf-8", "backslashreplace", line_buffering=True)
+        for binary_stream in binaries
     ]
 
 

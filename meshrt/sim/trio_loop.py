@@ -37,13 +37,13 @@ class UnsupportedTrio(ImportError):
 def private_module(module: str) -> Any:
     """Return a module of Trio that has its `PRIVATE_NAMES`. Raises `UnsupportedTrio`."""
     try:
-        found = import_module(module)
+        trio_module = import_module(module)
         for name in PRIVATE_NAMES[module]:
-            getattr(found, name)
+            getattr(trio_module, name)
     except (ImportError, AttributeError) as error:
         message = f"simulation does not support Trio {trio.__version__} ({error})"
         raise UnsupportedTrio(f"{message}. Install Trio 0.35") from None
-    return found
+    return trio_module
 
 
 class _Clock(trio.abc.Clock):

@@ -97,8 +97,8 @@ class Workers:
         running: dict[Any, tuple[int, int]] = {}
         finished: dict[int, Result] = {}
         try:
-            for wanted in count():
-                while wanted not in finished:
+            for next_index in count():
+                while next_index not in finished:
                     for index, task in islice(waiting, self._request.cores - len(running)):
                         reading, writing = Pipe(duplex=False)
                         if not (pid := os.fork()):
@@ -112,7 +112,7 @@ class Workers:
                             raise EOFError
                         index, pid = running.pop(ready)
                         finished[index] = self._collect(ready, pid)
-                yield finished.pop(wanted)
+                yield finished.pop(next_index)
         finally:
             for reading, (_, pid) in running.items():
                 os.kill(pid, signal.SIGKILL)
@@ -120,11 +120,11 @@ class Workers:
 
     def _collect(self, reading: Any, pid: int) -> Result:
         try:
-            answer: tuple[Result, set[tuple[str, int]], bool] = reading.recv()
+            reply: tuple[Result, set[tuple[str, int]], bool] = reading.recv()
         except (EOFError, OSError):
             return self._death(self._reap(reading, pid))
         self._reap(reading, pid)
-        result, lines, has_breakpoint = answer
+        result, lines, has_breakpoint = reply
         self.lines |= lines
         self.has_breakpoint |= has_breakpoint
         self.has_unchecked_code |= result.has_unchecked_code
@@ -201,9 +201,9 @@ class Workers:
         sys.setswitchinterval(_GRACE)
         frame = _frame_of(thread)
         stack = [
-            f"\n  in {title(each.f_code, line)} at {each.f_code.co_filename}:{line}"
-            for each, line in (traceback.walk_stack(frame) if frame else ())
-            if "__mesh__" in each.f_globals and not is_part(each.f_code)
+            f"\n  in {title(stack_frame.f_code, line)} at {stack_frame.f_code.co_filename}:{line}"
+            for stack_frame, line in (traceback.walk_stack(frame) if frame else ())
+            if "__mesh__" in stack_frame.f_globals and not is_part(stack_frame.f_code)
         ]
         message = self._exceeded() + "".join(stack[:_SHOWN_FRAMES])
         return _failed("CPU limit", message, mesh_position(frame))

@@ -80,11 +80,11 @@ def announce(
         stream = (SHARED_LISTEN[0] if SHARED_LISTEN and may_share else listen)(port, only)
     except (OSError, OverflowError, TypeError) as failure:
         # Python raises TypeError for an address that cannot be encoded.
-        why = "invalid address" if isinstance(failure, TypeError) else system_text(failure)
+        reason = "invalid address" if isinstance(failure, TypeError) else system_text(failure)
         if isinstance(failure.__context__, socket.gaierror):
             # `create_server` converts this to an OSError whose number is not an errno.
-            why = "unknown host"
-        text = f"Failed to start {kind} server on {address}:{port}: {why}"
+            reason = "unknown host"
+        text = f"Failed to start {kind} server on {address}:{port}: {reason}"
         log.report("error", "mesh.crash", text, prefix=log.PREFIX)
         raise StartupFailure from None
     port = stream.getsockname()[1]

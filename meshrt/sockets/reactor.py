@@ -164,7 +164,7 @@ class _Epoll:
             events = poll(0)
             if not events:
                 # Busy-poll briefly before sleeping, as connections between nodes do.
-                began = now = monotonic()
+                started_at = now = monotonic()
                 end = polling.end(now)
                 while now < end and not events:
                     events = poll(0)
@@ -172,11 +172,11 @@ class _Epoll:
                 if events:
                     polling.record_hit()
                 else:
-                    if end > began:
+                    if end > started_at:
                         polling.record_miss(now)
                     await trio.lowlevel.wait_readable(descriptor)
                     now = monotonic()
-                    polling.slept(now - began)
+                    polling.slept(now - started_at)
                     due = now + _TIME_SLICE
                     continue
             scheduler.hooks.in_turn(serve, events)
@@ -241,7 +241,7 @@ def current_reactor() -> Reactor:
     try:
         return _reactor.get()
     except LookupError:
-        made = Reactor()
-        _reactor.set(made)
-        scheduler.at_shutdown(made.close)
-        return made
+        reactor = Reactor()
+        _reactor.set(reactor)
+        scheduler.at_shutdown(reactor.close)
+        return reactor

@@ -106,20 +106,20 @@ class Renewable(Generic[T]):
             await trio.sleep(_CHECK_INTERVAL)
 
     def _refresh(self, *, retry: bool) -> None:
-        found = self._fingerprint()
-        tried, self._tried = self._tried, found
-        if found == self._loaded:
+        fingerprint = self._fingerprint()
+        tried, self._tried = self._tried, fingerprint
+        if fingerprint == self._loaded:
             self._failure = ""
-        elif retry or found != tried:
+        elif retry or fingerprint != tried:
             try:
-                self._renew(found)
+                self._renew(fingerprint)
             except (OSError, ValueError) as error:
-                why = getattr(error, "strerror", None) or str(error)
-                if why != self._failure:
-                    text = f"certificate renewal rejected, keeping the previous one: {why}"
+                reason = getattr(error, "strerror", None) or str(error)
+                if reason != self._failure:
+                    text = f"certificate renewal rejected, keeping the previous one: {reason}"
                     path = self._paths[0]
-                    self._report(text if path in why else f"{text} ({path})")
-                self._failure = why
+                    self._report(text if path in reason else f"{text} ({path})")
+                self._failure = reason
 
     def _renew(self, fingerprint: list[object]) -> None:
         if None in fingerprint:
@@ -147,11 +147,11 @@ class Renewable(Generic[T]):
                 # OpenSSL accepts some old certificates that `cryptography` rejects or warns about.
                 try:
                     with warnings.catch_warnings(action="ignore"):
-                        found = x509.load_pem_x509_certificate(pem)
-                        subject = found.subject.rfc4514_string()
+                        certificate = x509.load_pem_x509_certificate(pem)
+                        subject = certificate.subject.rfc4514_string()
                 except (ValueError, x509.InvalidVersion):
                     continue
-                start, end = found.not_valid_before_utc, found.not_valid_after_utc
+                start, end = certificate.not_valid_before_utc, certificate.not_valid_after_utc
                 periods.append(_Validity(path, subject, start, end))
         return periods
 

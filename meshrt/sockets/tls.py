@@ -35,9 +35,9 @@ def context(certificate: str, key: str) -> Renewable[ssl.SSLContext]:
     try:
         return Renewable(partial(_load, certificate, key), (certificate,), key, _report)
     except (OSError, ValueError) as failure:
-        why = str(failure) if isinstance(failure, ssl.SSLError) else system_text(failure)
+        reason = str(failure) if isinstance(failure, ssl.SSLError) else system_text(failure)
         log.report(
-            "error", "mesh.crash", f"Failed to load TLS certificates: {why}", prefix=log.PREFIX
+            "error", "mesh.crash", f"Failed to load TLS certificates: {reason}", prefix=log.PREFIX
         )
         raise StartupFailure from None
 

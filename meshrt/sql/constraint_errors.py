@@ -32,9 +32,9 @@ def constraint_violation(error: str, table: str) -> tuple[str, str]:
         if state in _MESSAGES:
             return _field(constraint, table), _MESSAGES[state]
     for pattern, message in _SQLITE:
-        if found := pattern.match(error):
+        if match := pattern.match(error):
             # Join the columns in the same way as PostgreSQL's default constraint names.
-            columns = [name.rpartition(".")[2] for name in found[1].split(", ")]
+            columns = [name.rpartition(".")[2] for name in match[1].split(", ")]
             return "_".join(columns) or BASE, message
     return BASE, OTHER
 
@@ -42,5 +42,5 @@ def constraint_violation(error: str, table: str) -> tuple[str, str]:
 def _field(constraint: str, table: str) -> str:
     """Return the column in a constraint name such as `TABLE_COLUMN_key`, or else `BASE`."""
     prefix = f"{table.rpartition('.')[2]}_"
-    found = _SUFFIX.fullmatch(constraint.removeprefix(prefix))
-    return found[1] if found and constraint.startswith(prefix) else BASE
+    match = _SUFFIX.fullmatch(constraint.removeprefix(prefix))
+    return match[1] if match and constraint.startswith(prefix) else BASE

@@ -53,17 +53,17 @@ def _top_level(sql: str) -> list[re.Match[str]]:
 
     Raises `SchemaError` if the text could change the meaning of the statement around it.
     """
-    found = []
+    tokens = []
     depth = 0
     for token in _TOKEN.finditer(sql):
         depth += (token[0] in ("(", "[")) - (token[0] in (")", "]"))
         if depth < 0 or token[0] in (";", "'", '"', "--", "/*"):
             raise SchemaError(f"`{sql}` has a stray `{token[0]}`")
         if depth == 0:
-            found.append(token)
+            tokens.append(token)
     if depth:
         raise SchemaError(f"`{sql}` has a bracket that is not closed")
-    return found
+    return tokens
 
 
 def create_table(table: str, columns: Iterable[Column]) -> str:

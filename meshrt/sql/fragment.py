@@ -88,11 +88,11 @@ def closed(sql: str) -> str:
     Panics if a `/*` comment is not closed.
     """
     if "--" in sql or "/*" in sql:
-        for found in _TOKEN.finditer(sql):
-            if found.lastgroup == "open_comment":
+        for token in _TOKEN.finditer(sql):
+            if token.lastgroup == "open_comment":
                 # SQLite would treat the rest of the statement as part of the comment.
                 raise Panic(f"Query: a comment is not closed in `{sql}`")
-            if found.lastgroup == "last_comment":
+            if token.lastgroup == "last_comment":
                 return sql + "\n"
     return sql
 
@@ -106,18 +106,18 @@ def raw(sql: str, parameters: Sequence[str]) -> Text:
     text = closed(sql)
     template: list[str | int] = []
     done = count = 0
-    for found in _TOKEN.finditer(text):
-        if found.lastgroup not in ("mark", "next", "number"):
+    for token in _TOKEN.finditer(text):
+        if token.lastgroup not in ("mark", "next", "number"):
             continue
-        template.append(text[done : found.start()])
-        done = found.end()
-        if found["mark"]:
+        template.append(text[done : token.start()])
+        done = token.end()
+        if token["mark"]:
             template.append("?")
-        elif found["next"]:
+        elif token["next"]:
             template.append(count)
             count += 1
         else:
-            template.append(int(found["number"]) - 1)
+            template.append(int(token["number"]) - 1)
     template.append(text[done:])
     taken = max((part + 1 for part in template if isinstance(part, int)), default=0)
     if taken != len(parameters):
@@ -127,10 +127,10 @@ def raw(sql: str, parameters: Sequence[str]) -> Text:
 
 def render(text: Text, dialect: Dialect = "postgresql") -> tuple[str, list[str]]:
     """Return the SQL with numbered placeholders, and the parameters in order."""
-    written: list[str] = []
+    sql_parts: list[str] = []
     parameters: list[str] = []
-    _write(text, dialect == "sqlite", written.append, parameters)
-    return "".join(written), parameters
+    _write(text, dialect == "sqlite", sql_parts.append, parameters)
+    return "".join(sql_parts), parameters
 
 
 def _write(text: Text, sqlite: bool, write: Callable[[str], None], parameters: list[str]) -> None:

@@ -170,21 +170,21 @@ class Handle:
         begun = yield from session.execute(me, "BEGIN", ())
         if isinstance(begun, Err):
             return Err(f"BEGIN: {message(begun._0)}")
-        ended = False
+        is_finished = False
         self._transacting.add(me)
         try:
             result = yield from _call(me, function, self)
             if not isinstance(result, Err):
                 failure = yield from _commit(me, session)
-                ended = failure is None
+                is_finished = failure is None
                 result = failure or result
-            if not ended:
+            if not is_finished:
                 yield from session.execute(me, "ROLLBACK", ())
-                ended = True
+                is_finished = True
             return result
         finally:
             self._transacting.discard(me)
-            if not ended:
+            if not is_finished:
                 session.reset()
 
     def checkout(self, _me: Process) -> Generator[Any, Any, Variant]:

@@ -189,11 +189,11 @@ class Pool:
             if self._count < self._max_size:
                 self._count += 1
             else:
-                given: Any = yield from self._waiters.wait(me, due)
-                if given is None:
+                handoff: Any = yield from self._waiters.wait(me, due)
+                if handoff is None:
                     return self._timed_out()
-                if given is not _VACANCY:
-                    granted: Session = given
+                if handoff is not _VACANCY:
+                    granted: Session = handoff
                     return granted
                 if self._closed:
                     break
@@ -314,8 +314,8 @@ def _name_of(url: str) -> str:
     if url.startswith("sqlite:"):
         return "sqlite:" + os.path.basename(url.removeprefix("sqlite:"))
     # A URL with an `@` anywhere else may have a part of its password where the host should be.
-    found = re.fullmatch(r"postgres(?:ql)?://(?:[^@/?]*@)?([^@?]+)(?:\?[^@]*)?", url)
-    return "postgresql" if found is None else found[1]
+    match = re.fullmatch(r"postgres(?:ql)?://(?:[^@/?]*@)?([^@?]+)(?:\?[^@]*)?", url)
+    return "postgresql" if match is None else match[1]
 
 
 @metrics.collector

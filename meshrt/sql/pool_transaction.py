@@ -22,7 +22,7 @@ def in_transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Run
     checkout: Any = yield from pool.checkout(me)
     if checkout.__class__ is Err:
         return checkout
-    given: list[Any] = []
+    body_results: list[Any] = []
 
     @preemptible_in_callback
     def body(me: Process, connection: Any) -> Running:
@@ -30,11 +30,11 @@ def in_transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Run
             result = yield from function.generator(me, connection)
         else:
             result = function(connection)
-        given.append(result)
+        body_results.append(result)
         return result
 
     result = yield from checkout._0.transact(me, Suspending(body))
     yield from pool.checkin(me, checkout._0)
-    if result.__class__ is Err and given and given[0].__class__ is not Err:
+    if result.__class__ is Err and body_results and body_results[0].__class__ is not Err:
         return Err("transaction: COMMIT failed")
     return result

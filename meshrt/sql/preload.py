@@ -55,12 +55,12 @@ def preload(
 
     Shorter paths are loaded first, because nested associations attach to their results.
     """
-    known = [Association(*entry.split(":")) for entry in metadata if entry.count(":") == 4]
+    associations = [Association(*entry.split(":")) for entry in metadata if entry.count(":") == 4]
     for path in sorted(paths, key=lambda path: path.count(".")):
         parents = path.split(".")
         name = parents.pop()
         try:
-            association = _find(known, parents, name)
+            association = _find(associations, parents, name)
         except Unknown as unknown:
             return Err(f"Repo.preload: {unknown}")
         loaded = yield from _load(me, pool, association, _rows_at(rows, parents))
@@ -70,14 +70,14 @@ def preload(
     return Ok(rows)
 
 
-def _find(known: Sequence[Association], parents: Sequence[str], name: str) -> Association:
+def _find(associations: Sequence[Association], parents: Sequence[str], name: str) -> Association:
     owner = ""
     for parent in parents:
-        found = _named(known, parent, owner)
-        if found is None:
+        parent_association = _named(associations, parent, owner)
+        if parent_association is None:
             raise Unknown(f"unknown parent association '{parent}' in nested path")
-        owner = found.target
-    association = _named(known, name, owner)
+        owner = parent_association.target
+    association = _named(associations, name, owner)
     if association is None:
         raise Unknown(
             f"unknown association '{name}' -- check that the relationship metadata "
@@ -86,14 +86,16 @@ def _find(known: Sequence[Association], parents: Sequence[str], name: str) -> As
     return association
 
 
-def _named(known: Sequence[Association], name: str, owner: str) -> Association | None:
+def _named(associations: Sequence[Association], name: str, owner: str) -> Association | None:
     """Return the association called `name`, or None.
 
     If there are several, prefer the one whose foreign key is named after `owner`.
     """
-    found = [association for association in known if association.name == name]
-    own = [each for each in found if each.foreign_key == f"{owner.lower()}_id"]
-    return next(iter(own + found), None)
+    candidates = [association for association in associations if association.name == name]
+    preferred = [
+        candidate for candidate in candidates if candidate.foreign_key == f"{owner.lower()}_id"
+    ]
+    return next(iter(preferred + candidates), None)
 
 
 def _rows_at(rows: List, path: Sequence[str]) -> Iterator[Map]:
@@ -133,10 +135,10 @@ def _load(me: Process, pool: Pool, association: Association, rows: Iterator[Map]
             relatives.setdefault(relative.get(association.other_key, ""), []).append(relative)
 
     def with_relatives(row: Map) -> Map:
-        found = relatives.get(key_of(row), [])
+        related_rows = relatives.get(key_of(row), [])
         if association.kind == "has_many":
-            return row.put(association.name, List.adopt([*found]))
-        return row.put(association.name, found[0] if found else Map())
+            return row.put(association.name, List.adopt([*related_rows]))
+        return row.put(association.name, related_rows[0] if related_rows else Map())
 
     return with_relatives
 

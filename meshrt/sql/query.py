@@ -48,10 +48,10 @@ class Query(SqlValue):
 
     def changed(self, **changes: Any) -> Query:
         """Return a copy with the given attributes replaced."""
-        made = Query(self.source)
+        new_query = Query(self.source)
         for name in self.__slots__:
-            setattr(made, name, changes[name] if name in changes else getattr(self, name))
-        return made
+            setattr(new_query, name, changes[name] if name in changes else getattr(self, name))
+        return new_query
 
     def adding(self, clause: Clause, *pieces: Any) -> Query:
         """Return a copy with a fragment appended to `clause`."""

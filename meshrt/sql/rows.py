@@ -83,8 +83,8 @@ def _real(value: float) -> str:
     return f"{digits if '.' in digits else f'{digits}.0'}{exponent}{power}"
 
 
-def converted(found: Variant, from_row: Callable[..., Any]) -> Variant:
+def converted(query_result: Variant, from_row: Callable[..., Any]) -> Variant:
     """Map `from_row` over the rows in `Ok(rows)`. An `Err` is returned unchanged."""
-    if isinstance(found, Ok):
-        return Ok(List.adopt([from_row(row) for row in found._0]))
-    return found
+    if isinstance(query_result, Ok):
+        return Ok(List.adopt([from_row(row) for row in query_result._0]))
+    return query_result

@@ -25,13 +25,13 @@ def parse_timestamp(text: str) -> Instant | None:
     A timestamp without an offset is in UTC, and a date means its midnight. Digits after the
     microseconds are dropped, as in `DateTime.from_iso8601`.
     """
-    found = _TIMESTAMP.fullmatch(text.strip())
-    if found is None:
+    match = _TIMESTAMP.fullmatch(text.strip())
+    if match is None:
         return None
     # The year 1 BC is the year 0 of ISO 8601.
-    year = 1 - int(found["year"]) if found["bc"] else int(found["year"])
-    time = (found["minute"] or "00:00") + (found["second"] or ":00") + (found["offset"] or "Z")
-    return parse_instant(f"{year_text(year)}{found['date']}T{time}")
+    year = 1 - int(match["year"]) if match["bc"] else int(match["year"])
+    time = (match["minute"] or "00:00") + (match["second"] or ":00") + (match["offset"] or "Z")
+    return parse_instant(f"{year_text(year)}{match['date']}T{time}")
 
 
 def timestamp_text(instant: Instant) -> str:

@@ -42,7 +42,7 @@ def checked_type(name: str) -> str:
     return _checked(_TYPE, name.replace('"', ""), "the name of a type")
 
 
-def _checked(pattern: re.Pattern[str], text: str, what: str) -> str:
+def _checked(pattern: re.Pattern[str], text: str, description: str) -> str:
     if pattern.fullmatch(text.strip()) is None:
-        raise Panic(f"Query: `{text}` is not {what}")
+        raise Panic(f"Query: `{text}` is not {description}")
     return text.strip()

@@ -30,7 +30,7 @@ def run_now(program: str, arguments: List) -> Variant:
     "Command.run",
     "(String, List<String>) -> Result<(Int, String, String), String>",
     suspends=True,
-    alone=run_now,
+    blocking=run_now,
 )
 def run(me: Any, program: str, arguments: List) -> Generator[Any, Any, Variant]:
     """Run a program, wait for it to exit, and return `Ok((status, stdout, stderr))`.
@@ -54,7 +54,7 @@ def run_with_input_now(program: str, arguments: List, text: str) -> Variant:
     "Command.run/3",
     "(String, List<String>, String) -> Result<(Int, String, String), String>",
     suspends=True,
-    alone=run_with_input_now,
+    blocking=run_with_input_now,
 )
 def run_with_input(
     me: Any, program: str, arguments: List, text: str
@@ -83,7 +83,7 @@ def run_bytes_now(program: str, arguments: List, data: bytes | str) -> Variant:
     "Command.run_bytes",
     "(String, List<String>, Bytes) -> Result<(Int, Bytes, Bytes), String>",
     suspends=True,
-    alone=run_bytes_now,
+    blocking=run_bytes_now,
 )
 def run_bytes(
     me: Any, program: str, arguments: List, data: bytes | str

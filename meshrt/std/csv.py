@@ -77,7 +77,7 @@ def rows_separated(text: str, separator: str) -> Variant:
     Example: Csv.rows("id;name\\n7", ";") == Ok([%{"id" => "7"}])
     """
     lines = _reader(text, separator, "Csv.rows")
-    found: list[Map] = []
+    records: list[Map] = []
     try:
         names = next(filter(None, lines), [])
         count = len(names)
@@ -94,10 +94,10 @@ def rows_separated(text: str, separator: str) -> Variant:
                 for name, field in zip(names, row, strict=False):
                     if entries[name] != field:
                         return Err(f"line {lines.line_num}: two columns are named `{name}`")
-            found.append(Map(entries))
+            records.append(Map(entries))
     except Error as error:
         return Err(_error_message(error, text, separator))
-    return Ok(List.adopt(found))
+    return Ok(List.adopt(records))
 
 
 def _reader(text: str, separator: str, function: str) -> Reader | _LongReader:

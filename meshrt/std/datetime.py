@@ -200,8 +200,8 @@ def truncate(instant: Instant, unit: Atom) -> Instant:
     size = _unit(unit, "truncate")
     # 1970 began on a Thursday.
     since = 3 * DAY if unit.name == "week" else 0
-    whole = instant // 1
-    return _checked((whole - (whole + since) % size) * 1000, "truncate")
+    epoch_ms = instant // 1
+    return _checked((epoch_ms - (epoch_ms + since) % size) * 1000, "truncate")
 
 
 def _checked(microseconds: int, function: str) -> Instant:
@@ -384,15 +384,15 @@ def offset(instant: Instant, zone: str) -> Variant:
 
     Example: DateTime.new(2024, 7, 1)?.offset("Europe/Berlin") == Some(120)
     """
-    found = _find_zone(zone, "offset")
-    return NONE if found is None else Some(int(found.moment(instant).offset / 60))
+    time_zone = _find_zone(zone, "offset")
+    return NONE if time_zone is None else Some(int(time_zone.moment(instant).offset / 60))
 
 
 def _zone(name: str, function: str) -> Zone:
-    found = _find_zone(name, function)
-    if found is None:
+    zone = _find_zone(name, function)
+    if zone is None:
         raise Panic(f'DateTime.{function}: unknown time zone "{name}"')
-    return found
+    return zone
 
 
 def _find_zone(name: str, function: str) -> Zone | None:

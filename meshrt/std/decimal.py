@@ -96,5 +96,5 @@ def to_int(number: Decimal) -> Variant:
     """
     if number.number.adjusted() >= _INT_DIGITS:
         return NONE
-    whole = int(number.number)
-    return Some(whole) if INT_MIN <= whole <= INT_MAX else NONE
+    integer_part = int(number.number)
+    return Some(integer_part) if INT_MIN <= integer_part <= INT_MAX else NONE

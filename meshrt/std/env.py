@@ -74,10 +74,10 @@ def args() -> List:
     "Env.options",
     "(List<String>, List<String>) -> Result<(Map<String, String>, List<String>), String>",
 )
-def options(arguments: List, known: List) -> Variant:
+def options(arguments: List, option_names: List) -> Variant:
     """Parse command-line arguments into a map of options and a list of positional arguments.
 
-    `known` lists the option names, with a trailing `=` for an option that takes a value. The
+    `option_names` lists the option names, with a trailing `=` for an option that takes a value. The
     accepted forms are `--port 80` and `--port=80`, and for one-letter names also `-p 80`, `-p80`,
     and `-vx` for `-v -x`. A flag has the value `"true"`. If an option is repeated, the last value
     wins. Everything after `--` is positional. Returns `Err` for an unknown option, or a missing or
@@ -86,8 +86,8 @@ def options(arguments: List, known: List) -> Variant:
     Example: Env.options(["--port", "80", "-v", "a"], ["port=", "v"])
         == Ok((%{"port" => "80", "v" => "true"}, ["a"]))
     """
-    valued = {name.removesuffix("="): name.endswith("=") for name in known}
-    found: dict[str, str] = {}
+    valued = {name.removesuffix("="): name.endswith("=") for name in option_names}
+    option_values: dict[str, str] = {}
     others: list[str] = []
     left = [*arguments][::-1]
     while left:
@@ -100,29 +100,29 @@ def options(arguments: List, known: List) -> Variant:
             continue
         if argument.startswith("--"):
             dashes = "--"
-            name, given, value = argument[2:].partition("=")
+            name, suffix, value = argument[2:].partition("=")
         else:
-            dashes, name, given = "-", argument[1], argument[2:]
-            value = given.removeprefix("=")
-            if given and given == value and not valued.get(name):
-                left.append(f"-{given}")
-                given = ""
+            dashes, name, suffix = "-", argument[1], argument[2:]
+            value = suffix.removeprefix("=")
+            if suffix and suffix == value and not valued.get(name):
+                left.append(f"-{suffix}")
+                suffix = ""
         if name not in valued:
             return Err(f"unknown option {dashes}{name}")
         if not valued[name]:
-            if given:
+            if suffix:
                 return Err(f"option {dashes}{name} takes no value")
             value = "true"
-        elif not given:
+        elif not suffix:
             if not left:
                 return Err(f"option {dashes}{name} needs a value")
             value = left.pop()
-        found[name] = value
+        option_values[name] = value
     from meshrt.values.collections.map import (
         Map,  # Imported late because few programs parse options.
     )
 
-    return Ok((Map.from_pairs(found.items()), List.adopt(others)))
+    return Ok((Map.from_pairs(option_values.items()), List.adopt(others)))
 
 
 @mesh("Env.folder", "() -> String")

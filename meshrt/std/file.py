@@ -47,13 +47,15 @@ def read_encoded(path: str, encoding: str) -> Variant:
     Example: File.read("/nonexistent", "morse") == Err("unknown encoding morse")
     """
     try:
-        known = codecs.lookup(encoding)._is_text_encoding
+        is_text_encoding = codecs.lookup(encoding)._is_text_encoding
     except (LookupError, ValueError):
-        known = False
+        is_text_encoding = False
     except OSError as error:
         # Python imports a codec on first use, which needs a file descriptor.
         return Err(system_text(error))
-    return attempt(_read, path, encoding) if known else Err(f"unknown encoding {encoding}")
+    return (
+        attempt(_read, path, encoding) if is_text_encoding else Err(f"unknown encoding {encoding}")
+    )
 
 
 def _read(path: str, encoding: str) -> str:
@@ -171,8 +173,8 @@ def is_directory(path: str) -> bool:
 
     Example: File.is_dir("/") and not File.is_dir("/dev/null")
     """
-    found = attempt(_stat, path)
-    return found.__class__ is Ok and S_ISDIR(found._0.st_mode)
+    stat_result = attempt(_stat, path)
+    return stat_result.__class__ is Ok and S_ISDIR(stat_result._0.st_mode)
 
 
 def _stat(path: str) -> os.stat_result:

@@ -75,11 +75,11 @@ def format_in_groups(number: float, places: int, separator: str) -> str:
     if not isfinite(number):
         return float_text(number)
     places = max(places, 0)
-    whole, fraction = _rounded(number, places)
-    sign = "-" if number < 0.0 and (whole.strip("0") or fraction.strip("0")) else ""
+    integer_part, fraction = _rounded(number, places)
+    sign = "-" if number < 0.0 and (integer_part.strip("0") or fraction.strip("0")) else ""
     if separator:
-        whole = f"{int(whole):,}".replace(",", separator)
-    return f"{sign}{whole}.{fraction.ljust(places, '0')}" if places else sign + whole
+        integer_part = f"{int(integer_part):,}".replace(",", separator)
+    return f"{sign}{integer_part}.{fraction.ljust(places, '0')}" if places else sign + integer_part
 
 
 @mesh("Float.round", "(Float, Int) -> Float")
@@ -92,8 +92,8 @@ def round_number(number: float, places: int) -> float:
     """
     if not isfinite(number):
         return number
-    whole, fraction = _rounded(number, places)
-    rounded = float(f"{whole}.{fraction}")
+    integer_part, fraction = _rounded(number, places)
+    rounded = float(f"{integer_part}.{fraction}")
     return -rounded if number < 0.0 and rounded else rounded
 
 
@@ -102,13 +102,13 @@ def _rounded(number: float, places: int) -> tuple[str, str]:
 
     The fraction may lack trailing zeros.
     """
-    whole, _, fraction = float_text(abs(number)).partition(".")
+    integer_part, _, fraction = float_text(abs(number)).partition(".")
     if places >= len(fraction):
-        return whole, fraction
-    digits = whole + fraction
-    kept = max(len(whole) + places, 0)
-    up = kept == len(whole) + places and digits[kept] >= "5"
-    rounded = str(int(digits[:kept] or "0") + up)
+        return integer_part, fraction
+    digits = integer_part + fraction
+    digit_count = max(len(integer_part) + places, 0)
+    up = digit_count == len(integer_part) + places and digits[digit_count] >= "5"
+    rounded = str(int(digits[:digit_count] or "0") + up)
     if places <= 0:
         return rounded + "0" * -places if rounded != "0" else "0", ""
     rounded = rounded.zfill(places + 1)

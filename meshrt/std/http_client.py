@@ -39,9 +39,9 @@ def header(request: int, name: str, value: str) -> int:
     """
     from meshrt.web.client.requests import REQUESTS
 
-    known = REQUESTS.get(request)
-    if known is not None:
-        known.headers.append((name, value))
+    builder = REQUESTS.get(request)
+    if builder is not None:
+        builder.headers.append((name, value))
     return request
 
 
@@ -53,9 +53,9 @@ def body(request: int, text: str) -> int:
     """
     from meshrt.web.client.requests import REQUESTS
 
-    known = REQUESTS.get(request)
-    if known is not None:
-        known.body = text
+    builder = REQUESTS.get(request)
+    if builder is not None:
+        builder.body = text
     return request
 
 
@@ -67,9 +67,9 @@ def body_bytes(request: int, data: bytes) -> int:
     """
     from meshrt.web.client.requests import REQUESTS
 
-    known = REQUESTS.get(request)
-    if known is not None:
-        known.body = data
+    builder = REQUESTS.get(request)
+    if builder is not None:
+        builder.body = data
     return request
 
 
@@ -81,9 +81,9 @@ def json(request: int, text: str) -> int:
     """
     from meshrt.web.client.requests import REQUESTS
 
-    known = REQUESTS.get(request)
-    if known is not None:
-        known.put_json(text)
+    builder = REQUESTS.get(request)
+    if builder is not None:
+        builder.put_json(text)
     return request
 
 
@@ -95,9 +95,9 @@ def query(request: int, name: str, value: str) -> int:
     """
     from meshrt.web.client.requests import REQUESTS
 
-    known = REQUESTS.get(request)
-    if known is not None:
-        known.add_query(name, value)
+    builder = REQUESTS.get(request)
+    if builder is not None:
+        builder.add_query(name, value)
     return request
 
 
@@ -114,9 +114,9 @@ def timeout(request: int, ms: int) -> int:
     """
     from meshrt.web.client.requests import REQUESTS
 
-    known = REQUESTS.get(request)
-    if known is not None:
-        known.timeout = ms
+    builder = REQUESTS.get(request)
+    if builder is not None:
+        builder.timeout = ms
     return request
 
 
@@ -130,9 +130,9 @@ def follow_redirects(request: int, follow: bool) -> int:
     """
     from meshrt.web.client.requests import REQUESTS
 
-    known = REQUESTS.get(request)
-    if known is not None:
-        known.follows_redirects = follow
+    builder = REQUESTS.get(request)
+    if builder is not None:
+        builder.follows_redirects = follow
     return request
 
 
@@ -174,11 +174,11 @@ def _send(
     pool = exchange.one_shot() if client is None else POOLS[client]
     if pool is None:
         return Err(errors.CLOSED)
-    known = REQUESTS.take(request)
-    if known is None:
+    builder = REQUESTS.take(request)
+    if builder is None:
         return Err(errors.INVALID_HANDLE)
     function = exchange.send_bytes if is_binary else exchange.send
-    outcome: Variant = yield from me.trio(function, pool, known)
+    outcome: Variant = yield from me.trio(function, pool, builder)
     return outcome
 
 
@@ -324,10 +324,10 @@ def download(me: Process, request: int, path: str) -> Generator[Any, Any, Varian
     from meshrt.values import Err
     from meshrt.web.client.requests import REQUESTS
 
-    known = REQUESTS.take(request)
-    if known is None:
+    builder = REQUESTS.take(request)
+    if builder is None:
         return Err("invalid request handle")
     from meshrt.web.client.streams import download
 
-    outcome: Variant = yield from me.trio(download, known, path)
+    outcome: Variant = yield from me.trio(download, builder, path)
     return outcome

@@ -67,15 +67,15 @@ def group_by(items: List, key: Callable[[Any], Any]) -> Map:
 def grouped(values: list[Any], keys: list[Any]) -> Map:
     """Group `values` by the corresponding elements of `keys`."""
     if are_plain(keys):
-        return Map({own: List.adopt(group) for own, group in groups_of(values, keys).items()})
-    found = Map()
-    for own, item in zip(keys, values, strict=True):
-        group = found.get(own, None)
+        return Map({key: List.adopt(group) for key, group in groups_of(values, keys).items()})
+    groups = Map()
+    for key, item in zip(keys, values, strict=True):
+        group = groups.get(key, None)
         if group is None:
-            found = found.put_in_place(own, [item])
+            groups = groups.put_in_place(key, [item])
         else:
             group.append(item)
-    return found.with_values([List.adopt(group) for group in found.values()])
+    return groups.with_values([List.adopt(group) for group in groups.values()])
 
 
 @mesh("List.uniq", "(List<T>) -> List<T>")
@@ -109,15 +109,15 @@ def uniq_by(items: List, key: Callable[[Any], Any]) -> List:
     pairs = zip(keys, values, strict=True)
     if are_plain(keys):
         firsts: dict[Any, Any] = {}
-        for own, item in pairs:
-            if own not in firsts:
-                firsts[own] = item
+        for item_key, item in pairs:
+            if item_key not in firsts:
+                firsts[item_key] = item
         return List.adopt(list(firsts.values()))
     seen = Set()
     result = []
-    for own, item in pairs:
-        if own not in seen:
-            seen = seen.put_in_place(own)
+    for item_key, item in pairs:
+        if item_key not in seen:
+            seen = seen.put_in_place(item_key)
             result.append(item)
     return List.adopt(result)
 

@@ -153,7 +153,9 @@ def filter_map(items: List, function: Callable[[Any], Any]) -> List:
     Example: List.filter_map(["1", "x", "3"], String.to_int) == [1, 3]
     """
     values = items.to_python()
-    return List.adopt([found._0 for item in values if (found := function(item)).__class__ is Some])
+    return List.adopt(
+        [option._0 for item in values if (option := function(item)).__class__ is Some]
+    )
 
 
 @mesh("List.find_map", "(List<T>, (T) -> Option<U>) -> Option<U>")
@@ -167,9 +169,9 @@ def find_map(items: List, function: Callable[[Any], Variant]) -> Variant:
     Example: List.find_map(["x", "2", "3"], String.to_int) == Some(2)
     """
     for item in items:
-        found = function(item)
-        if found.__class__ is Some:
-            return found
+        option = function(item)
+        if option.__class__ is Some:
+            return option
     return NONE
 
 

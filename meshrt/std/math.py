@@ -144,11 +144,11 @@ def round_number(number: float) -> int:
     """
     if not -_WHOLE < number < _WHOLE:
         return truncate(number)
-    whole = int(number)
+    integer_part = int(number)
     # The fraction is exact: below 2^53, subtracting the integer part loses no precision.
-    if abs(number - whole) < 0.5:
-        return whole
-    return whole + (1 if number > 0 else -1)
+    if abs(number - integer_part) < 0.5:
+        return integer_part
+    return integer_part + (1 if number > 0 else -1)
 
 
 @mesh("Math.exp", "(Float) -> Float")

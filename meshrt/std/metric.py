@@ -123,11 +123,11 @@ def time(metric: Metric, labels: List, function: Callable[[], Any]) -> Any:
         raise _wrong_kind("time", metric, "a histogram")
     values = tuple(labels.to_python())
     metric.check_labels(values)
-    began = monotonic()
+    started_at = monotonic()
     try:
         return function()
     finally:
-        metric.observe(values, monotonic() - began)
+        metric.observe(values, monotonic() - started_at)
 
 
 @mesh("Metric.value", "(Metric, List<String>) -> Float", reads=True)
@@ -140,9 +140,9 @@ def value_of(metric: Metric, labels: List) -> float:
     """
     values = tuple(labels.to_python())
     metric.check_labels(values)
-    found = metric.series.get(values, 0)
-    return float(sum(found[:-1]) if isinstance(found, list) else found)
+    sample = metric.series.get(values, 0)
+    return float(sum(sample[:-1]) if isinstance(sample, list) else sample)
 
 
-def _wrong_kind(function: str, metric: Metric, wanted: str) -> Panic:
-    return Panic(f"Metric.{function} needs {wanted}, but `{metric.name}` is a {metric.kind}")
+def _wrong_kind(function: str, metric: Metric, expected_kind: str) -> Panic:
+    return Panic(f"Metric.{function} needs {expected_kind}, but `{metric.name}` is a {metric.kind}")

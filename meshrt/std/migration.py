@@ -64,9 +64,9 @@ def add_column(me: Process, pool: Pool, table: str, column: str) -> Running:
         return Err(f"Migration.add_column: {error}")
     sqlite = pool.dialect == "sqlite"
     if sqlite and added.name:
-        found = yield from running.rows(me, pool, ddl.has_column(table, added.name))
-        if found.__class__ is Err or found._0:
-            return found if found.__class__ is Err else Ok(0)
+        column_rows = yield from running.rows(me, pool, ddl.has_column(table, added.name))
+        if column_rows.__class__ is Err or column_rows._0:
+            return column_rows if column_rows.__class__ is Err else Ok(0)
     return (yield from _run(me, pool, ddl.add_column(table, added, sqlite=sqlite)))
 
 
@@ -78,9 +78,9 @@ def drop_column(me: Process, pool: Pool, table: str, column: str) -> Running:
     """
     sqlite = pool.dialect == "sqlite"
     if sqlite:
-        found = yield from running.rows(me, pool, ddl.has_column(table, column))
-        if found.__class__ is Err or not found._0:
-            return found if found.__class__ is Err else Ok(0)
+        column_rows = yield from running.rows(me, pool, ddl.has_column(table, column))
+        if column_rows.__class__ is Err or not column_rows._0:
+            return column_rows if column_rows.__class__ is Err else Ok(0)
     return (yield from _run(me, pool, ddl.drop_column(table, column, sqlite=sqlite)))
 
 

@@ -63,7 +63,7 @@ def create_range_partitioned_table(
     except ddl.SchemaError as error:
         return Err(f"Pg.{function}: {error}")
     name, column = table.strip(), partition_column.strip()
-    if column not in [each.name for each in described]:
+    if column not in [definition.name for definition in described]:
         return Err(f"Pg.{function}: partition column `{column}` is missing from `{name}`")
     statement = f"{ddl.create_table(name, described)} PARTITION BY RANGE ({by})"
     return (yield from pool.execute(me, statement, ()))
@@ -122,9 +122,9 @@ def create_daily_partitions_ahead(me: Process, pool: Pool, table: str, days: int
         # PostgreSQL would truncate the names, so the partitions of different days would collide.
         return Err(f"Pg.{function}: the names of the partitions would exceed {LONGEST_NAME} bytes")
     for offset in range(days):
-        made = yield from pool.execute(me, partitions.create(table.strip(), offset), ())
-        if made.__class__ is Err:
-            return made
+        create_result = yield from pool.execute(me, partitions.create(table.strip(), offset), ())
+        if create_result.__class__ is Err:
+            return create_result
     return Ok(0)
 
 
@@ -146,10 +146,12 @@ def list_daily_partitions_before(me: Process, pool: Pool, table: str, max_days: 
         return Err(str(error))
     if max_days < 0:
         return Err(f"Pg.{function}: max_days must be non-negative, got {max_days}")
-    found = yield from execute.rows(me, pool, partitions.older_than(table.strip(), max_days))
-    if found.__class__ is Err:
-        return found
-    return Ok(List.from_iterable(row.get("name") for row in found._0))
+    partition_rows = yield from execute.rows(
+        me, pool, partitions.older_than(table.strip(), max_days)
+    )
+    if partition_rows.__class__ is Err:
+        return partition_rows
+    return Ok(List.from_iterable(row.get("name") for row in partition_rows._0))
 
 
 @mesh("Pg.drop_partition", "(PoolHandle, String) -> Result<Int, String>", suspends=True)
@@ -165,8 +167,8 @@ def drop_partition(me: Process, pool: Pool, name: str) -> Running:
     return (yield from pool.execute(me, f"DROP TABLE IF EXISTS {partition}", ()))
 
 
-def _quoted(function: str, what: str, name: str) -> str:
+def _quoted(function: str, description: str, name: str) -> str:
     name = name.strip()
     if not name:
-        raise _EmptyName(f"Pg.{function}: {what} must not be empty")
+        raise _EmptyName(f"Pg.{function}: {description} must not be empty")
     return identifier(name)

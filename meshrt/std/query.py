@@ -309,11 +309,11 @@ def _kind(type_: Atom) -> str:
     return _chosen(type_, _JOINS, "join").upper()
 
 
-def _chosen(atom: Atom, choices: Collection[str], what: str) -> str:
+def _chosen(atom: Atom, choices: Collection[str], description: str) -> str:
     """Return the name of the atom, or panic if it is not among the choices."""
     if atom.name not in choices:
         listing = ", ".join(f":{name}" for name in choices)
-        raise Panic(f"Query: unknown {what} :{atom.name}; use one of {listing}")
+        raise Panic(f"Query: unknown {description} :{atom.name}; use one of {listing}")
     return atom.name
 
 

@@ -105,9 +105,9 @@ def replace_with(regex: Regex, text: str, function: Callable[[List], str]) -> st
     Example: Regex.replace_with(~r/\\w+/, "one two", fn found -> String.to_upper(found.head()) end)
         == "ONE TWO"
     """
-    between, found = _parts(regex, text)
+    between, matches = _parts(regex, text)
     pieces = [between[0]]
-    for groups, following in zip(found, between[1:], strict=True):
+    for groups, following in zip(matches, between[1:], strict=True):
         pieces.append(function(List.adopt(groups)))
         pieces.append(following)
     return join(pieces, "")

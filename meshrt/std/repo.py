@@ -71,8 +71,8 @@ def get_by(me: Process, pool: Pool, table: str, field: str, value: str) -> Runni
 
     Example: Map.get(Repo.get_by(garden()?, "beds", "crop", "kale")?, "id") == "2"
     """
-    found = (f"SELECT * FROM {qualified(table)}", *by_column(field, value), " LIMIT 1")
-    return (yield from execute.first(me, pool, found, "not found"))
+    statement = (f"SELECT * FROM {qualified(table)}", *by_column(field, value), " LIMIT 1")
+    return (yield from execute.first(me, pool, statement, "not found"))
 
 
 @mesh("Repo.count", "(PoolHandle, Query) -> Result<Int, String>", suspends=True)
@@ -94,8 +94,8 @@ def exists(me: Process, pool: Pool, query: Query) -> Running:
 
     Example: Repo.exists(garden()?, Query.from("beds") |> Query.where(:crop, "rice"))? == false
     """
-    asking = ("SELECT EXISTS(SELECT 1", *query.filtered(), " LIMIT 1)")
-    result = yield from execute.scalar(me, pool, asking, "exists returned no rows")
+    statement = ("SELECT EXISTS(SELECT 1", *query.filtered(), " LIMIT 1)")
+    result = yield from execute.scalar(me, pool, statement, "exists returned no rows")
     return result if result.__class__ is Err else Ok(result._0 in ("t", "1"))
 
 

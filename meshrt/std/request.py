@@ -110,10 +110,10 @@ def query(request: Request, name: str) -> Variant:
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200,
         "${Request.query(r, "q")}") end), "GET", "/u/7?q=1", "").body == "Some(1)"
     """
-    wanted = name + "="
+    prefix = name + "="
     for piece in reversed(request.head.query.split("&")):
-        if piece.startswith(wanted):
-            return Some(piece[len(wanted) :])
+        if piece.startswith(prefix):
+            return Some(piece[len(prefix) :])
     return NONE
 
 
@@ -152,8 +152,8 @@ def address(request: Request) -> str:
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/",
         fn r -> HTTP.response(200, Request.address(r)) end), "GET", "/", "").body == ""
     """
-    found: str = request.origin.address
-    return found
+    client_address: str = request.origin.address
+    return client_address
 
 
 @mesh("Request.file", "(Request) -> String", process=True, reads=True)

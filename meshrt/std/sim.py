@@ -38,9 +38,13 @@ def _machine(function: str, name: str) -> Machine:
     """Return a machine that `Sim.start` has started, or panic in the name of `function`."""
     machines = _simulation(function).machines
     # The first machine runs the test.
-    known = [*machines][1:]
-    if name not in known:
-        hint = f"The machines are {', '.join(known)}" if known else "Start it with `Sim.start`"
+    machine_names = [*machines][1:]
+    if name not in machine_names:
+        hint = (
+            f"The machines are {', '.join(machine_names)}"
+            if machine_names
+            else "Start it with `Sim.start`"
+        )
         raise Panic(f'Sim.{function}: there is no machine "{name}". {hint}')
     return machines[name]
 
@@ -188,9 +192,9 @@ def skew(name: str, ms: int) -> None:
 # ---------------------------------------------------------------- the network
 
 
-def _check_link(function: str, one: str, other: str) -> None:
-    if _machine(function, one) is _machine(function, other):
-        raise Panic(f'Sim.{function} needs two different machines, but both are "{one}"')
+def _check_link(function: str, first: str, other: str) -> None:
+    if _machine(function, first) is _machine(function, other):
+        raise Panic(f'Sim.{function} needs two different machines, but both are "{first}"')
 
 
 @mesh("Sim.partition", "(List<String>) -> ()", process=True)
@@ -230,14 +234,14 @@ def heal() -> None:
 
 
 @mesh("Sim.reset", "(String, String) -> ()", process=True)
-def reset(one: str, other: str) -> None:
+def reset(first: str, other: str) -> None:
     """Break the connections between two machines. Data in flight is lost.
 
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.start("b",
         Node.start_from_env), Sim.reset("a", "b"), Timer.sleep(10)] end) == ()
     """
-    _check_link("reset", one, other)
-    _inject("reset", one, other)
+    _check_link("reset", first, other)
+    _inject("reset", first, other)
 
 
 @mesh("Sim.chaos/1", "(Int) -> ()", suspends=True)

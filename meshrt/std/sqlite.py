@@ -28,7 +28,7 @@ def open_now(path: str) -> Variant:
     return open_database(path)
 
 
-@mesh("Sqlite.open", "(String) -> Result<SqliteConn, String>", suspends=True, alone=open_now)
+@mesh("Sqlite.open", "(String) -> Result<SqliteConn, String>", suspends=True, blocking=open_now)
 def open_(me: Process, path: str) -> Generator[Any, Any, Variant]:
     """Open a database file, creating it if necessary.
 
@@ -51,7 +51,7 @@ def close_now(db: Database) -> None:
     db.close()
 
 
-@mesh("Sqlite.close", "(SqliteConn) -> ()", suspends=True, alone=close_now)
+@mesh("Sqlite.close", "(SqliteConn) -> ()", suspends=True, blocking=close_now)
 def close(me: Process, db: Handle) -> Generator[Any, Any, None]:
     """Close a connection and roll back any open transaction. Closing it again has no effect.
 
@@ -73,7 +73,7 @@ def execute_now(db: Database, sql: str, params: List) -> Variant:
     "Sqlite.execute",
     "(SqliteConn, String, List<String>) -> Result<Int, String>",
     suspends=True,
-    alone=execute_now,
+    blocking=execute_now,
 )
 def execute(me: Process, db: Handle, sql: str, params: List) -> Generator[Any, Any, Variant]:
     """Run one statement and return the number of rows inserted, updated or deleted.
@@ -88,15 +88,17 @@ def execute(me: Process, db: Handle, sql: str, params: List) -> Generator[Any, A
 
 def query_now(db: Database, sql: str, params: List) -> Variant:
     """Run `Sqlite.query` in a program without processes."""
-    found = db.select(sql, params.to_python())
-    return Ok(sqlite_table(*found)) if isinstance(found, tuple) else found
+    table_or_error = db.select(sql, params.to_python())
+    return (
+        Ok(sqlite_table(*table_or_error)) if isinstance(table_or_error, tuple) else table_or_error
+    )
 
 
 @mesh(
     "Sqlite.query",
     "(SqliteConn, String, List<String>) -> Result<List<Map<String, String>>, String>",
     suspends=True,
-    alone=query_now,
+    blocking=query_now,
 )
 def query(me: Process, db: Handle, sql: str, params: List) -> Generator[Any, Any, Variant]:
     """Run one query and return all rows, each as a map from column names to strings.
@@ -114,7 +116,7 @@ def begin_now(db: Database) -> Variant:
     return _done(db.execute("BEGIN", ()))
 
 
-@mesh("Sqlite.begin", "(SqliteConn) -> Result<(), String>", suspends=True, alone=begin_now)
+@mesh("Sqlite.begin", "(SqliteConn) -> Result<(), String>", suspends=True, blocking=begin_now)
 def begin(me: Process, db: Handle) -> Generator[Any, Any, Variant]:
     """Begin a transaction on the connection.
 
@@ -128,7 +130,7 @@ def commit_now(db: Database) -> Variant:
     return _done(db.execute("COMMIT", ()))
 
 
-@mesh("Sqlite.commit", "(SqliteConn) -> Result<(), String>", suspends=True, alone=commit_now)
+@mesh("Sqlite.commit", "(SqliteConn) -> Result<(), String>", suspends=True, blocking=commit_now)
 def commit(me: Process, db: Handle) -> Generator[Any, Any, Variant]:
     """Commit the current transaction.
 
@@ -143,7 +145,7 @@ def rollback_now(db: Database) -> Variant:
     return _done(db.execute("ROLLBACK", ()))
 
 
-@mesh("Sqlite.rollback", "(SqliteConn) -> Result<(), String>", suspends=True, alone=rollback_now)
+@mesh("Sqlite.rollback", "(SqliteConn) -> Result<(), String>", suspends=True, blocking=rollback_now)
 def rollback(me: Process, db: Handle) -> Generator[Any, Any, Variant]:
     """Roll back the current transaction, discarding its changes.
 

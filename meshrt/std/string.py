@@ -311,8 +311,8 @@ def pad_end_with_spaces(text: str, length: int) -> str:
 def _filling(length: int, fill: str) -> str:
     if length <= 0 or not fill:
         return ""
-    whole, rest = divmod(length, len(fill))
-    return fill * whole + fill[:rest]
+    repetitions, rest = divmod(length, len(fill))
+    return fill * repetitions + fill[:rest]
 
 
 @mesh("String.repeat", "(String, Int) -> String")

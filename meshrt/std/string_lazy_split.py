@@ -86,10 +86,10 @@ def each_but_first(pieces: Iterable[str]) -> Iterable[str]:
 
 
 def _lines(text: str) -> list[str]:
-    found = text.replace("\r\n", "\n").split("\n")
-    if not found[-1]:
-        found.pop()
-    return found
+    split_lines = text.replace("\r\n", "\n").split("\n")
+    if not split_lines[-1]:
+        split_lines.pop()
+    return split_lines
 
 
 def _words(text: str) -> list[str]:
@@ -101,8 +101,8 @@ def _words(text: str) -> list[str]:
 
 def _flattened(lists: Iterable[list[str]]) -> list[str]:
     result: list[str] = []
-    for each in lists:
-        result += each
+    for strings in lists:
+        result += strings
     return result
 
 

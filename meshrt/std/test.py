@@ -209,21 +209,21 @@ def _mock(me: Process, function: Callable[[Any], str]) -> Generator[Any, Any, No
     while True:
         message = content_of((yield from me.receive()))
         try:
-            answer = function(message)
+            reply = function(message)
         except Exception as failure:
             _record_panic(failure)
             return
-        if answer == "stop":
+        if reply == "stop":
             return
         yield me.yield_turn()
 
 
-def end_test(found: Any) -> NoReturn:
+def end_test(exit_value: Any) -> NoReturn:
     """Abort a test, or a part of it, because `?` found an `Err` or `None`.
 
     `None` is a failure too, because the remaining assertions are skipped.
     """
-    check_end(found, None, of_main=False)
+    check_end(exit_value, None, of_main=False)
     raise UnhandledErr("the test returned early because `?` found `None`", None, of_main=False)
 
 

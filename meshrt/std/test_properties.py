@@ -75,8 +75,8 @@ def holds(function: Callable[[], Any]) -> None:
     for number in range(1, TRIES + 1):
         choices = Choices(random=random)
         if failures_with(choices)[0]:
-            made = simplest(choices.made, lambda tried: bool(failures_with(tried)[0]))
-            failures, values = failures_with(Choices(made))
+            shrunk_choices = simplest(choices.made, lambda tried: bool(failures_with(tried)[0]))
+            failures, values = failures_with(Choices(shrunk_choices))
             details = "".join(f"\n  with {value}" for value in values)
             for failure in failures or [
                 "the property is flaky: it passed on a retry with the same values"
@@ -194,10 +194,10 @@ def any_list(element: Callable[[], Any]) -> List:
     """
 
     def make(choices: Choices) -> List:
-        found = []
+        elements = []
         while choices.below(8):
-            found.append(element())
-        return List.adopt(found)
+            elements.append(element())
+        return List.adopt(elements)
 
     value: List = _generate(make)
     return value

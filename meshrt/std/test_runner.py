@@ -82,16 +82,16 @@ def _run(
     code = code_of(function, ())
     line = 0 if code is None else code.co_firstlineno
     SETTINGS.begins(name, line)
-    shown = escape_controls(name)
+    display_name = escape_controls(name)
     if SETTINGS.listing:
-        _print(f"  {shown}\n")
+        _print(f"  {display_name}\n")
         return
     from meshrt.process import PROCESSES, scheduler, spawn
     from meshrt.process.core.entity_hooks import entity_hooks
     from meshrt.process.core.reason import KILLED
 
     if SETTINGS.terminal:
-        _print(f"  {_styled(2, 'running:')} {shown}")
+        _print(f"  {_styled(2, 'running:')} {display_name}")
     entity_hooks.reset_test()
     before = set(PROCESSES.values())
     test.begin(record)
@@ -132,10 +132,10 @@ def _run(
     if not record.failures:
         _passed += 1
         details = _styled(2, f" ({summary})") if summary else ""
-        _print(f"{start}{_styled(32, '✓')} {shown}{details}\n")
+        _print(f"{start}{_styled(32, '✓')} {display_name}{details}\n")
         return
     _failed += 1
-    _print(f"{start}{_styled(31, '✗')} {shown}\n" + _messages(record))
+    _print(f"{start}{_styled(31, '✗')} {display_name}\n" + _messages(record))
 
 
 _BUSY = ("runnable", "starting", "ending", "computing")
@@ -181,7 +181,7 @@ def finish(me: Process) -> Generator[Any, Any, None]:
         from random import Random
 
         Random(SETTINGS.seed).shuffle(_waiting)
-    _waiting.sort(key=lambda each: each[0].name not in SETTINGS.first)
+    _waiting.sort(key=lambda deferred_test: deferred_test[0].name not in SETTINGS.first)
     for record, function, number in _waiting:
         yield from _run(me, record, function, number)
     _waiting.clear()

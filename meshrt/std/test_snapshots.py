@@ -39,9 +39,9 @@ def check_snapshot(value: Any) -> None:
     if test.SETTINGS.update:
         snapshots.put(name, actual)
     elif stored is None:
-        shown = "".join(f"\n    {line}" for line in actual.text.split("\n"))
+        indented_text = "".join(f"\n    {line}" for line in actual.text.split("\n"))
         test.record_failed(
-            f"assert_snapshot: no snapshot yet; run `meshc test --update` to save:{shown}",
+            f"assert_snapshot: no snapshot yet; run `meshc test --update` to save:{indented_text}",
             test.caller(),
         )
     elif stored != actual:

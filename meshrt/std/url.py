@@ -118,14 +118,14 @@ def parse(text: str) -> Variant:
     rest, _, fragment = text[len(head) :].partition("#")
     path, _, query = rest.partition("?")
     try:
-        found = urlsplit(head)
+        head_parts = urlsplit(head)
         parts = {
-            "scheme": found.scheme,
-            "user": found.username,
-            "password": found.password,
-            "host": found.hostname,
-            "port": None if found.port is None else str(found.port),
-            "path": found.path + path,
+            "scheme": head_parts.scheme,
+            "user": head_parts.username,
+            "password": head_parts.password,
+            "host": head_parts.hostname,
+            "port": None if head_parts.port is None else str(head_parts.port),
+            "path": head_parts.path + path,
             "query": query,
             "fragment": fragment,
         }

@@ -265,7 +265,7 @@ def broadcast_except(room: str, text: str, conn: int) -> int:
     """
     from meshrt.web.websocket.rooms import broadcast
 
-    return broadcast(room, text, but=conn)
+    return broadcast(room, text, exclude=conn)
 
 
 @mesh("Ws.broadcast_bytes", "(String, Bytes) -> Int", process=True, parks=True)
@@ -287,4 +287,4 @@ def broadcast_bytes_except(room: str, data: bytes, conn: int) -> int:
     """
     from meshrt.web.websocket.rooms import broadcast
 
-    return broadcast(room, data, but=conn)
+    return broadcast(room, data, exclude=conn)

@@ -35,13 +35,13 @@ def _expand(pattern: str) -> Iterator[str]:
             yield from _descendants(parent)
         elif _has_wildcard(name):
             names = fnmatch.filter(_names(parent, hidden=name.startswith(".")), name)
-            yield from (os.path.join(parent, each) for each in names)
+            yield from (os.path.join(parent, matching_name) for matching_name in names)
         elif os.path.lexists(path := os.path.join(parent, name)):
             yield path
 
 
 def _has_wildcard(pattern: str) -> bool:
-    return any(each in pattern for each in "*?[")
+    return any(wildcard in pattern for wildcard in "*?[")
 
 
 def _descendants(directory: str) -> Iterator[str]:

@@ -64,11 +64,11 @@ class LineReader:
         """Return the next line without its `\\n` or `\\r\\n`, or None at EOF. Raises OSError."""
         while True:
             # Read the state before the buffer, because a thread may be adding lines.
-            reads, ended = self._reads, self._ended
+            reads, is_eof = self._reads, self._ended
             try:
                 return self._buffered[1].popleft()
             except IndexError:
-                if ended:
+                if is_eof:
                     return None
             OFFLOAD.wait(self._fill, reads)
 
@@ -94,9 +94,9 @@ class LineReader:
         """Return the remaining input unchanged. Raises OSError."""
         pieces: list[bytes] = []
         while True:
-            reads, ended = self._reads, self._ended
+            reads, is_eof = self._reads, self._ended
             pieces.append(self._take_buffered())
-            if ended:
+            if is_eof:
                 return b"".join(pieces)
             OFFLOAD.wait(self._fill, reads)
 

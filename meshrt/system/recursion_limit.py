@@ -55,13 +55,13 @@ def _enlarge() -> int:
     import resource
 
     soft, hard = resource.getrlimit(resource.RLIMIT_STACK)
-    wanted = _STACK if hard == resource.RLIM_INFINITY else min(_STACK, hard)
-    if soft != resource.RLIM_INFINITY and soft < wanted:
+    stack_limit = _STACK if hard == resource.RLIM_INFINITY else min(_STACK, hard)
+    if soft != resource.RLIM_INFINITY and soft < stack_limit:
         try:
-            resource.setrlimit(resource.RLIMIT_STACK, (wanted, hard))
+            resource.setrlimit(resource.RLIMIT_STACK, (stack_limit, hard))
         except (OSError, ValueError):
-            wanted = soft
-    return min(wanted, _room())
+            stack_limit = soft
+    return min(stack_limit, _room())
 
 
 def _in_other_thread() -> bool:

@@ -109,8 +109,8 @@ def redact_url(text: str, *, keep_length: bool = False) -> str:
     """
     import re
 
-    def hide(found: str, start: int, end: int) -> str:
-        return found[:start] + "*" * (end - start if keep_length else 3) + found[end:]
+    def hide(matched_text: str, start: int, end: int) -> str:
+        return matched_text[:start] + "*" * (end - start if keep_length else 3) + matched_text[end:]
 
     def redact_word(match: Match[str]) -> str:
         word = match[0]

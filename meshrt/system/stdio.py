@@ -99,12 +99,12 @@ def _write_bytes(binary: Any, data: bytes) -> None:
     while True:
         try:
             if data:
-                written = binary.write(data)
-                if written == len(data):
+                byte_count = binary.write(data)
+                if byte_count == len(data):
                     data = b""
                 else:
                     # An unbuffered stream may write only part of the data.
-                    data = data[written or 0 :]
+                    data = data[byte_count or 0 :]
                     continue
             binary.flush()
             return

@@ -139,8 +139,8 @@ class Assertions:
         """Report that no arm of the exhaustive match at the site `number` matches a value."""
         self._fail(number, "a match for one of the arms", value)
 
-    def _conforms(self, whole: Any, type_: int) -> bool:
-        pending: list[tuple[Any, int, _Arguments]] = [(whole, type_, {})]
+    def _conforms(self, root: Any, type_: int) -> bool:
+        pending: list[tuple[Any, int, _Arguments]] = [(root, type_, {})]
         # A type variable represents any type, but for the same type in all parts of a value.
         instances: dict[int, object] = {}
         for value, index, arguments in islice(pending, _MAX_PARTS):
@@ -179,12 +179,12 @@ class Assertions:
 
     def _show(self, index: int, depth: int = 6) -> str:
         kind, name, parts = self._types[index]
-        shown = [self._show(part, depth - 1) if depth else "…" for part in parts]
+        part_texts = [self._show(part, depth - 1) if depth else "…" for part in parts]
         if kind == "tuple":
-            return f"({', '.join(shown)})"
+            return f"({', '.join(part_texts)})"
         if kind == "function":
-            return f"Fun({', '.join(shown[:-1])}) -> {shown[-1]}"
-        return f"{name}<{', '.join(shown)}>" if shown else name or "_"
+            return f"Fun({', '.join(part_texts[:-1])}) -> {part_texts[-1]}"
+        return f"{name}<{', '.join(part_texts)}>" if part_texts else name or "_"
 
     def _fail(self, number: int, expected: str, value: Any) -> NoReturn:
         site = self._sites[number]
@@ -217,8 +217,8 @@ def _describe(value: Any, depth: int = 3) -> str:
         return format_scalar(value)
     else:
         return f"<{value.__class__.__name__}>"
-    shown = [_describe(part, depth - 1) if depth else "…" for part in parts]
-    return f"{name}({', '.join(shown)})"
+    part_texts = [_describe(part, depth - 1) if depth else "…" for part in parts]
+    return f"{name}({', '.join(part_texts)})"
 
 
 def _has_library_type(value: Any, name: str) -> bool:
@@ -276,9 +276,9 @@ def _type_identity(value: Any) -> object:
     return value.__class__ if value.__class__ in _DISTINCT_CLASSES else None
 
 
-def _is_within(whole: Any, low: int, high: int) -> bool:
+def _is_within(root: Any, low: int, high: int) -> bool:
     """Return whether the Ints that range analysis tracks in a value lie in an interval."""
-    pending = [whole]
+    pending = [root]
     for value in islice(pending, _MAX_PARTS):
         if value.__class__ is int and not low <= value <= high:
             return False

@@ -135,16 +135,16 @@ def _parts(left: Any, right: Any, depth: int) -> Iterator[str]:
 def _entries(left: Map, right: Map, depth: int) -> Iterator[str]:
     indent = "  " * depth
     equals = []
-    there = []
+    diff_lines = []
     for key, value in left.pairs():
         if key not in right:
-            there.append(f"- {indent}{_text(key)} => {_text(value)}")
+            diff_lines.append(f"- {indent}{_text(key)} => {_text(value)}")
         elif equal(value, right[key]):
             equals.append(f"{_text(key)} => {_text(value)}")
         else:
-            there += _compared(f"{_text(key)} => ", value, right[key], depth)
+            diff_lines += _compared(f"{_text(key)} => ", value, right[key], depth)
     yield from _equals(equals, depth)
-    yield from there
+    yield from diff_lines
     for key, value in right.pairs():
         if key not in left:
             yield f"+ {indent}{_text(key)} => {_text(value)}"

@@ -25,8 +25,8 @@ class Choices:
     It replays `given`, and then draws from `random`, or returns zeros if `random` is None.
     """
 
-    def __init__(self, given: Sequence[int] = (), random: Random | None = None) -> None:
-        self.given = given
+    def __init__(self, prefix: Sequence[int] = (), random: Random | None = None) -> None:
+        self.given = prefix
         self.random = random
         self.made: list[int] = []
 
@@ -52,20 +52,20 @@ def _random(random: Random, limit: int) -> int:
     return random.randrange(limit)
 
 
-def simplest(made: Sequence[int], fails: Callable[[Choices], bool]) -> list[int]:
-    """Shrink the failing choice sequence `made`, and return the simplest one that still fails.
+def simplest(failing_choices: Sequence[int], fails: Callable[[Choices], bool]) -> list[int]:
+    """Shrink the failing choice sequence `failing_choices`, and return the simplest one that still fails.
 
     `fails` runs the property with the given choices.
     """
-    best = [*made]
+    best = [*failing_choices]
     tries = 0
 
-    def is_better(given: list[int]) -> bool:
+    def is_better(candidate: list[int]) -> bool:
         nonlocal best, tries
-        if tries >= _MAX_ATTEMPTS or _size(given) >= _size(best):
+        if tries >= _MAX_ATTEMPTS or _size(candidate) >= _size(best):
             return False
         tries += 1
-        choices = Choices(given)
+        choices = Choices(candidate)
         if not fails(choices) or _size(choices.made) >= _size(best):
             return False
         best = choices.made

@@ -55,8 +55,8 @@ else:
         if name not in _LAZY_MODULES:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
         module = __import__(f"{__name__}.{_LAZY_MODULES[name]}", fromlist=[name])
-        found = globals()[name] = getattr(module, name)
-        return found
+        attribute = globals()[name] = getattr(module, name)
+        return attribute
 
 
 __all__ = [

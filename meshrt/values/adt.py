@@ -241,7 +241,9 @@ class Variant(_Composite):
         variants = TYPES.setdefault(cls.mesh_type, {})
         if not isinstance(variants, dict):
             variants = TYPES[cls.mesh_type] = {}
-        for name in [name for name, known in variants.items() if known.mesh_name == cls.mesh_name]:
+        for name in [
+            name for name, variant in variants.items() if variant.mesh_name == cls.mesh_name
+        ]:
             del variants[name]
         variants[wire_name(cls.mesh_name, cls.mesh_shape)] = cls
 

@@ -21,12 +21,12 @@ class Atom:
     _known: dict[str, Atom] = {}  # noqa: RUF012 - the shared intern table
 
     def __new__(cls, name: str) -> Atom:
-        known = cls._known.get(name)
-        if known is None:
-            known = object.__new__(cls)
-            object.__setattr__(known, "name", name)
-            cls._known[name] = known
-        return known
+        atom = cls._known.get(name)
+        if atom is None:
+            atom = object.__new__(cls)
+            object.__setattr__(atom, "name", name)
+            cls._known[name] = atom
+        return atom
 
     @classmethod
     def find(cls, name: str) -> Atom | None:

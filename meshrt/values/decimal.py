@@ -70,8 +70,8 @@ def is_decimal(text: str) -> bool:
     point.
     """
     unsigned = text[1:] if text[:1] in ("+", "-") else text
-    whole, _, fraction = unsigned.partition(".")
-    digits = whole + fraction
+    integer_part, _, fraction = unsigned.partition(".")
+    digits = integer_part + fraction
     return digits.isascii() and digits.isdigit()
 
 

@@ -17,6 +17,6 @@ class ByClass(dict[type, "Callable[..., Any]"]):
     def __missing__(self, cls: type) -> Callable[..., Any]:
         for base in cls.__mro__[1:]:
             if base in self:
-                found = self[cls] = self[base]
-                return found
+                method = self[cls] = self[base]
+                return method
         raise KeyError(cls)

@@ -54,8 +54,8 @@ class MethodTable(dict[type, "Callable[..., Any]"]):
         self._otherwise = otherwise
 
     def __missing__(self, cls: type) -> Callable[..., Any]:
-        found = self[cls] = self._find(cls)
-        return found
+        method = self[cls] = self._find(cls)
+        return method
 
     def _find(self, cls: type) -> Callable[..., Any]:
         fields = getattr(cls, "mesh_fields", ())
@@ -68,10 +68,10 @@ class MethodTable(dict[type, "Callable[..., Any]"]):
             except KeyError:
                 continue
             return method
-        found = self._functions.get(cls, self._otherwise)
-        if found is None:
+        function = self._functions.get(cls, self._otherwise)
+        if function is None:
             raise Panic(f"no method {self._name} on a value of type {cls.__name__}")
-        return found
+        return function
 
 
 def generic_add(a: Any, b: Any) -> Any:

@@ -54,9 +54,9 @@ def float_text(number: float) -> str:
         return "NaN" if text == "nan" else text
     mantissa, _, exponent = text.partition("e")
     sign = "-" if mantissa.startswith("-") else ""
-    whole, _, fraction = mantissa.lstrip("-").partition(".")
-    digits = whole + fraction
-    point = len(whole) + int(exponent)
+    integer_part, _, fraction = mantissa.lstrip("-").partition(".")
+    digits = integer_part + fraction
+    point = len(integer_part) + int(exponent)
     if point <= 0:
         return f"{sign}0.{'0' * -point}{digits}"
     return sign + digits.ljust(point, "0")

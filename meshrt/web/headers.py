@@ -14,5 +14,6 @@ def combine(fields: Iterable[tuple[str, str]]) -> Map:
         values.setdefault(name.lower(), []).append(value)
     # A cookie may contain commas.
     return Map.from_pairs(
-        (name, ("\n" if name == "set-cookie" else ", ").join(each)) for name, each in values.items()
+        (name, ("\n" if name == "set-cookie" else ", ").join(field_values))
+        for name, field_values in values.items()
     )

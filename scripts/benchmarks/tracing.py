@@ -54,7 +54,7 @@ def _time_call(me: Process, brief: bool, context: str | None) -> Generator[Any, 
     """Return the CPU time of one call in microseconds."""
     service = Service("Main.Till")
     with patch("meshrt.process.behaviours.service.is_tracing", lambda: context is not None):
-        add = service.call("add", lambda _me, state, n: (state + n, state), brief=brief)
+        add = service.call("add", lambda _me, state, n: (state + n, state), inline=brief)
     till = service.start(0)
     yield from me.sleep(0)
     if parent := parse_context(context or ""):

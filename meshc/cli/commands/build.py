@@ -44,8 +44,8 @@ def build(options: argparse.Namespace, disabled: frozenset[str]) -> int:
 
 def list_passes() -> int:
     """Print the name and summary of each optimizer pass in order, and return the exit status."""
-    width = max(len(each.name) for each in PASSES)
-    return print_page("".join(f"{each.name:{width}}  {each.summary}\n" for each in PASSES))
+    width = max(len(pass_.name) for pass_ in PASSES)
+    return print_page("".join(f"{pass_.name:{width}}  {pass_.summary}\n" for pass_ in PASSES))
 
 
 def _emit_python(inputs: Inputs, reporter: Reporter, disabled: frozenset[str]) -> int:

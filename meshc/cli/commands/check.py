@@ -44,15 +44,15 @@ def check(
         reporter.diagnostics(missing)
         return 0
     try:
-        found, problem = _findings(inputs, needs_main, hints, python)
+        diagnostics, problem = _findings(inputs, needs_main, hints, python)
     except ProjectError as error:
         return reporter.project_error(error)
-    if any(each.severity == "error" for each in found):
-        return reporter.failure("Compilation failed due to errors above.", found)
+    if any(diagnostic.severity == "error" for diagnostic in diagnostics):
+        return reporter.failure("Compilation failed due to errors above.", diagnostics)
     if problem is not None:
         return reporter.failure(problem)
-    reporter.diagnostics([*found, *missing])
-    if not found:
+    reporter.diagnostics([*diagnostics, *missing])
+    if not diagnostics:
         cache.store(key, Program({}, False, ("", "")))
     return 0
 
@@ -116,10 +116,10 @@ def _findings(
 
     # The garbage collector would repeatedly traverse the ASTs, which all stay alive.
     gc.disable()
-    found = [*manifest_warnings(inputs)]
+    diagnostics = [*manifest_warnings(inputs)]
     cached = None if hints or python else _with_cached_modules(inputs, needs_main)
     if cached is not None:
-        return found + cached, None
+        return diagnostics + cached, None
     from meshc.syntax.nesting_limit import may_exceed_python_limits
     from meshc.tools.ide.workspace import Workspace
 
@@ -127,31 +127,31 @@ def _findings(
     analyses = workspace.analyses()
     if workspace.problem is not None:
         return [], workspace.problem
-    found += [each for analysis in analyses.values() for each in analysis.diagnostics]
+    diagnostics += [finding for analysis in analyses.values() for finding in analysis.diagnostics]
     is_deep = any(may_exceed_python_limits(analysis.typed.tree) for analysis in analyses.values())
-    if is_deep and all(diagnostic.severity != "error" for diagnostic in found):
-        found += _nesting_errors(inputs)
+    if is_deep and all(diagnostic.severity != "error" for diagnostic in diagnostics):
+        diagnostics += _nesting_errors(inputs)
     if hints:
         from meshc.tools.ide.call_deadlocks import call_cycle_hints
         from meshc.tools.ide.message_flow import lost_messages
         from meshc.tools.ide.unused_names import unused_names
 
         for analysis in analyses.values():
-            found += [
+            diagnostics += [
                 *unused_names(analysis),
                 *lost_messages(analysis),
                 *call_cycle_hints(analysis),
             ]
-    if python and not any(each.severity == "error" for each in found):
+    if python and not any(finding.severity == "error" for finding in diagnostics):
         from meshc.tools.python_signatures.checking import check_signatures
         from meshc.tools.python_signatures.inspector_client import InspectionFailed
 
         modules = [analysis.typed for analysis in analyses.values()]
         try:
-            found += check_signatures(modules, directory_of(inputs))
+            diagnostics += check_signatures(modules, directory_of(inputs))
         except InspectionFailed as failure:
             raise ProjectError(str(failure)) from None
-    return found, workspace.missing_main() if needs_main else None
+    return diagnostics, workspace.missing_main() if needs_main else None
 
 
 def _with_cached_modules(inputs: Inputs, needs_main: bool) -> list[Diagnostic] | None:

@@ -23,15 +23,15 @@ def _answer(options: argparse.Namespace, cookie: str, timeout: float) -> str:
         status = query_status(target, cookie, timeout)
         return _json(as_json(target, status), options) if options.json else as_text(target, status)
     limit = cluster_continuity.LIMIT if options.limit is None else options.limit
-    found = cluster_continuity.ask(
+    response = cluster_continuity.ask(
         options.action, options.key or "", limit, target, cookie, timeout
     )
-    return _json(found, options) if options.json else cluster_continuity.as_text(found)
+    return _json(response, options) if options.json else cluster_continuity.as_text(response)
 
 
-def _json(found: dict[str, Any], options: argparse.Namespace) -> str:
+def _json(response: dict[str, Any], options: argparse.Namespace) -> str:
     indent = 2 if options.watch is None else None
-    return json_text(found, indent=indent, sort_keys=True)
+    return json_text(response, indent=indent, sort_keys=True)
 
 
 def as_json(target: str, status: dict[str, Any]) -> dict[str, Any]:

@@ -17,25 +17,25 @@ def ask(subject: str, key: str, limit: int, target: str, cookie: str, timeout: f
     Raises:
         AdminRequestError: The request failed, or the node has no record of `key`.
     """
-    found = query_subject(subject, key, limit, target, cookie, timeout)
-    if key and found["record"] is None:
+    response = query_subject(subject, key, limit, target, cookie, timeout)
+    if key and response["record"] is None:
         raise AdminRequestError(f"{target} has no record of {key}")
-    return {"target": target, **found}
+    return {"target": target, **response}
 
 
-def as_text(found: dict[str, Any]) -> str:
+def as_text(response: dict[str, Any]) -> str:
     """Format a response as human-readable text."""
-    if "record" in found:
-        lines = [f"{name}: {_text(value)}" for name, value in found["record"].items()]
-        return _joined([f"target: {found['target']}", *lines])
-    kind = "records" if "records" in found else "entries"
-    lines = [f"{name}: {_text(value)}" for name, value in found.items() if name != kind]
-    for entry in found[kind]:
+    if "record" in response:
+        lines = [f"{name}: {_text(value)}" for name, value in response["record"].items()]
+        return _joined([f"target: {response['target']}", *lines])
+    kind = "records" if "records" in response else "entries"
+    lines = [f"{name}: {_text(value)}" for name, value in response.items() if name != kind]
+    for entry in response[kind]:
         metadata = entry.get("metadata", [])
         words = [f"{name}={_text(value)}" for name, value in entry.items() if name != "metadata"]
         lines.append(f"- {' '.join(words)}")
         lines += [f"    {pair['key']}: {pair['value']}" for pair in metadata]
-    if not found[kind]:
+    if not response[kind]:
         lines.append(f"{kind}: (none)")
     return _joined(lines)
 

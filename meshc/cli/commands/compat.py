@@ -33,12 +33,12 @@ def compat(old: str, new: str, *, strict: bool = False, no_color: bool = False) 
             return reporter.failure(message, failed.diagnostics)
         except ProjectError as error:
             return reporter.project_error(error)
-    found = differences(*contracts)
+    changes = differences(*contracts)
     lines = [
         f"{path}:{line}:{column}: {severity}: {text}"
-        for (path, line, column), severity, text in found
+        for (path, line, column), severity, text in changes
     ]
-    counts = Counter(difference.severity for difference in found)
+    counts = Counter(difference.severity for difference in changes)
     lines.append(", ".join(f"{counts[severity]} {severity}" for severity in get_args(Severity)))
     written("".join(f"{safe_line(line)}\n" for line in lines))
     return 1 if counts["breaking"] or (strict and counts["staged"]) else 0

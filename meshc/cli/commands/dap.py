@@ -34,9 +34,9 @@ def _refuse() -> int:
         about = {"request_seq": request["seq"], "command": request["command"]}
     except (ValueError, KeyError, TypeError):
         return 1
-    answer = {"seq": 1, "type": "response", "success": False, "message": MISSING, **about}
-    answer["body"] = {"error": {"id": 1, "format": MISSING, "showUser": True}}
-    data = json.dumps(answer).encode()
+    response = {"seq": 1, "type": "response", "success": False, "message": MISSING, **about}
+    response["body"] = {"error": {"id": 1, "format": MISSING, "showUser": True}}
+    data = json.dumps(response).encode()
     sys.stdout.buffer.write(b"Content-Length: %d\r\n\r\n%b" % (len(data), data))
     sys.stdout.buffer.flush()
     return 1

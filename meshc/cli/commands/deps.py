@@ -45,22 +45,24 @@ def install(directory: str, *, update: bool = False, registry: str | None = None
         packages = _Packages(
             directory, update, registry or settings.REGISTRY.get() or None, reporter
         )
-        found = resolve(directory, packages.locate)
+        directories = resolve(directory, packages.locate)
         requires = list(requirements_of(manifest, is_dependency=False))
-        for theirs in filter(None, map(manifest_in, found.values())):
+        for theirs in filter(None, map(manifest_in, directories.values())):
             requires += requirements_of(theirs, is_dependency=True)
-        packages.remove_others(found)
+        packages.remove_others(directories)
         packages.lock()
     except ProjectError as error:
         return reporter.project_error(error)
     except OSError as error:
         path = error.filename or directory
         return reporter.failure(f"Failed to write '{path}': {error.strerror or error}")
-    if not found and not requires:
+    if not directories and not requires:
         reporter.status("No dependencies")
-    elif found:
+    elif directories:
         news = (
-            f"Resolved {len(found)} dependencies" if packages.changed else "Dependencies up to date"
+            f"Resolved {len(directories)} dependencies"
+            if packages.changed
+            else "Dependencies up to date"
         )
         reporter.status(news)
     return _install_python(list(dict.fromkeys(requires)), reporter) if requires else 0
@@ -101,9 +103,13 @@ class _Packages:
     def _repository(self, wish: Requirement) -> tuple[str, Locked]:
         dependency = wish.dependency
         name, source = dependency.name, hide_passwords(dependency.source)
-        known = self.locked.get(name)
+        lock_entry = self.locked.get(name)
         directory = checkout_directory(self.root, name)
-        commit = known.revision if known and known.answers(dependency) and not self.update else None
+        commit = (
+            lock_entry.revision
+            if lock_entry and lock_entry.answers(dependency) and not self.update
+            else None
+        )
         if commit is None or not self._restored(name, restore_commit(self.root, directory, commit)):
             self.reporter.status(f"  Fetching {name} from {source}")
             commit = fetch_commit(wish, self.root, directory, commit)
@@ -111,20 +117,24 @@ class _Packages:
 
     def _release(self, wish: Requirement) -> tuple[str, Locked]:
         name, version = wish.dependency.name, wish.dependency.source
-        known = self.locked.get(name)
+        lock_entry = self.locked.get(name)
         directory = release_directory(self.root, name, version)
         origin = ""
-        if known is not None and known.revision == version and known.sha256 is not None:
-            known = known._replace(source=without_credentials(known.source))
-            if self._restored(name, restore_release(self.root, directory, known)):
-                return directory, known
-            if not self.registry and "://" in known.source:
+        if (
+            lock_entry is not None
+            and lock_entry.revision == version
+            and lock_entry.sha256 is not None
+        ):
+            lock_entry = lock_entry._replace(source=without_credentials(lock_entry.source))
+            if self._restored(name, restore_release(self.root, directory, lock_entry)):
+                return directory, lock_entry
+            if not self.registry and "://" in lock_entry.source:
                 # Only the lock file names this server, so the user should see it.
-                origin = f" from {known.source}"
+                origin = f" from {lock_entry.source}"
         else:
-            known = None
+            lock_entry = None
         self.reporter.status(f"  Fetching {name} {version}{origin}")
-        locked = fetch_release(wish, self.root, directory, known, self.registry)
+        locked = fetch_release(wish, self.root, directory, lock_entry, self.registry)
         self.changed = True
         # Remove other versions of the package, because their modules would conflict.
         beside = os.path.dirname(directory)
@@ -147,7 +157,7 @@ class _Packages:
 
         `needed` maps the names of the current packages to their directories.
         """
-        kept = [os.path.abspath(directory) for directory in needed.values()]
+        needed_paths = [os.path.abspath(directory) for directory in needed.values()]
         for name, locked in self.locked.items():
             if locked.revision == "local":
                 continue
@@ -157,7 +167,9 @@ class _Packages:
                 directory = release_directory(self.root, name, locked.revision)
             # The directory of `owner/name` lies inside that of `owner`.
             path = os.path.abspath(directory)
-            is_used = any(is_within(path, other) or is_within(other, path) for other in kept)
+            is_used = any(
+                is_within(path, other) or is_within(other, path) for other in needed_paths
+            )
             if not is_used and os.path.isdir(directory):
                 _remove(directory)
                 if name not in needed:

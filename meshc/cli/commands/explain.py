@@ -16,15 +16,15 @@ def explain(code: str | None, *, no_color: bool = False) -> int:
     """
     if code is None:
         return print_page(catalogue.listing())
-    found = catalogue.find(code)
-    if found is None:
+    normalized_code = catalogue.find(code)
+    if normalized_code is None:
         near = catalogue.nearest(code)
         advice = f"did you mean `{near}`? " if near else ""
         return Reporter(no_color=no_color).failure(
             f"unknown code '{code}'; {advice}`meshc explain` lists all codes"
         )
     color = not no_color and wants_colour(sys.stdout.isatty())
-    return print_page(catalogue.for_terminal(catalogue.page(found), color))
+    return print_page(catalogue.for_terminal(catalogue.page(normalized_code), color))
 
 
 def print_page(text: str) -> int:

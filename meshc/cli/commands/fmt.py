@@ -54,10 +54,10 @@ def files_at(path: str) -> list[str]:
     """
     if os.path.isdir(path):
         root = project_root(os.path.abspath(path))
-        found = [os.path.join(path, *parts) for parts in find_files(path, ".mpl", root=root)]
-        if not found:
+        files = [os.path.join(path, *parts) for parts in find_files(path, ".mpl", root=root)]
+        if not files:
             raise ProjectError(f"No .mpl files found at '{path}'")
-        return found
+        return files
     if not os.path.exists(path):
         raise ProjectError(f"Path '{path}' does not exist")
     if not path.endswith(".mpl"):
@@ -76,7 +76,7 @@ class _Run:
         self.changed = 0
         self.broken = 0
 
-    def formatted(self, shown: str, data: bytes) -> bytes | None:
+    def formatted(self, display_path: str, data: bytes) -> bytes | None:
         """Return the formatted source of a file, or report its errors and return None."""
         if data in self.texts:
             return data
@@ -87,7 +87,7 @@ class _Run:
         from meshc.tools.formatter import FormatterBug, Style, formatted
 
         try:
-            source = decode_source(data, shown)
+            source = decode_source(data, display_path)
             text = formatted(source, Style(self.options.width, self.options.indent))
         except (SourceError, FormatterBug) as error:
             self.reporter.status(f"error: {error}")

@@ -62,5 +62,5 @@ def _read(path: str | None) -> dict[bytes, None]:
             data = file.read()
     except OSError:
         return {}
-    whole = len(data) - len(data) % HASH_BYTES
-    return dict.fromkeys(data[at : at + HASH_BYTES] for at in range(0, whole, HASH_BYTES))
+    usable_length = len(data) - len(data) % HASH_BYTES
+    return dict.fromkeys(data[at : at + HASH_BYTES] for at in range(0, usable_length, HASH_BYTES))

@@ -150,11 +150,11 @@ class _Run:
     def status(self) -> None:
         """Print the status of each migration, including applied ones whose file was deleted."""
         applied = {migration.version: migration for migration in self.applied()}
-        known = applied | {migration.version: migration for migration in self.files()}
+        migrations = applied | {migration.version: migration for migration in self.files()}
         self.reporter.status("Migration Status:")
-        for version, migration in sorted(known.items()):
+        for version, migration in sorted(migrations.items()):
             self.reporter.status(f"  [{'x' if version in applied else ' '}] {migration}")
-        pending = len(known) - len(applied)
+        pending = len(migrations) - len(applied)
         self.reporter.status(f"{len(applied)} applied, {pending} pending")
 
     def files(self) -> dict[Migration, str]:
@@ -162,17 +162,17 @@ class _Run:
         from meshrt.sql.migrations import Migration
 
         folder = os.path.normpath(readable(self.directory, FOLDER))
-        found: dict[Migration, str] = {}
+        paths: dict[Migration, str] = {}
         for name in sorted(os.listdir(folder)) if os.path.isdir(folder) else ():
             parts = _FILE.fullmatch(name)
             if parts and int(parts[1]) < 1 << 63:
                 readable(self.directory, FOLDER, name)
-                found[Migration(int(parts[1]), parts[2])] = os.path.join(folder, name)
-        ordered = sorted(found)
-        for one, other in pairwise(ordered):
-            if one.version == other.version:
-                raise _Failed(f"two migrations have the version {one.version}: {one}, {other}")
-        return {migration: found[migration] for migration in ordered}
+                paths[Migration(int(parts[1]), parts[2])] = os.path.join(folder, name)
+        ordered = sorted(paths)
+        for first, other in pairwise(ordered):
+            if first.version == other.version:
+                raise _Failed(f"two migrations have the version {first.version}: {first}, {other}")
+        return {migration: paths[migration] for migration in ordered}
 
     def applied(self) -> list[Migration]:
         from meshrt.sql.migrations import MigrationFailed, applied
@@ -233,7 +233,9 @@ class _Run:
             entry.data = entry.data.removesuffix(_ENTRY)
             if check(inputs, self.reporter, needs_main=False):
                 raise _Failed("") from None
-            wrong = {found.source.text[slice(*found.span)] for found in failed.diagnostics}
+            wrong = {
+                diagnostic.source.text[slice(*diagnostic.span)] for diagnostic in failed.diagnostics
+            }
             lacking = " and ".join(
                 f"`pub fn {name}(pool :: PoolHandle) -> Int!String`"
                 for name in ("up", "down")

@@ -26,10 +26,12 @@ def observe(options: argparse.Namespace) -> int:
     live = sys.stdout.isatty() and not (options.once or options.json or options.by == "memory")
 
     def ask(cookie: str, timeout: float) -> str:
-        found = _query(options, cookie, timeout, wait_for_sample=not live)
+        response = _query(options, cookie, timeout, wait_for_sample=not live)
         if options.json:
-            return json_text({"target": options.target, **found}, indent=2)
-        lines = process_lines(found) if options.process else overview_lines(found, options.target)
+            return json_text({"target": options.target, **response}, indent=2)
+        lines = (
+            process_lines(response) if options.process else overview_lines(response, options.target)
+        )
         # Messages and names are untrusted. Escapes make a line wider, so they come first.
         lines = [printable(line) for line in lines]
         if live:
@@ -48,17 +50,17 @@ def _query(
     def ask(order: str) -> dict[str, Any]:
         return query_processes(order, options.limit, options.target, cookie, timeout)
 
-    found = ask("mailbox" if options.by == "memory" else options.by)
-    if wait_for_sample and any(process["time"] is None for process in found["processes"]):
+    response = ask("mailbox" if options.by == "memory" else options.by)
+    if wait_for_sample and any(process["time"] is None for process in response["processes"]):
         # The first request only starts the CPU sampler.
         time.sleep(_REFRESH_SECONDS)
-        found = ask(options.by)
+        response = ask(options.by)
     elif options.by == "memory":
-        found = ask("memory")
+        response = ask("memory")
     if options.by == "memory":
         metrics = query_snapshot(options.target, cookie, timeout)["metrics"]
-        found["entities"] = with_backlogs(found["entities"] or [], metrics)
-    return found
+        response["entities"] = with_backlogs(response["entities"] or [], metrics)
+    return response
 
 
 def with_backlogs(
@@ -68,37 +70,37 @@ def with_backlogs(
 
     A type without active entities is added as well, because it can have a backlog.
     """
-    types = {each["type"]: each for each in measured}
+    types = {entity_type["type"]: entity_type for entity_type in measured}
     for figures in entity_figures(metrics):
         inactive = {"active": 0, "state": 0, "largest": []}
         types[figures["type"]] = figures | types.get(figures["type"], inactive)
     return list(types.values())
 
 
-def overview_lines(found: dict[str, Any], target: str) -> list[str]:
+def overview_lines(overview: dict[str, Any], target: str) -> list[str]:
     """Format the process table, the entity table and the supervision trees."""
-    lines = [f"{target}: {found['total']} processes, {found['runnable']} runnable"]
-    if found.get("unmeasured"):
-        lines[0] += f" (no time to measure the newest {found['unmeasured']})"
-    rows = [_COLUMNS, *map(_row, found["processes"])]
-    sizes = [process.get("memory") for process in found["processes"]]
+    lines = [f"{target}: {overview['total']} processes, {overview['runnable']} runnable"]
+    if overview.get("unmeasured"):
+        lines[0] += f" (no time to measure the newest {overview['unmeasured']})"
+    rows = [_COLUMNS, *map(_row, overview["processes"])]
+    sizes = [process.get("memory") for process in overview["processes"]]
     if any(sizes):
         cells = [("state size", "mailbox size"), *map(_sizes, sizes)]
         rows = [(*row[:-1], *more, row[-1]) for row, more in zip(rows, cells, strict=True)]
     lines += table(rows)
-    if found.get("entities"):
-        lines += ["", *_entity_lines(found["entities"])]
-    trees = [line for root in found["supervisors"] for line in _tree(root)]
+    if overview.get("entities"):
+        lines += ["", *_entity_lines(overview["entities"])]
+    trees = [line for root in overview["supervisors"] for line in _tree(root)]
     return [*lines, "", *trees] if trees else lines
 
 
 def _row(process: dict[str, Any]) -> tuple[str, ...]:
     names = ", ".join(process["names"])
-    what = process["definition"].removeprefix("Main.") or "(runtime)"
+    definition = process["definition"].removeprefix("Main.") or "(runtime)"
     used = process["time"]
     return (
         process["pid"],
-        f"{what} ({names})" if names else what,
+        f"{definition} ({names})" if names else definition,
         process["status"],
         str(process["mailbox"]),
         "-" if used is None else f"{used:.0%}",
@@ -112,16 +114,16 @@ def _entity_lines(types: list[dict[str, Any]]) -> list[str]:
     rows: list[tuple[str, ...]] = [
         ("entity", "active", "state size", "backlog", "oldest", "failing", "set aside")
     ]
-    for each in types:
-        name = each["type"].removeprefix("Main.")
+    for entity_type in types:
+        name = entity_type["type"].removeprefix("Main.")
         stored = [
-            "-" if each.get(figure) is None else f"{each[figure]:.0f}{unit}"
+            "-" if entity_type.get(figure) is None else f"{entity_type[figure]:.0f}{unit}"
             for figure, unit in figures.items()
         ]
-        rows.append((name, str(each["active"]), _size(each["state"]), *stored))
+        rows.append((name, str(entity_type["active"]), _size(entity_type["state"]), *stored))
         rows += [
             (f"  {at['key']}", "", _size(at["state"]), *[""] * len(stored))
-            for at in each["largest"]
+            for at in entity_type["largest"]
             if at["key"]
         ]
     return table(rows)
@@ -147,13 +149,13 @@ def _children(supervisor: dict[str, Any], indent: str) -> Iterator[str]:
     children = supervisor["children"]
     for at, child in enumerate(children, 1):
         last = at == len(children) and not supervisor["left_out"]
-        said = [child["restart"]]
+        details = [child["restart"]]
         if child["restarts"]:
-            said.append(f"{child['restarts']} restart{'s' * (child['restarts'] != 1)}")
+            details.append(f"{child['restarts']} restart{'s' * (child['restarts'] != 1)}")
         if "children" in child:
-            said.append(_rules(child))
+            details.append(_rules(child))
         where = child["pid"] or "not running"
-        yield f"{indent}{'└─' if last else '├─'} {child['name']} {where} ({', '.join(said)})"
+        yield f"{indent}{'└─' if last else '├─'} {child['name']} {where} ({', '.join(details)})"
         if "children" in child:
             yield from _children(child, indent + ("   " if last else "│  "))
     if supervisor["left_out"]:
@@ -164,18 +166,18 @@ def _rules(supervisor: dict[str, Any]) -> str:
     return f"{supervisor['strategy']}, at most {supervisor['limit']}"
 
 
-def process_lines(found: dict[str, Any]) -> list[str]:
+def process_lines(details: dict[str, Any]) -> list[str]:
     """Format the details and recent messages of one process."""
-    known = [(name, value) for name, value in found["process"].items() if value]
-    state, mailbox = _sizes(found["memory"])
-    known = [("node", found["node"]), *known, ("state size", state), ("mailbox size", mailbox)]
-    lines = table([(f"{name}:", value) for name, value in known])
-    if found["stack"]:
+    fields = [(name, value) for name, value in details["process"].items() if value]
+    state, mailbox = _sizes(details["memory"])
+    fields = [("node", details["node"]), *fields, ("state size", state), ("mailbox size", mailbox)]
+    lines = table([(f"{name}:", value) for name, value in fields])
+    if details["stack"]:
         lines.append("stack:")
-        lines += [f"  in {at['function']} at {at['file']}:{at['line']}" for at in found["stack"]]
-    if found["messages"] is None:
+        lines += [f"  in {at['function']} at {at['file']}:{at['line']}" for at in details["stack"]]
+    if details["messages"] is None:
         return [*lines, "last messages: hidden; the node must be started with MESH_REPL=allow"]
-    return [*lines, "last messages:", *(f"  {text}" for text in found["messages"] or ["(none)"])]
+    return [*lines, "last messages:", *(f"  {text}" for text in details["messages"] or ["(none)"])]
 
 
 def fitted(lines: list[str], columns: int, rows: int) -> list[str]:
@@ -183,6 +185,6 @@ def fitted(lines: list[str], columns: int, rows: int) -> list[str]:
     most = max(rows - 1, 1)
     if len(lines) > most and "" in lines:
         end = lines.index("")
-        kept = max(end - (len(lines) - most), 2 + _MIN_PROCESSES)
-        lines = lines[: min(kept, end)] + lines[end:]
+        table_end = max(end - (len(lines) - most), 2 + _MIN_PROCESSES)
+        lines = lines[: min(table_end, end)] + lines[end:]
     return [line[:columns] for line in lines[:most]]

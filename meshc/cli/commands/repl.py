@@ -96,7 +96,7 @@ def repl(options: argparse.Namespace) -> int:
         if path is not None and not os.path.exists(path):
             raise ProjectError(f"'{path}' does not exist")
         session = Session(files(), secrets.randbits(40) if options.node else 0)
-        there = (
+        remote_evaluator = (
             None
             if options.node is None
             else RemoteEvaluator(options.node, cookie_source(options, options.node))
@@ -105,7 +105,7 @@ def repl(options: argparse.Namespace) -> int:
         return reporter.failure(str(error))
     show_values_by_default()
     install({})
-    here = LocalEvaluator()
+    local_evaluator = LocalEvaluator()
     lines = lines_for(lambda before: complete(shell.session, before))
 
     async def connected(node: str) -> Backend:
@@ -118,7 +118,7 @@ def repl(options: argparse.Namespace) -> int:
 
     shell = Shell(
         session,
-        there or here,
+        remote_evaluator or local_evaluator,
         lines,
         color=reporter.color,
         files=files,
@@ -130,9 +130,9 @@ def repl(options: argparse.Namespace) -> int:
 
     async def console() -> None:
         nonlocal status
-        if there is not None:
+        if remote_evaluator is not None:
             try:
-                await there.open()
+                await remote_evaluator.open()
             except AdminRequestError as error:
                 status = reporter.failure(str(error))
                 scheduler.hooks.end(status)
@@ -149,16 +149,16 @@ def repl(options: argparse.Namespace) -> int:
 
     def start(me: Process) -> Generator[Any, Any, None]:
         scheduler.nursery.start_soon(console)
-        return here.evaluator.live(me)
+        return local_evaluator.evaluator.live(me)
 
     settings = terminal_settings()
-    ended = run(start)
+    runtime_status = run(start)
     lines.close()
     restore(settings)
     sys.stdout.flush()
     sys.stderr.flush()
     # Exit immediately, because the reader thread may still be blocked on input.
-    os._exit(ended or status)
+    os._exit(runtime_status or status)
 
 
 def modules_of(root: str | None) -> list[InputFile]:

@@ -33,29 +33,29 @@ class RemoteEvaluator:
     async def open(self) -> None:
         """Open the remote session. Raises `AdminRequestError`."""
         try:
-            who = f"{getpass.getuser()}@{socket.gethostname()}"
+            user = f"{getpass.getuser()}@{socket.gethostname()}"
         except (KeyError, OSError):
-            who = socket.gethostname()
-        await self._ask("open", who)
+            user = socket.gethostname()
+        await self._ask("open", user)
 
     async def run(self, job: Job, text: str) -> Outcome:
         """Evaluate a compiled input on the node, and print its output locally."""
         try:
             await self._ask("run", text, packed(job))
             while True:
-                printed, kind, said = await self._ask("result")
+                printed, kind, outcome_text = await self._ask("result")
                 if printed:
                     write_out(printed)
                 if kind:
-                    return Outcome(kind, said)
+                    return Outcome(kind, outcome_text)
         except AdminRequestError as failure:
             return Outcome("signal", str(failure))
 
     async def ask(self, command: str, argument: str) -> str:
         """Run a process inspection command on the node and return its output."""
         try:
-            answer: str = (await self._ask(f"{command} {argument}"))[0]
-            return answer
+            reply: str = (await self._ask(f"{command} {argument}"))[0]
+            return reply
         except AdminRequestError as failure:
             return f"Error: {failure}"
 

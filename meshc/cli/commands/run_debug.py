@@ -75,10 +75,10 @@ def _slowest(profile: Any) -> list[str]:
     """Format a table of the Mesh functions with the highest self time."""
     from pstats import Stats
 
-    found: dict[Any, tuple[int, int, float, float, Any]] = Stats(profile).stats  # type: ignore[attr-defined]
-    own = [(key, value) for key, value in found.items() if key[0].endswith(".mpl")]
-    own.sort(key=lambda item: -item[1][2])
+    stats: dict[Any, tuple[int, int, float, float, Any]] = Stats(profile).stats  # type: ignore[attr-defined]
+    mesh_stats = [(key, value) for key, value in stats.items() if key[0].endswith(".mpl")]
+    mesh_stats.sort(key=lambda item: -item[1][2])
     lines = ["  self s total s    calls"]
-    for (path, line, name), (_, calls, inside, total, _) in own[:_SHOWN]:
+    for (path, line, name), (_, calls, inside, total, _) in mesh_stats[:_SHOWN]:
         lines.append(f"{inside:8.3f}{total:8.3f}{calls:9}  {name} {path}:{line}")
     return lines

@@ -165,15 +165,15 @@ def summarize(metrics: list[dict[str, Any]]) -> dict[str, Any]:
     values, histograms = {}, {}
     for metric in metrics:
         name, series = metric["name"], metric["series"]
-        numbers = [each["value"] for each in series if each["value"] is not None]
+        numbers = [sample["value"] for sample in series if sample["value"] is not None]
         if metric["kind"] != "histogram":
             values[name] = max(numbers, default=0) if name.endswith(_MAXIMA) else sum(numbers)
             continue
         histograms[name] = {
             "count": sum(numbers),
-            "sum": sum(each["sum"] or 0 for each in series),
+            "sum": sum(sample["sum"] or 0 for sample in series),
             "buckets": [
-                (bound, sum(each["counts"][at] for each in series))
+                (bound, sum(sample["counts"][at] for sample in series))
                 for at, bound in enumerate(metric["buckets"])
             ],
         }
@@ -184,8 +184,10 @@ def _readiness(metrics: list[dict[str, Any]]) -> dict[str, Any]:
     """Return the `status` and the `failing` checks of `/readyz`. An older node has no status."""
 
     def labels(name: str, label: str, value: int) -> list[str]:
-        series = (each for metric in metrics if metric["name"] == name for each in metric["series"])
-        return [each["labels"].get(label, "") for each in series if each["value"] == value]
+        series = (
+            sample for metric in metrics if metric["name"] == name for sample in metric["series"]
+        )
+        return [sample["labels"].get(label, "") for sample in series if sample["value"] == value]
 
     status = next(iter(labels("mesh_readiness_status", "status", 1)), None)
     return {"status": status, "failing": labels("mesh_readiness_check", "check", 0)}

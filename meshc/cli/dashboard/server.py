@@ -109,10 +109,10 @@ class _Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         """Send a file of the page, or data if the request has the token."""
         path, _, query = self.path.partition("?")
-        given = self.headers.get("Authorization", "").encode(errors="replace")
+        authorization = self.headers.get("Authorization", "").encode(errors="replace")
         if file := self.server.files.get("/index.html" if path == "/" else path):
             self._send(200, *file)
-        elif not secrets.compare_digest(given, f"Bearer {self.server.token}".encode()):
+        elif not secrets.compare_digest(authorization, f"Bearer {self.server.token}".encode()):
             self.send_error(401, "wrong or missing token; open the URL that meshc observe printed")
         else:
             try:

@@ -29,10 +29,10 @@ async def list_entities(store: SqlStore, options: argparse.Namespace) -> Report:
         if after is None:
             raise Rejected(f"{value_text(options.after)} is not a valid key of {options.type}")
     rows = await states.list_states(store, options.type, after, options.limit + 1)
-    found = [
+    entities = [
         {"key": key_value(row.key), "state_type": row.state_type, "bytes": row.size} for row in rows
     ]
-    return limited("entities", found, options.limit)
+    return limited("entities", entities, options.limit)
 
 
 async def show(store: SqlStore, options: argparse.Namespace) -> Report:
@@ -49,9 +49,9 @@ async def show(store: SqlStore, options: argparse.Namespace) -> Report:
                 "key": key_value(key),
                 "state_type": row and row.state_type,
                 "state": row and term_text(row.state or b""),
-            } | limited("messages", [message_row(each) for each in pending], options.limit)
-    wanted = "without a key" if options.key is None else f"with the key {options.key}"
-    raise await not_found(store, options.type, f"the store has no {options.type} {wanted}")
+            } | limited("messages", [message_row(message) for message in pending], options.limit)
+    key_phrase = "without a key" if options.key is None else f"with the key {options.key}"
+    raise await not_found(store, options.type, f"the store has no {options.type} {key_phrase}")
 
 
 async def failed(store: SqlStore, options: argparse.Namespace) -> Report:
@@ -59,11 +59,11 @@ async def failed(store: SqlStore, options: argparse.Namespace) -> Report:
     ids: list[int] = []
     async with aclosing(messages.scan(store, message_filter(options))) as pages:
         async for page in pages:
-            ids += [each.id for each in page]
+            ids += [message.id for message in page]
             if len(ids) > options.limit:
                 break
-    found = await messages.read(store, ids[: options.limit + 1])
-    rows = [message_row(each, with_address=True) for each in found]
+    failed_messages = await messages.read(store, ids[: options.limit + 1])
+    rows = [message_row(message, with_address=True) for message in failed_messages]
     return limited("messages", rows, options.limit) | (
         {} if ids else await no_match(store, options)
     )
@@ -75,7 +75,7 @@ async def no_match(store: SqlStore, options: argparse.Namespace) -> Report:
     handlers: set[str] = set()
     if options.handler:
         async for page in messages.scan(store, message_filter(options)._replace(handler="")):
-            handlers.update(each.handler for each in page)
+            handlers.update(message.handler for message in page)
     note = f"The other filters match messages for these handlers: {', '.join(sorted(handlers))}"
     return {"note": note} if handlers else {}
 
@@ -88,9 +88,7 @@ async def require_type(store: SqlStore, type: str | None) -> None:
 
 async def upgrade(store: SqlStore, options: argparse.Namespace) -> Report:
     """Make the owners rewrite the states that have an old type."""
-    counts = [
-        each for each in await states.count_states(store) if options.type in (None, each.type)
-    ]
+    counts = [row for row in await states.count_states(store) if options.type in (None, row.type)]
     if options.type is not None and not counts:
         raise await not_found(store, options.type, f"the store has no entity of {options.type}")
     hosted = {type for member in (await store.view(None)).members for type in member.types}
@@ -106,7 +104,7 @@ async def upgrade(store: SqlStore, options: argparse.Namespace) -> Report:
             count._asdict() | {"upgraded": upgraded, "hosted": count.type in hosted}
         )
         report["failed"] += [
-            address(each) | {"error": hide_passwords(each.error)} for each in failures
+            address(row) | {"error": hide_passwords(row.error)} for row in failures
         ]
     return report
 

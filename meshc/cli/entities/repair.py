@@ -55,8 +55,8 @@ async def _select_messages(
     ids, meter = array("q"), Meter("found {}")
     kinds: Counter[tuple[str, str, str]] = Counter()
     async for page in messages.scan(store, message_filter(options)):
-        ids.extend(each.id for each in page)
-        kinds.update((each.type, each.handler, each.status) for each in page)
+        ids.extend(message.id for message in page)
+        kinds.update((message.type, message.handler, message.status) for message in page)
         meter.update(len(ids))
     if missing := sorted(set(options.id or ()).difference(ids)):
         hint = " Pass --status any to select a message that has not failed."
@@ -66,7 +66,7 @@ async def _select_messages(
         )
     first = await messages.read(store, ids[: options.limit])
     preview: Report = {
-        "messages": [message_row(each, with_address=True) for each in first],
+        "messages": [message_row(message, with_address=True) for message in first],
         "more": len(ids) > options.limit,
     }
     if preview["more"] or options.json:
@@ -84,8 +84,8 @@ async def delete(store: SqlStore, options: argparse.Namespace) -> Report:
     total = len(selection.checksums)
     preview: Report = {
         "entities": [
-            {"key": key_value(each.key), "state_type": each.state_type, "bytes": each.size}
-            for each in selection.first
+            {"key": key_value(entity.key), "state_type": entity.state_type, "bytes": entity.size}
+            for entity in selection.first
         ],
         "more": total > options.limit,
         "selected": total,
@@ -112,23 +112,23 @@ async def delete(store: SqlStore, options: argparse.Namespace) -> Report:
                 meter.count = work.deleted
     report["deleted"] = work.deleted
     if work.kept or options.json:
-        kept = islice(work.kept.items(), options.limit)
+        failures = islice(work.kept.items(), options.limit)
         report["kept"] = len(work.kept)
         report["failed"] = [
-            {"key": key_value(key), "error": hide_passwords(error)} for key, error in kept
+            {"key": key_value(key), "error": hide_passwords(error)} for key, error in failures
         ]
     return report
 
 
 async def _select_entities(store: SqlStore, options: argparse.Namespace) -> deletion.Selection:
     is_single = options.key is not None or not (options.all or options.prefix or options.state_type)
-    wanted = deletion.Filter(
+    entity_filter = deletion.Filter(
         type=options.type,
         keys=encoded_keys(options.key) if is_single else (),
         prefix=encode_key(options.prefix) if options.prefix else b"",
         state_type=options.state_type or "",
     )
-    selection = await deletion.select(store, wanted, options.limit, Meter("found {}").update)
+    selection = await deletion.select(store, entity_filter, options.limit, Meter("found {}").update)
     if is_single and not selection.checksums:
         text = f"the store has no matching {options.type} with the key {options.key}"
         if options.key is None:

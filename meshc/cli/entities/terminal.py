@@ -45,13 +45,13 @@ def confirm(preview: Report, question: str, options: argparse.Namespace) -> None
         _write(as_text(preview))
     _write(f"{question} [y/N] ")
     try:
-        answer = sys.stdin.readline()
+        reply = sys.stdin.readline()
     except (OSError, UnicodeError):
-        answer = ""
+        reply = ""
     except KeyboardInterrupt:
         _write("\n")
         raise Interrupted("nothing was changed", signal.SIGINT) from None
-    if answer.strip().lower() not in ("y", "yes"):
+    if reply.strip().lower() not in ("y", "yes"):
         raise Rejected("nothing was changed")
 
 

@@ -81,12 +81,12 @@ def _bodies(node: tree.Node) -> Iterator[Span]:
 
 def _lines(code: CodeType) -> set[int]:
     """Return the executable lines of all functions nested in `code`."""
-    found = set()
+    lines = set()
     for inner in code.co_consts:
         if isinstance(inner, CodeType):
-            found |= {line for _, _, line in inner.co_lines() if line} - {inner.co_firstlineno}
-            found |= _first_line(inner) | _lines(inner)
-    return found
+            lines |= {line for _, _, line in inner.co_lines() if line} - {inner.co_firstlineno}
+            lines |= _first_line(inner) | _lines(inner)
+    return lines
 
 
 def _first_line(code: CodeType) -> set[int]:

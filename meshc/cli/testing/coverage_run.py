@@ -57,7 +57,7 @@ def add_lines(directory: str, lines: Iterable[tuple[str, int]]) -> None:
     for file, line in lines:
         hits[file].add(line)
     data = CoverageData(os.path.join(directory, "simulation"), suffix=True)
-    data.add_lines({os.path.realpath(file): found for file, found in hits.items()})
+    data.add_lines({os.path.realpath(file): file_lines for file, file_lines in hits.items()})
     data.write()
 
 
@@ -85,12 +85,12 @@ def covered_files(
             modules = load(program_of(project, test)).modules
         except (CompilationFailed, ProjectError):
             continue
-        found = {}
+        files = {}
         for module in (module for module in modules if not module.entry):
             path = os.path.realpath(module.source.path)
             code = codes[python_name(module.name)]
-            found[path] = covered_file(module.source, module.tree, code, hits[path])
-        return found
+            files[path] = covered_file(module.source, module.tree, code, hits[path])
+        return files
     return {}
 
 

@@ -37,8 +37,8 @@ class Events:
         """Emit the `run` event of a test, or its `list` event with `--list`."""
         self._emit("list" if self._listing else "run", test=test, line=line)
 
-    def tested(self, test: TestResult, written: int) -> None:
-        """Emit the result of a test. `written` is the size of the output so far, in bytes."""
+    def tested(self, test: TestResult, output_size: int) -> None:
+        """Emit the result of a test. `output_size` is the size of the output so far, in bytes."""
         self._emit(
             "fail" if test.failures else "pass",
             test=test.name,
@@ -49,7 +49,7 @@ class Events:
                 for file, line, message in test.placed_failures(self._file)
             ],
             summary=test.summary,
-            output=self._output(written),
+            output=self._output(output_size),
         )
 
     def ended(self, result: FileResult) -> None:
@@ -58,18 +58,18 @@ class Events:
             "pass" if result.passed else "fail",
             seconds=round(result.seconds, 3),
             error=result.error,
-            diagnostics=[json.loads(render_json(found)) for found in self.diagnostics],
+            diagnostics=[json.loads(render_json(diagnostic)) for diagnostic in self.diagnostics],
             output=self._output(os.fstat(self.output).st_size),
         )
         self._capture.close()
 
-    def _output(self, written: int) -> str:
-        """Return the output that has not been emitted yet, up to the byte offset `written`."""
-        data = os.pread(self.output, written - self._offset, self._offset)
-        self._offset = written
+    def _output(self, output_size: int) -> str:
+        """Return the output that has not been emitted yet, up to the byte offset `output_size`."""
+        data = os.pread(self.output, output_size - self._offset, self._offset)
+        self._offset = output_size
         return data.decode("utf-8", "replace")
 
-    def _emit(self, action: str, **what: object) -> None:
+    def _emit(self, action: str, **fields: object) -> None:
         event: dict[str, object] = {"action": action, "file": self._file}
-        event |= {name: value for name, value in what.items() if value not in ("", [])}
+        event |= {name: value for name, value in fields.items() if value not in ("", [])}
         say(escape_controls(json.dumps(event, ensure_ascii=False)) + "\n")

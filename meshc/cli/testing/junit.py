@@ -29,8 +29,8 @@ def write_junit(path: str, results: Sequence[FileResult], seconds: float) -> Non
             case = _case(suite, result.file, test.name, test.seconds)
             if test.failures:
                 message = _text(test.failures[0].partition("\n")[0])
-                found = SubElement(case, "failure", message=message)
-                found.text = _text("\n".join(test.failures))
+                failure = SubElement(case, "failure", message=message)
+                failure.text = _text("\n".join(test.failures))
             if test.summary:
                 SubElement(case, "system-out").text = test.summary
         if result.error:

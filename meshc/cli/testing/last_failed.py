@@ -24,27 +24,27 @@ def load_failed(root: str) -> Failed:
     """Return the failed tests of the project in `root`, or an empty dict if nothing is cached."""
     try:
         with open(_path(root), encoding="utf-8") as file:
-            known: Failed = json.load(file)
-            return known
+            failed_tests: Failed = json.load(file)
+            return failed_tests
     except (OSError, ValueError):
         return {}
 
 
 def save_failed(root: str, results: Sequence[FileResult]) -> None:
     """Update the cache with `results`. Entries for tests that did not run are unchanged."""
-    known = load_failed(root)
+    failed_tests = load_failed(root)
     for result in results:
         path = os.path.abspath(result.file)
         ran = {test.name for test in result.tests} | {WHOLE}
-        names = [name for name in known.pop(path, []) if name not in ran]
+        names = [name for name in failed_tests.pop(path, []) if name not in ran]
         names += dict.fromkeys(test.name for test in result.tests if test.failures)
         if result.error:
             names.append(WHOLE)
         if names:
-            known[path] = names
+            failed_tests[path] = names
     # The cache is optional, so ignore errors.
     with suppress(OSError):
-        write_atomically(_path(root), json.dumps(known).encode())
+        write_atomically(_path(root), json.dumps(failed_tests).encode())
 
 
 def _path(root: str) -> str:

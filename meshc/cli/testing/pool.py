@@ -44,7 +44,7 @@ def in_parallel(
     order: list[_Work] = []
     running: dict[int, _Work] = {}
     results: dict[str, FileResult] = {}
-    shown = 0
+    printed_count = 0
     while running or waiting:
         while waiting and len(running) < jobs:
             pid, work = _begin(run, waiting.pop())
@@ -57,9 +57,9 @@ def in_parallel(
         results[work.file] = result = _result(work, status)
         if fail_fast and not result.passed:
             waiting.clear()
-        while shown < len(order) and order[shown].file in results:
-            _show(order[shown])
-            shown += 1
+        while printed_count < len(order) and order[printed_count].file in results:
+            _show(order[printed_count])
+            printed_count += 1
     return [results[work.file] for work in order]
 
 
@@ -111,13 +111,13 @@ def _result(work: _Work, status: int) -> FileResult:
 
 def _show(work: _Work) -> None:
     streams = [(sys.stdout, work.out), (sys.stderr, work.err)]
-    for stream, kept in streams[: 1 if work.out is work.err else 2]:
-        kept.seek(0)
+    for stream, capture in streams[: 1 if work.out is work.err else 2]:
+        capture.seek(0)
         try:
-            stream.buffer.write(kept.read())
+            stream.buffer.write(capture.read())
             stream.flush()
         except (OSError, ValueError):
             # The stream is closed. The exit status still reports the result.
             pass
-        kept.close()
+        capture.close()
     work.outcome.close()

@@ -139,11 +139,13 @@ class Runner:
         if program is not None:
             self.run(program, result, events)
         result.seconds = monotonic() - started
-        what, _, reason = result.error.partition(": ")
+        error_kind, _, reason = result.error.partition(": ")
         if events is not None:
             events.ended(result)
         elif reason:
-            say(f"{self.styled('1;31', what)}: {escape_controls(file)}\n  {safe_line(reason)}\n")
+            say(
+                f"{self.styled('1;31', error_kind)}: {escape_controls(file)}\n  {safe_line(reason)}\n"
+            )
         if options.quiet:
             say(self.styled("32", ".") if result.passed else self.styled("31", "F"))
         return result
@@ -151,21 +153,21 @@ class Runner:
     def compiled(self, result: FileResult, events: Events | None) -> Program | None:
         """Compile a test file, or report its errors and return None."""
         program = None
-        found: list[Diagnostic] = []
+        diagnostics: list[Diagnostic] = []
         try:
             # Reject a link here, where the error is reported for the file.
             snapshots_of(result.file)
-            program, found = self.program(result.file)
+            program, diagnostics = self.program(result.file)
         except CompilationFailed as failed:
-            found = failed.diagnostics
-            result.details = "\n".join(dict.fromkeys(map(render, found)))
+            diagnostics = failed.diagnostics
+            result.details = "\n".join(dict.fromkeys(map(render, diagnostics)))
             result.error = f"COMPILE ERROR: {failed}"
         except ProjectError as error:
             result.error = f"COMPILE ERROR: {error}"
         if events is None:
-            self.reporter.diagnostics(found)
+            self.reporter.diagnostics(diagnostics)
         else:
-            events.diagnostics = found
+            events.diagnostics = diagnostics
         return program
 
     def run(self, program: Program, result: FileResult, events: Events | None) -> None:
@@ -184,11 +186,11 @@ class Runner:
                     case "begins", str(name), int(place):
                         if events is not None:
                             events.begins(name, place)
-                    case "tested", int(written), *result_fields:
+                    case "tested", int(output_size), *result_fields:
                         test = TestResult(*result_fields)
                         result.tests.append(test)
                         if events is not None:
-                            events.tested(test, written)
+                            events.tested(test, output_size)
                     case "ended", _, int(failed):
                         failures = failed
         _, status = os.waitpid(child, 0)
@@ -208,15 +210,15 @@ class Runner:
         from meshrt.std.test import SETTINGS
         from meshrt.system.crash_mode import show_values_by_default
 
-        def tell(*what: object) -> None:
-            line = json.dumps(what).encode() + b"\n"
+        def tell(*fields: object) -> None:
+            line = json.dumps(fields).encode() + b"\n"
             while line:
                 line = line[os.write(writing, line) :]
 
-        def tested(*what: object) -> None:
+        def tested(*fields: object) -> None:
             # Output from Python code may still be buffered.
             sys.stdout.flush()
-            tell("tested", 0 if events is None else os.fstat(events.output).st_size, *what)
+            tell("tested", 0 if events is None else os.fstat(events.output).st_size, *fields)
 
         options = self.options
         try:

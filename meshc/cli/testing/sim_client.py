@@ -122,7 +122,7 @@ class SimClient:
     ) -> Generator[Any, Any, None]:
         """Simulate `function` with `seeds` seeds, and record the outcome in the running test."""
         caller = test.caller()
-        here = caller and (caller.f_code.co_filename, caller.f_lineno)
+        call_site = caller and (caller.f_code.co_filename, caller.f_lineno)
         request = self._request(pack(function), seeds)
         # A replay has no progress, and leaves the terminal to the debugger.
         progress = Progress(self.file, record.name, self.log, is_hidden=request.replay is not None)
@@ -139,7 +139,7 @@ class SimClient:
         self._shorten_paths(verdict)
         if verdict.result is not None and request.replay is not None:
             print_text(report.trace_text(verdict.result.trace))
-        self._record(verdict, record, here)
+        self._record(verdict, record, call_site)
 
     def _shorten_paths(self, verdict: Verdict) -> None:
         """Make the paths of imported modules relative. They are compiled with absolute paths."""
@@ -151,18 +151,18 @@ class SimClient:
             if position is not None:
                 verdict.sometimes[name] = held, (position[0].removeprefix(prefix), position[1])
 
-    def _record(self, verdict: Verdict, record: test.Record, here: Position | None) -> None:
-        """Record the failures or the summary. `here` is the position of `Sim.run`."""
+    def _record(self, verdict: Verdict, record: test.Record, call_site: Position | None) -> None:
+        """Record the failures or the summary. `call_site` is the position of `Sim.run`."""
         result = verdict.result
         seeds_run = f"{verdict.passed} seed{'s' * (verdict.passed != 1)}"
         if verdict.error:
-            test.record_failed(verdict.error, None, here)
+            test.record_failed(verdict.error, None, call_site)
         elif result is not None and result.failure is not None:
-            failure = result.failure._replace(position=result.failure.position or here)
+            failure = result.failure._replace(position=result.failure.position or call_site)
             test.fail(self._describe(verdict, result._replace(failure=failure), record.name))
         elif result is not None and max(verdict.options.faults or [-1]) >= result.planned:
             message = f"--sim-seed: no such fault. The seed has {result.planned}, numbered from 0"
-            test.record_failed(message, None, here)
+            test.record_failed(message, None, call_site)
         else:
             record.summaries.append(f"{seeds_run}, {_duration(verdict.time)} of virtual time")
             if verdict.has_unchecked_code:
@@ -170,7 +170,7 @@ class SimClient:
             for name, (held, position) in verdict.sometimes.items():
                 if not held:
                     message = f'Sim.sometimes("{name}") was never true in {seeds_run}'
-                    test.record_failed(message, None, position or here)
+                    test.record_failed(message, None, position or call_site)
 
     def _request(self, function: bytes, count: int) -> Request:
         options = self.options
@@ -195,24 +195,24 @@ class SimClient:
     async def _ask(self, request: Request, progress: Callable[[str], object]) -> Verdict:
         """Return the verdict. A cancellation, such as a timeout, stops the simulator."""
         async with self._lock:
-            answer: Verdict | str = "0 seeds"
+            reply: Verdict | str = "0 seeds"
             try:
                 connection = self._start() if self._simulator is None else self._simulator[1]
                 connection.send(request)
-                while isinstance(answer, str):
-                    progress(answer)
+                while isinstance(reply, str):
+                    progress(reply)
                     await trio.lowlevel.wait_readable(connection)
-                    answer = connection.recv()
+                    reply = connection.recv()
             except (EOFError, OSError) as error:
                 if wait([self.lifeline], 0):
                     # The test runner has been killed, so the remaining tests have no reader.
                     self.stop()
                     os._exit(1)
-                answer = Verdict(error=f"the simulator failed: {str(error) or 'it has exited'}")
+                reply = Verdict(error=f"the simulator failed: {str(error) or 'it has exited'}")
             finally:
-                if isinstance(answer, str) or answer.error:
+                if isinstance(reply, str) or reply.error:
                     self.stop()
-            return answer
+            return reply
 
     def _start(self) -> Connection:
         ours, theirs = Pipe()
@@ -259,8 +259,10 @@ class SimClient:
     def _describe(self, verdict: Verdict, result: Result, name: str) -> str:
         """Save the trace and the diagram of a failed run, and return its report."""
         seed, faults = verdict.options
-        kept = "" if faults is None else ":" + (",".join(map(str, sorted(faults))) or "none")
-        words = ["--sim-seed", f"{seed}{kept}"]
+        fault_suffix = (
+            "" if faults is None else ":" + (",".join(map(str, sorted(faults))) or "none")
+        )
+        words = ["--sim-seed", f"{seed}{fault_suffix}"]
         if self.options.limit != DEFAULT_LIMIT:
             words += ["--sim-limit", str(self.options.limit)]
         words += arguments_for(self.disabled_passes)

@@ -71,9 +71,11 @@ def orphaned_snapshots(path: str | None) -> list[str]:
     target = os.path.abspath(path if path is not None else os.curdir)
     if os.path.isfile(target):
         return []
-    kept = _below(target, TEST_SUFFIX.removesuffix(".mpl") + SNAPSHOTS)
+    snapshots = _below(target, TEST_SUFFIX.removesuffix(".mpl") + SNAPSHOTS)
     return [
-        _shown(file) for file in kept if not os.path.exists(file.removesuffix(SNAPSHOTS) + ".mpl")
+        _shown(file)
+        for file in snapshots
+        if not os.path.exists(file.removesuffix(SNAPSHOTS) + ".mpl")
     ]
 
 
@@ -101,8 +103,8 @@ def program_of(project: Inputs, file: str) -> Inputs:
 
 
 def _below(directory: str, suffix: str) -> list[str]:
-    found = find_files(directory, suffix, root=project_root(directory))
-    return [os.path.join(directory, *parts) for parts in found]
+    relative_paths = find_files(directory, suffix, root=project_root(directory))
+    return [os.path.join(directory, *parts) for parts in relative_paths]
 
 
 def _shown(path: str) -> str:

@@ -56,15 +56,17 @@ def service(module: ModuleContext, definition: Service) -> Statements:
     out.extend(_handler(module, name, handler) for handler in definition.handlers)
     arguments: list[ast.expr] = [py.constant(f"{module.typed.name}.{name}")]
     if definition.definition.messages is None:
-        made = py.call(module.runtime("meshrt.process.behaviours.service", "Service"), arguments)
+        constructor_call = py.call(
+            module.runtime("meshrt.process.behaviours.service", "Service"), arguments
+        )
     else:
         out.append(_messages(module, name, definition.definition.messages))
         arguments.append(py.name(names[("messages", name)]))
-        made = py.call(
+        constructor_call = py.call(
             module.runtime("meshrt.process.behaviours.service_receive", "ReceivingService"),
             arguments,
         )
-    out.append(py.assign(names[("service", name)], made))
+    out.append(py.assign(names[("service", name)], constructor_call))
     if definition.definition.terminate is not None:
         out.extend(_terminate(module, name, definition.definition.terminate))
     out.extend(_client(module, name, handler) for handler in definition.handlers)
@@ -78,11 +80,13 @@ def _entity(module: ModuleContext, definition: Service) -> Statements:
     assert entity is not None
     name = definition.definition.name
 
-    def function(own: str, definitions: Sequence[tree.FunctionDef]) -> ast.stmt:
+    def function(python_name: str, definitions: Sequence[tree.FunctionDef]) -> ast.stmt:
         first = definitions[0]
         title = f"{name}.{first.name}/{len(first.clause.params)}"
         before = py.at(first.span)
-        result = process_function(module, own, [d.clause for d in definitions], first, title=title)
+        result = process_function(
+            module, python_name, [d.clause for d in definitions], first, title=title
+        )
         py.back(before)
         return result
 
@@ -93,10 +97,10 @@ def _entity(module: ModuleContext, definition: Service) -> Statements:
         out = [py.function(init, py.arguments(["me"]), [py.return_(py.constant(0))])]
     upgrades = ast.Dict([], [], **py.place)
     for index, upgrade in enumerate(entity.upgrades):
-        own = names[("upgrade", name, index)]
-        out.append(function(own, upgrade.clauses))
+        python_name = names[("upgrade", name, index)]
+        out.append(function(python_name, upgrade.clauses))
         upgrades.keys.append(py.constant(show_stored(upgrade.old)))
-        upgrades.values.append(py.name(own))
+        upgrades.values.append(py.name(python_name))
     out.extend(_handler(module, name, handler) for handler in definition.handlers)
     options = [
         ("key_type", py.constant(entity.key and show_stored(entity.key))),
@@ -104,8 +108,10 @@ def _entity(module: ModuleContext, definition: Service) -> Statements:
         ("upgrades", upgrades),
     ]
     entity_type = module.runtime("meshrt.entities.definition", "EntityType")
-    made = py.call(entity_type, [py.constant(entity.stored_name), py.name(init)], options)
-    out.append(py.assign(names[("service", name)], made))
+    constructor_call = py.call(
+        entity_type, [py.constant(entity.stored_name), py.name(init)], options
+    )
+    out.append(py.assign(names[("service", name)], constructor_call))
     out.extend(_client(module, name, handler) for handler in definition.handlers)
     if entity.key is not None:
         keys = py.attribute(py.name(names[("service", name)]), "keys")
@@ -164,7 +170,7 @@ def _client(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt:
     before = py.at(node.span)
     options: list[tuple[str, ast.expr]] = []
     if node in effects.brief:
-        options.append(("brief", py.constant(True)))
+        options.append(("inline", py.constant(True)))
     if node in effects.suspending:
         options.append(("suspends", py.constant(True)))
     make = py.attribute(py.name(names[("service", service_)]), node.kind)
@@ -172,8 +178,8 @@ def _client(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt:
     info = module.typed.interface.services[service_]
     replies = node.kind == "call"
     types = show_handler(info.clients[client].type, replies=replies, is_keyless=info.is_keyless)
-    made = py.call(make, [py.constant(client), function, py.constant(types)], options)
-    result = py.assign(names[("client", service_, client)], made)
+    client_value = py.call(make, [py.constant(client), function, py.constant(types)], options)
+    result = py.assign(names[("client", service_, client)], client_value)
     py.back(before)
     return result
 
@@ -198,8 +204,8 @@ def _start(module: ModuleContext, definition: Service) -> ast.stmt:
     init = py.name(names[("init", name)])
     if definition.init_in_child:
         begin = module.runtime("meshrt.process.behaviours.service_init", "begin")
-        given = [service_, py.name("me"), init, *map(py.name, params)]
-        return function(["me"], py.yield_from(py.call(begin, given)))
+        begin_arguments = [service_, py.name("me"), init, *map(py.name, params)]
+        return function(["me"], py.yield_from(py.call(begin, begin_arguments)))
     assert definition.start is not None
     suspends = definition.start.unit in module.effects.suspending
     leading = ["me"] if suspends else []

@@ -114,12 +114,12 @@ def _has_impl(f: Lowerer, trait: str, name: str) -> bool:
 
 def library_classes(f: Lowerer, name: str) -> list[ast.expr]:
     """Return the Python classes that represent a standard library type."""
-    found: list[ast.expr] = []
+    classes: list[ast.expr] = []
     for full in LIBRARY_TYPES[name].classes:
         module, _, cls = full.rpartition(".")
         imported = cls if module == "builtins" else f.module.names.import_name(module, cls)
-        found.append(f.py.name(imported))
-    return found
+        classes.append(f.py.name(imported))
+    return classes
 
 
 def classes(f: Lowerer, impl: Impl) -> list[ast.expr]:

@@ -24,8 +24,10 @@ def methods_table(f: Lowerer, ref: DynamicMethodRef) -> ast.expr:
     arguments = [py.constant(ref.name), ast.Dict(keys, values, **py.place)]
     if ref.traits:
         # Trait tables are defined after the module's constants, so refer to them lazily.
-        found = [py.tuple_([table(f, each), method_value(f, each)]) for each in ref.traits]
-        arguments.append(py.lambda_(py.arguments([]), py.tuple_(found)))
+        trait_entries = [
+            py.tuple_([table(f, trait), method_value(f, trait)]) for trait in ref.traits
+        ]
+        arguments.append(py.lambda_(py.arguments([]), py.tuple_(trait_entries)))
     if ref.otherwise is not None:
         arguments += [] if ref.traits else [py.constant(None)]
         arguments.append(py.name(library_name(f, ref.otherwise)))

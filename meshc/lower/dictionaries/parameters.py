@@ -33,33 +33,33 @@ def declare_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> Dict
     encoders, zeros = dict(f.dictionary_scope.encoders), dict(f.dictionary_scope.zeros)
     printed = dict(f.dictionary_scope.printed)
     taken: DictionaryParams = []
-    for each in dictionaries:
-        if each.method:
-            name = methods[each] = f.names.claim(each.method)
-        elif each.trait == "FromJson":
-            name = decoders[each.variable] = f.names.claim("decode")
-        elif each.trait == "ToJson":
-            name = encoders[each.variable] = f.names.claim("encode")
-        elif each.trait == CONCRETE:
-            name = printed[each.variable] = f.names.claim("type_name")
+    for dictionary in dictionaries:
+        if dictionary.method:
+            name = methods[dictionary] = f.names.claim(dictionary.method)
+        elif dictionary.trait == "FromJson":
+            name = decoders[dictionary.variable] = f.names.claim("decode")
+        elif dictionary.trait == "ToJson":
+            name = encoders[dictionary.variable] = f.names.claim("encode")
+        elif dictionary.trait == CONCRETE:
+            name = printed[dictionary.variable] = f.names.claim("type_name")
         else:
-            name = zeros[each.variable] = f.names.claim("zero")
-        taken.append((name, each))
+            name = zeros[dictionary.variable] = f.names.claim("zero")
+        taken.append((name, dictionary))
     f.dictionary_scope = DictionaryScope(methods, decoders, encoders, zeros, printed)
     return taken
 
 
 def add_dictionaries(f: Lowerer, arguments: ast.arguments, taken: DictionaryParams) -> None:
     """Append the dictionary parameters to the signature of a lowered function."""
-    for name, each in taken:
+    for name, dictionary in taken:
         arguments.args.append(ast.arg(name, None, None, **f.py.place))
-        if each.trait == "FromJson":
+        if dictionary.trait == "FromJson":
             unknown = f.runtime("meshrt.json.decode", "json_to_unknown")
             arguments.defaults.append(f.py.name(unknown))
-        elif each.trait == "ToJson":
+        elif dictionary.trait == "ToJson":
             json_value = f.runtime("meshrt.json.encode", "json_value")
             arguments.defaults.append(f.py.name(json_value))
-        elif not each.method:
+        elif not dictionary.method:
             arguments.defaults.append(f.py.constant(None))
 
 
@@ -80,16 +80,18 @@ def _printed_type(f: Lowerer, type_: Type) -> ast.expr:
     text = show_identity(type_, {variable: f"{{{at}}}" for at, variable in enumerate(variables)})
     if not variables:
         return f.py.constant(text)
-    known = f.dictionary_scope.printed
-    parts = [f.py.name(known[v]) if v in known else f.py.constant(None) for v in variables]
+    type_names = f.dictionary_scope.printed
+    parts = [
+        f.py.name(type_names[v]) if v in type_names else f.py.constant(None) for v in variables
+    ]
     fill = f.runtime("meshrt.values.structs.typed_names", "fill_type")
     return f.py.call(fill, [f.py.constant(text), *parts])
 
 
 def is_default(f: Lowerer, passed: TypeEvidence) -> bool:
     """Return whether the parameter's default is correct for this type."""
-    known = f.dictionary_scope.encoders if passed.trait == "ToJson" else f.dictionary_scope.zeros
-    return not decides(passed.type, passed.trait, known.__contains__)
+    in_scope = f.dictionary_scope.encoders if passed.trait == "ToJson" else f.dictionary_scope.zeros
+    return not decides(passed.type, passed.trait, in_scope.__contains__)
 
 
 def zero(f: Lowerer, type_: Type | None) -> ast.expr | None:
@@ -99,6 +101,8 @@ def zero(f: Lowerer, type_: Type | None) -> ast.expr | None:
     if not isinstance(type_, TCon) or type_.module is not None:
         return None
     if type_.built_in == "Decimal":
-        made = f.module.names.import_name("meshrt.values.decimal", "decimal_of", "Decimal_of")
-        return f.py.call(made, [f.py.constant(0)])
+        constructor = f.module.names.import_name(
+            "meshrt.values.decimal", "decimal_of", "Decimal_of"
+        )
+        return f.py.call(constructor, [f.py.constant(0)])
     return f.py.constant(ZEROS[type_.built_in]) if type_.built_in in ZEROS else None

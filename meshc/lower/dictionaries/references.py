@@ -50,14 +50,14 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
     local = f.env.get(ref.name) if isinstance(ref, LocalRef) else None
     if local is not None:
         colour = local.nested is not None and local.nested in f.module.effects.suspending
-        given = dictionaries_of(f, node)
+        dictionaries = dictionaries_of(f, node)
         value = local.value
         if isinstance(value, ast.Name):
             # Use a fresh node with the current position. Since Python 3.13, errors in a loop are
             # reported at the position of its iterable.
             value = f.py.name(value.id)
-        if given:
-            value = _with_dictionaries(f, node, value, given, colour)
+        if dictionaries:
+            value = _with_dictionaries(f, node, value, dictionaries, colour)
         return suspending(f, value) if colour else value
     if isinstance(ref, StaticRef):
         return static_value(f, ref, f.type_of(node))
@@ -75,11 +75,11 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
         process, *values = map(py.name, names)
         call = py.call(value, [process, py.constant(None), *values])
         value = py.lambda_(py.arguments(names), call)
-    given = dictionaries_of(f, node)
+    dictionaries = dictionaries_of(f, node)
     # An actor takes `me` even if it never suspends.
     colour = suspends(f, ref) or isinstance(ref, ActorRef)
-    if given:
-        value = _with_dictionaries(f, node, value, given, colour)
+    if dictionaries:
+        value = _with_dictionaries(f, node, value, dictionaries, colour)
     if isinstance(ref, ActorRef | SupervisorRef) and node not in f.module.server_callbacks:
         value = f.py.call(f.runtime("meshrt.process.core.spawning", "ActorStarter"), [value])
     return suspending(f, value) if colour else value
@@ -97,24 +97,26 @@ def dictionaries_of(f: Lowerer, node: tree.Expr) -> list[ast.expr]:
 
 def _passed_values(f: Lowerer, passed: Sequence[Passed | None]) -> list[ast.expr]:
     """Lower dictionary arguments, omitting trailing arguments that equal their defaults."""
-    known = [each for each in passed if each is not None]
-    while known and isinstance(known[-1], TypeEvidence) and is_default(f, known[-1]):
-        known.pop()
+    arguments = [argument for argument in passed if argument is not None]
+    while arguments and isinstance(arguments[-1], TypeEvidence) and is_default(f, arguments[-1]):
+        arguments.pop()
     return [
-        evidence_value(f, each) if isinstance(each, TypeEvidence) else function_value(f, each)
-        for each in known
+        evidence_value(f, argument)
+        if isinstance(argument, TypeEvidence)
+        else function_value(f, argument)
+        for argument in arguments
     ]
 
 
 def _with_dictionaries(
-    f: Lowerer, node: tree.Expr, function: ast.expr, given: list[ast.expr], colour: bool
+    f: Lowerer, node: tree.Expr, function: ast.expr, dictionaries: list[ast.expr], colour: bool
 ) -> ast.expr:
-    """Wrap a generic function in a lambda that supplies the dictionary arguments `given`."""
+    """Wrap a generic function in a lambda that supplies the dictionary arguments `dictionaries`."""
     type_ = f.type_of(node)
     assert isinstance(type_, TFun)
     count = len(type_.params) + colour
     names = [f.names.claim(f"arg{i}") for i in range(1, count + 1)]
-    values = [*(f.py.name(name) for name in names), *given]
+    values = [*(f.py.name(name) for name in names), *dictionaries]
     return f.py.lambda_(f.py.arguments(names), f.py.call(function, values))
 
 
@@ -127,11 +129,11 @@ def method_value(f: Lowerer, ref: TraitRef) -> ast.expr:
     py = f.py
     names = [f.names.claim("value"), *(f.names.claim(f"arg{i}") for i in range(1, ref.arity))]
     args = [py.name(name) for name in names]
-    found = py.subscript(table(f, ref), py.attribute(args[0], "__class__"))
+    implementation = py.subscript(table(f, ref), py.attribute(args[0], "__class__"))
     if not suspends(f, ref):
-        return py.lambda_(py.arguments(names), py.call(found, args))
+        return py.lambda_(py.arguments(names), py.call(implementation, args))
     me = f.names.claim("process")
-    call = py.call(found, [py.name(me), *args])
+    call = py.call(implementation, [py.name(me), *args])
     return suspending(f, py.lambda_(py.arguments([me, *names]), call))
 
 
@@ -183,9 +185,9 @@ def sole_implementation(context: ModuleContext, ref: TraitRef) -> FunctionRef | 
         for impl in module.impls
         if impl.trait == ref.trait and ref.method in impl.methods
     ]
-    found = {impl.methods[ref.method] for impl in implementing}
+    targets = {impl.methods[ref.method] for impl in implementing}
     alike = not any(ref.method in impl.passed for impl in implementing)
-    only = found.pop() if len(found) == 1 and alike else None
+    only = targets.pop() if len(targets) == 1 and alike else None
     if only is None or only.module not in (context.typed.name, effects.traits[ref.trait]):
         return None
     return only
@@ -278,11 +280,11 @@ def struct_class(f: Lowerer, ref: StructRef) -> str:
 
 def library_name(f: Lowerer, function: LibraryFunction) -> str:
     """Import a standard library function and return its global name."""
-    wanted = mangle(function.name.replace("/", "_"))
+    base_name = mangle(function.name.replace("/", "_"))
     name = function.python_name
     if function.alone is not None and not f.module.effects.uses_processes:
         name = function.alone.__name__
-    return f.module.names.import_name(function.python_module, name, wanted)
+    return f.module.names.import_name(function.python_module, name, base_name)
 
 
 def global_let(f: Lowerer, ref: GlobalRef) -> ast.expr:

@@ -36,10 +36,10 @@ def by_result_value(f: Lowerer, name: str, node: tree.Expr) -> ast.expr | None:
     if name not in RETURNS_ZERO or not isinstance(type_, TFun):
         return None
     names = [f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
-    values = [f.py.name(each) for each in names]
+    values = [f.py.name(parameter) for parameter in names]
     f.module.value_types.update(zip(values, type_.params, strict=True))
-    made = by_result_type(f, name, values, type_.result)
-    return f.py.lambda_(f.py.arguments(names), made) if made is not None else None
+    call = by_result_type(f, name, values, type_.result)
+    return f.py.lambda_(f.py.arguments(names), call) if call is not None else None
 
 
 def map_get(

@@ -52,10 +52,10 @@ def _statements(f: Lowerer, node: tree.Block, dest: Destination, out: Statements
     last = statements[-1]
     keeps_value = last not in f.discarded
     for at, statement in enumerate(statements):
-        here = dest if statement is last and keeps_value else DISCARD
+        statement_dest = dest if statement is last and keeps_value else DISCARD
         before = f.py.at(statement.span)
         if isinstance(statement, tree.Let):
-            let(f, statement, here, out)
+            let(f, statement, statement_dest, out)
         elif isinstance(statement, tree.Return):
             _return(f, statement, out)
             f.py.back(before)
@@ -69,7 +69,7 @@ def _statements(f: Lowerer, node: tree.Block, dest: Destination, out: Statements
             if statement is last:
                 f.finish_unit(dest, out)
         else:
-            f.into(statement, here, out)  # type: ignore[arg-type]
+            f.into(statement, statement_dest, out)  # type: ignore[arg-type]
         f.py.back(before)
         if out and isinstance(out[-1], ast.Return | ast.Break | ast.Continue):
             return
@@ -82,12 +82,12 @@ BLOCK_RULE.append(block)
 
 def _functions_at(statements: tuple[tree.Statement, ...], at: int) -> list[tree.FunctionDef]:
     """Return the run of consecutive function definitions that starts at index `at`."""
-    found: list[tree.FunctionDef] = []
+    functions: list[tree.FunctionDef] = []
     for statement in statements[at:]:
         if not isinstance(statement, tree.FunctionDef):
             break
-        found.append(statement)
-    return found
+        functions.append(statement)
+    return functions
 
 
 def let(f: Lowerer, node: tree.Let, dest: Destination, out: Statements) -> None:

@@ -170,8 +170,8 @@ def _jump(f: Lowerer, node: tree.Call | tree.Pipe, operands: Operands, out: Stat
         # Some impl overrides this default method, so jump only if the receiver inherits it.
         f.save(values, out)
         assert isinstance(f.tail.ref, FunctionRef)
-        found = f.py.subscript(table(f, method), f.py.attribute(values[0], "__class__"))
-        same = f.py.compare(found, "is", target(f, f.tail.ref))
+        implementation = f.py.subscript(table(f, method), f.py.attribute(values[0], "__class__"))
+        same = f.py.compare(implementation, "is", target(f, f.tail.ref))
         moved: Statements = []
         _move(f, values, moved)
         out.append(f.py.if_(same, moved))
@@ -216,11 +216,11 @@ def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statem
     if isinstance(ref, LocalRef):
         local = f.env[ref.name]
         values = _arguments(f, args, keywords, out)
-        given = dictionaries_of(f, callee)
+        dictionaries = dictionaries_of(f, callee)
         if local.nested is not None:
             colour = local.nested in f.module.effects.suspending
-            return apply(f, local.value, [*values, *given], colour, takes_me=colour)
-        return _call_value(f, local.value, values, out, given)
+            return apply(f, local.value, [*values, *dictionaries], colour, takes_me=colour)
+        return _call_value(f, local.value, values, out, dictionaries)
     if ref is None:
         function, *values = _arguments(f, [callee, *args], keywords, out)
         return _call_value(f, function, values, out)
@@ -276,8 +276,8 @@ def _inlined(
         return _or_default(f, *values)
     if ref.function.name == "List.get":
         return _item_of_literal(f, target(f, ref), *values)
-    written = inline_stdlib_call(f, ref.function, values)
-    return written and distinct(f, written, type_)
+    inlined = inline_stdlib_call(f, ref.function, values)
+    return inlined and distinct(f, inlined, type_)
 
 
 def _item_of_literal(
@@ -310,8 +310,8 @@ def _or_default(f: Lowerer, table: ast.expr, key: ast.expr, default: ast.expr) -
         return f.keyed(f.py.operation(table, "get", [key, default]))
     absent = f.py.name(f.runtime("meshrt.values", "ABSENT"))
     name = f.temporary("found")
-    found = f.py.walrus(name, f.keyed(f.py.operation(table, "get", [key, absent])))
-    return f.py.choose(f.py.compare(found, "is not", absent), f.py.name(name), default)
+    lookup = f.py.walrus(name, f.keyed(f.py.operation(table, "get", [key, absent])))
+    return f.py.choose(f.py.compare(lookup, "is not", absent), f.py.name(name), default)
 
 
 def _call_with_timeout(
@@ -337,8 +337,10 @@ def _entity_request(
     py, typed = f.py, f.module.typed
     options: list[tuple[str, ast.expr]] = []
     if callee in typed.timed_calls:
-        given = [py.constant(math.inf) if is_infinity(k.value) else k.value for k in keywords]
-        values = f.values([*args, *given], out)
+        option_values = [
+            py.constant(math.inf) if is_infinity(k.value) else k.value for k in keywords
+        ]
+        values = f.values([*args, *option_values], out)
         options = [(k.name, v) for k, v in zip(keywords, values[len(args) :], strict=True)]
         del values[len(args) :]
     else:
@@ -398,16 +400,16 @@ def _call_value(
     function: ast.expr,
     values: list[ast.expr],
     out: Statements,
-    given: Sequence[ast.expr] = (),
+    dictionaries: Sequence[ast.expr] = (),
 ) -> ast.expr:
     """Lower an indirect call, whose callee may be a `Suspending`.
 
-    `given` holds the dictionary arguments.
+    `dictionaries` holds the dictionary arguments.
     """
     py = f.py
     if not f.suspends or len(values) not in f.module.effects.value_arities:
-        return py.call(function, [*values, *given])
-    operands = [function, *values, *given]
+        return py.call(function, [*values, *dictionaries])
+    operands = [function, *values, *dictionaries]
     f.save(operands, out)
     function, *values = operands
     inner = py.call(py.attribute(function, "generator"), [py.name("me"), *values])
@@ -461,7 +463,7 @@ def spawn(f: Lowerer, node: tree.Spawn, out: Statements) -> ast.expr:
 
 def _start(f: Lowerer, node: tree.Spawn, out: Statements, *, link: bool) -> ast.expr:
     ref = f.module.typed.named(node.target)
-    ending = "_link" if link else ""
+    suffix = "_link" if link else ""
     if isinstance(ref, SupervisorRef):
         start = f.py.name(f.runtime("meshrt.process.behaviours.supervisor", "start_supervisor"))
         values = [target(f, ref), f.py.constant(link), *f.values(node.args, out)]
@@ -469,11 +471,11 @@ def _start(f: Lowerer, node: tree.Spawn, out: Statements, *, link: bool) -> ast.
     if isinstance(ref, ActorRef) or (isinstance(ref, FunctionRef) and suspends(f, ref)):
         values = f.values(node.args, out)
         values += dictionaries_of(f, node.target)
-        return f.py.call(f.runtime("meshrt.process", "spawn" + ending), [target(f, ref), *values])
+        return f.py.call(f.runtime("meshrt.process", "spawn" + suffix), [target(f, ref), *values])
     if isinstance(node.target, tree.Closure):
         f.module.discarded_results[node.target] = PROCESS_ENDING
     values = f.values([node.target, *node.args], out)
-    return f.py.call(f.runtime("meshrt.process", f"spawn_value{ending}"), values)
+    return f.py.call(f.runtime("meshrt.process", f"spawn_value{suffix}"), values)
 
 
 def _clustered_route(

@@ -27,15 +27,15 @@ def lower_known_case(
     f: Lowerer, node: tree.Case, subject: ast.expr, dest: Destination, out: Statements
 ) -> bool:
     """Try to lower a `case` without allocating its subject, and return whether that succeeded."""
-    found = known_variant(subject)
-    if found is None:
+    variants = known_variant(subject)
+    if variants is None:
         return False
-    then, orelse = _arms(f, node, found.then), _arms(f, node, found.orelse)
+    then, orelse = _arms(f, node, variants.then), _arms(f, node, variants.orelse)
     if not then or not orelse or then[-1] is orelse[-1]:
         return False
-    first = _body(f, then, found.then, dest)
-    second = _body(f, orelse, found.orelse, dest)
-    test = found.test
+    first = _body(f, then, variants.then, dest)
+    second = _body(f, orelse, variants.orelse, dest)
+    test = variants.test
     if node.arms.index(then[0]) > node.arms.index(orelse[0]):
         first, second, test = second, first, f.py.negated(test)
     if dest is RETURN and never_falls_through(first):

@@ -74,9 +74,9 @@ def function(module: ModuleContext, definition: Function) -> ast.stmt:
     if unit == ("Main", "main", 0) and definition.clauses[0].result is None:
         # The result of `main` is unused, but an `Err` must still be reported.
         f.void = any(_ends_in_branches(clause) for clause in clauses)
-    own = declare_dictionaries(f, definition.dictionaries)
+    dictionary_params = declare_dictionaries(f, definition.dictionaries)
     result = _define(f, name, clauses, ref, title)
-    add_dictionaries(f, result.args, own)
+    add_dictionaries(f, result.args, dictionary_params)
     _record_portable(module, unit, result)
     f.py.back(before)
     return result
@@ -163,22 +163,24 @@ def nested_functions(f: Lowerer, definitions: Sequence[Function], out: Statement
         f.env[local_keys(definition.name, definition.arity)[1]] = local
         locals_.append(local)
     loops = _cycles(definitions)
-    made: list[ast.FunctionDef] = []
+    functions: list[ast.FunctionDef] = []
     for definition, local in zip(definitions, locals_, strict=True):
         f.env[definition.name] = local
         f.env[local_keys(definition.name, definition.arity)[0]] = local
         rebinds = any(definition in loop for loop in loops)
-        made.append(_nested_function(f, definition, local, rebinds=rebinds))
+        functions.append(_nested_function(f, definition, local, rebinds=rebinds))
     for loop in loops:
-        _join(f, [definitions.index(member) for member in loop], made)
+        _join(f, [definitions.index(member) for member in loop], functions)
     if not f.rebinds:
-        out += made
+        out += functions
         return
     # A recursive function cannot take itself as a default, so a factory function holds its captured
     # variables. Functions with forward references share one factory.
-    names = [function.name for function in made]
-    ahead = any(loaded_names(function) & set(names[at + 1 :]) for at, function in enumerate(made))
-    for together in [made] if ahead else [[function] for function in made]:
+    names = [function.name for function in functions]
+    ahead = any(
+        loaded_names(function) & set(names[at + 1 :]) for at, function in enumerate(functions)
+    )
+    for together in [functions] if ahead else [[function] for function in functions]:
         _define_in_factory(f, together, out)
 
 
@@ -188,7 +190,9 @@ def _cycles(definitions: Sequence[Function]) -> list[list[Function]]:
     for number, definition in enumerate(definitions):
         keys = (definition.name, *local_keys(definition.name, definition.arity))
         by_name.update(dict.fromkeys(keys, number))
-    bodies = {at: [d.clause.body for d in each.clauses] for at, each in enumerate(definitions)}
+    bodies = {
+        at: [d.clause.body for d in function.clauses] for at, function in enumerate(definitions)
+    }
 
     def means(callee: tree.Expr) -> int | None:
         return by_name.get(callee.name) if isinstance(callee, tree.Name) else None
@@ -196,13 +200,13 @@ def _cycles(definitions: Sequence[Function]) -> list[list[Function]]:
     return [[definitions[member] for member in loop] for loop in cycles(bodies, means)]
 
 
-def _join(f: Lowerer, places: Sequence[int], made: list[ast.FunctionDef]) -> None:
-    """Merge the functions at the indices `places` of `made` into one loop."""
-    name = f.names.claim(cycle_name([made[at].name for at in places]))
-    *entries, loop = merge_cycle(_child(f, None, False), name, [made[at] for at in places])
+def _join(f: Lowerer, places: Sequence[int], functions: list[ast.FunctionDef]) -> None:
+    """Merge the functions at the indices `places` of `functions` into one loop."""
+    name = f.names.claim(cycle_name([functions[at].name for at in places]))
+    *entries, loop = merge_cycle(_child(f, None, False), name, [functions[at] for at in places])
     for at, entry in zip(places, entries, strict=True):
-        made[at] = entry
-    made.append(loop)
+        functions[at] = entry
+    functions.append(loop)
 
 
 def _nested_function(
@@ -214,9 +218,9 @@ def _nested_function(
     clauses = [d.clause for d in definition.clauses]
     title = f"{definition.name}/{definition.arity}"
     assert isinstance(local.value, ast.Name)
-    own = declare_dictionaries(child, definition.dictionaries)
+    dictionary_params = declare_dictionaries(child, definition.dictionaries)
     function = _define(child, local.value.id, clauses, first, title)
-    add_dictionaries(child, function.args, own)
+    add_dictionaries(child, function.args, dictionary_params)
     _record_portable(f.module, first, function)
     return function
 
@@ -224,7 +228,9 @@ def _nested_function(
 def _define_in_factory(f: Lowerer, functions: list[ast.FunctionDef], out: Statements) -> None:
     """Define functions inside a factory, so that they capture variables by value."""
     names = [function.name for function in functions]
-    captured = sorted({n for made in functions for n in _captured(f, made)} - set(names))
+    captured = sorted(
+        {n for definition in functions for n in _captured(f, definition)} - set(names)
+    )
     if not captured:
         out += functions
         return
@@ -257,11 +263,11 @@ def closure(
             return short
     child = _child(f, node, suspends)
     child.ending = f.module.discarded_results.get(node)
-    own = _take_bound(child, bound)
+    dictionary_params = _take_bound(child, bound)
     name = f.names.claim("closure")
     arity = len(node.clauses[0].params)
     result = _define(child, name, node.clauses, None, f"closure/{arity}")
-    add_dictionaries(child, result.args, own)
+    add_dictionaries(child, result.args, dictionary_params)
     captured = _captured(f, result)
     if f.rebinds and captured:
         result.args.kwonlyargs, result.args.kw_defaults = _defaults(f, captured)
@@ -283,11 +289,11 @@ def alias(f: Lowerer, bound: tree.PName, node: tree.Name | tree.Field) -> ast.ex
     type_ = let.scheme.type
     assert isinstance(type_, TFun)
     child = _child(f, f.unit, f.suspends)
-    own = declare_dictionaries(child, let.dictionaries)
+    dictionary_params = declare_dictionaries(child, let.dictionaries)
     names = [child.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
     function = child.value(node, [])
     arguments = f.py.arguments(names)
-    add_dictionaries(child, arguments, own)
+    add_dictionaries(child, arguments, dictionary_params)
     result = f.py.lambda_(arguments, f.py.call(function, [f.py.name(name) for name in names]))
     captured = _captured(f, result)
     if f.rebinds and captured:
@@ -306,14 +312,14 @@ def _lambda(
     statements = clause.body.statements
     if len(statements) != 1 or not is_simple_expression(statements[0]):
         return None
-    own = _take_bound(child, bound)
+    dictionary_params = _take_bound(child, bound)
     params = name_params(child, [clause])
     body: Statements = []
     value = child.value(statements[0], body)  # type: ignore[arg-type]
     if body:
         return None
     result = ast.Lambda(f.py.arguments(params), value, **f.py.place)
-    add_dictionaries(child, result.args, own)
+    add_dictionaries(child, result.args, dictionary_params)
     captured = _captured(f, result)
     if f.rebinds and captured:
         result.args.kwonlyargs, result.args.kw_defaults = _defaults(f, captured)
@@ -450,15 +456,15 @@ def refers_to(
     f: Lowerer, callee: tree.Expr, ref: FunctionRef | ActorRef | tree.FunctionDef
 ) -> bool:
     """Return whether a callee refers to the function `ref`."""
-    found = f.module.typed.named(callee)
-    if isinstance(found, TraitRef):
-        return isinstance(ref, FunctionRef) and _inherits(f, found, ref)
+    callee_ref = f.module.typed.named(callee)
+    if isinstance(callee_ref, TraitRef):
+        return isinstance(ref, FunctionRef) and _inherits(f, callee_ref, ref)
     if isinstance(ref, tree.FunctionDef):
-        if not isinstance(found, LocalRef):
+        if not isinstance(callee_ref, LocalRef):
             return False
-        local = f.env.get(found.name)
+        local = f.env.get(callee_ref.name)
         return local is not None and local.nested is ref
-    return found == ref
+    return callee_ref == ref
 
 
 def _inherits(f: Lowerer, method: TraitRef, default: FunctionRef) -> bool:

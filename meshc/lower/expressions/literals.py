@@ -142,9 +142,9 @@ def struct_literal(f: Lowerer, node: tree.StructLiteral, out: Statements) -> ast
     ref = f.ref(node)
     assert isinstance(ref, StructRef)
     values = f.values([init.value for init in node.fields], out)
-    written = [init.name for init in node.fields]
-    defaults = {name: _default(f, ref, name) for name in ref.fields if name not in written}
-    return _construct(f, ref, written, values, defaults, out)
+    field_names = [init.name for init in node.fields]
+    defaults = {name: _default(f, ref, name) for name in ref.fields if name not in field_names}
+    return _construct(f, ref, field_names, values, defaults, out)
 
 
 def _default(f: Lowerer, ref: StructRef, name: str) -> ast.expr:
@@ -165,34 +165,34 @@ def _default(f: Lowerer, ref: StructRef, name: str) -> ast.expr:
 def struct_update(f: Lowerer, node: tree.StructUpdate, out: Statements) -> ast.expr:
     base, *values = f.values([node.base, *(init.value for init in node.fields)], out)
     ref = _struct_of(f, node.base)
-    written = [init.name for init in node.fields]
+    field_names = [init.name for init in node.fields]
     if ref is None:
         update = f.module.names.import_name("meshrt.values", "update", "update_struct")
-        named = list(zip(map(slot_name, written), values, strict=True))
+        named = list(zip(map(slot_name, field_names), values, strict=True))
         return f.py.call(update, [base], named)
     base = f.saved(base, out, "base")
-    kept = {name: f.py.field(base, slot_name(name), ref) for name in ref.fields}
-    return _construct(f, ref, written, values, kept, out)
+    base_fields = {name: f.py.field(base, slot_name(name), ref) for name in ref.fields}
+    return _construct(f, ref, field_names, values, base_fields, out)
 
 
 def _construct(
     f: Lowerer,
     ref: StructRef,
-    written: list[str],
+    field_names: list[str],
     values: list[ast.expr],
-    kept: dict[str, ast.expr],
+    other_fields: dict[str, ast.expr],
     out: Statements,
 ) -> ast.expr:
     """Return a call to a struct's constructor.
 
-    `values` belong to the fields named in `written` and are evaluated in that order. The remaining
-    fields come from `kept`.
+    `values` belong to the fields named in `field_names` and are evaluated in that order. The remaining
+    fields come from `other_fields`.
     """
-    places = [ref.fields.index(name) for name in written]
+    places = [ref.fields.index(name) for name in field_names]
     if places != sorted(places):
         f.save(values, out)
-    given = {**kept, **dict(zip(written, values, strict=True))}
-    return f.py.call(struct_class(f, ref), [given[name] for name in ref.fields])
+    field_values = {**other_fields, **dict(zip(field_names, values, strict=True))}
+    return f.py.call(struct_class(f, ref), [field_values[name] for name in ref.fields])
 
 
 def _struct_of(f: Lowerer, node: tree.Expr) -> StructRef | None:

@@ -63,9 +63,9 @@ def binary(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
         return _logic(f, node, out)
     is_typed = f.module.is_enabled("typed-operations")
     if op in _EQUALITY and is_typed:
-        found = is_zero_remainder(f, node, out)
-        if found is not None:
-            return found
+        remainder_test = is_zero_remainder(f, node, out)
+        if remainder_test is not None:
+            return remainder_test
     left, right = f.values([node.left, node.right], out)
     if op == "::":
         if not (is_stable(right) or is_pure(left)):

@@ -26,14 +26,14 @@ def receive(f: Lowerer, node: tree.Receive, dest: Destination, out: Statements) 
     f.module.receives.append((*f.module.lines(node.span), message))
     arms = _Arms(f, node, message)
     if first and first.guard is None and node.timeout is None:
-        whole = match(f, arms.rows[0].pattern, f.py.name(message), open_=True)
+        first_match = match(f, arms.rows[0].pattern, f.py.name(message), open_=True)
         is_complete = arms.rows[0].condition is None or len(arms.rows) == 1
-        if not whole.conditions and is_complete:
+        if not first_match.conditions and is_complete:
             _take_any(f, message, out)
             arms.continue_catch_all(out)
             saved = f.env
             f.env = dict(saved)
-            bind_all(f, whole, out)
+            bind_all(f, first_match, out)
             f.block(first.body, dest, out)
             f.env = saved
             return
@@ -317,8 +317,8 @@ def _tests(
             return tests, [_body(f, row.env, row.arm.body, dest) for row in reached]
     choices = [
         branch
-        for row, written in zip(patterns, arms, strict=True)
-        for branch in expand_arm(f, row, subject, written, is_open=True)
+        for row, source_arm in zip(patterns, arms, strict=True)
+        for branch in expand_arm(f, row, subject, source_arm, is_open=True)
     ]
     tests = select(f, choices, arm, [f.py.break_()], failing_is_false=True)
     bodies: list[Statements] = []

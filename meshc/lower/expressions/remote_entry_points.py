@@ -21,18 +21,18 @@ def entry_points(
 
     A private function is included if it is among the `started` targets of remote spawns and calls.
     """
-    found: dict[ActorRef | SupervisorRef | FunctionRef, Scheme | Type] = {}
+    signatures: dict[ActorRef | SupervisorRef | FunctionRef, Scheme | Type] = {}
     for actor in typed.actors:
         node = actor.definition
-        found[ActorRef(typed.name, node.name, len(node.params))] = actor.scheme
+        signatures[ActorRef(typed.name, node.name, len(node.params))] = actor.scheme
     for info in typed.interface.supervisors.values():
-        found[info.ref] = info.type
+        signatures[info.ref] = info.type
     for function in typed.functions:
         ref = FunctionRef(typed.name, function.name, function.arity)
-        needs_dictionaries = any(each.method for each in function.dictionaries)
+        needs_dictionaries = any(dictionary.method for dictionary in function.dictionaries)
         if (function.public or ref in started) and not needs_dictionaries:
-            found[ref] = function.scheme
-    return found
+            signatures[ref] = function.scheme
+    return signatures
 
 
 def wire_name(ref: ActorRef | SupervisorRef | FunctionRef) -> str:

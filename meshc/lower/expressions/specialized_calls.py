@@ -32,7 +32,8 @@ def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | No
         case "compare", [a, b] if is_plain_type(f.type_of(a), ordered=True):
             (a, left), (b, right) = f.named(a, "left"), f.named(b, "right")
             less, equal, greater = (
-                py.name(f.runtime("meshrt.values", each)) for each in ("LESS", "EQUAL", "GREATER")
+                py.name(f.runtime("meshrt.values", ordering))
+                for ordering in ("LESS", "EQUAL", "GREATER")
             )
             otherwise = py.choose(py.compare(left, ">", right), greater, equal)
             return py.choose(py.compare(a, "<", b), less, otherwise)

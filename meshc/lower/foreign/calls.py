@@ -84,7 +84,7 @@ class _Call:
         """
         expression = expression_of(self.node)
         uses = [part.id for part in walk(expression) if isinstance(part, ast.Name)]
-        given: dict[str, str] = {}
+        substitutions: dict[str, str] = {}
         for name, type_ in zip(self.node.parameters or (), self.signature.params, strict=True):
             if name not in uses:
                 continue
@@ -94,8 +94,8 @@ class _Call:
                 converted = self.f.names.claim(name)
                 out.append(self.f.py.assign(converted, parse_expression(self.f, text)))
                 text = converted
-            given[name] = text
-        return relocate(self.f, _Names(self.f, given).visit(expression))
+            substitutions[name] = text
+        return relocate(self.f, _Names(self.f, substitutions).visit(expression))
 
     # ------------------------------------------------------------------ the result
 
@@ -164,9 +164,9 @@ class _Call:
     def site(self) -> ast.expr:
         """Return the module-level `CallSite` in which the runtime tracks calls to this function."""
         keeps = holds_object(self.f.module, self.result)
-        made = parse_expression(self.f, f"{self.runtime('thread', 'CallSite')}({keeps})")
+        call_site = parse_expression(self.f, f"{self.runtime('thread', 'CallSite')}({keeps})")
         key = f"calls from {self.node.span.start}"
-        return module_constant(self.f, key, f"{self.function}_calls", made)
+        return module_constant(self.f, key, f"{self.function}_calls", call_site)
 
     # ------------------------------------------------------------------ failures
 
@@ -197,9 +197,9 @@ class _Call:
 class _Names(ast.NodeTransformer):
     """A transformer that substitutes arguments and packages in a declaration's expression."""
 
-    def __init__(self, f: Lowerer, given: dict[str, str]) -> None:
+    def __init__(self, f: Lowerer, substitutions: dict[str, str]) -> None:
         self.f = f
-        self.given = given
+        self.given = substitutions
 
     def visit_Name(self, node: ast.Name) -> ast.expr:
         return parse_expression(self.f, self.given.get(node.id) or resolve_dotted(self.f, node.id))

@@ -121,8 +121,8 @@ class Conversions:
         key, item = self.f.names.claim("key"), self.f.names.claim("item")
         converted = self.to_python(type_.args[0], key), self.to_python(type_.args[1], item)
         if converted == (key, item):
-            known = prune(type_.args[0])
-            is_plain = isinstance(known, TCon) and known.built_in in _PLAIN
+            key_type = prune(type_.args[0])
+            is_plain = isinstance(key_type, TCon) and key_type.built_in in _PLAIN
             return f"dict({value}.{'ordered' if is_plain else 'pairs'}())"
         return f"{{{converted[0]}: {converted[1]} for {key}, {item} in {value}.pairs()}}"
 
@@ -137,16 +137,16 @@ class Conversions:
     def callback(self, type_: TFun, value: str) -> str:
         """Return the wrapper through which Python code calls the Mesh function `value`."""
         names = [self.f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
-        given = [self.received(t, name) for t, name in zip(type_.params, names, strict=True)]
+        arguments = [self.received(t, name) for t, name in zip(type_.params, names, strict=True)]
         result = self.f.names.claim("result")
         converted = self.to_python(type_.result, result)
         function = value
-        if given != names or converted != result:
-            own = self.f.names.claim("function")
-            called = f"{own}({', '.join(given)})"
+        if arguments != names or converted != result:
+            function_name = self.f.names.claim("function")
+            called = f"{function_name}({', '.join(arguments)})"
             if converted != result:
                 called = f"(lambda {result}: {converted})({called})"
-            function = bound(own, value, f"lambda {', '.join(names)}: {called}")
+            function = bound(function_name, value, f"lambda {', '.join(names)}: {called}")
         module = (
             "meshrt.python.thread" if self.crosses_threads else "meshrt.python.exception_mapping"
         )
@@ -225,8 +225,8 @@ class Conversions:
             case "Map":
                 return self._map(type_, value)
             case "Set":
-                made = self.f.runtime("meshrt.values.collections.set", "Set")
-                return f"{made}.of_list({self._items(type_, value)})"
+                set_class = self.f.runtime("meshrt.values.collections.set", "Set")
+                return f"{set_class}.of_list({self._items(type_, value)})"
             case "Iter":
                 return self._iterator(type_, value)
             case "Pid":
@@ -250,9 +250,9 @@ class Conversions:
 
     def _map(self, type_: TCon, value: str) -> str:
         classes = [
-            _CLASSES[known.name]
-            for known in map(prune, type_.args)
-            if isinstance(known, TCon) and known.built_in in _CLASSES
+            _CLASSES[argument_type.name]
+            for argument_type in map(prune, type_.args)
+            if isinstance(argument_type, TCon) and argument_type.built_in in _CLASSES
         ]
         if len(classes) == 2 and classes[0] != "float" and "bytes" not in classes:
             return f"{self.runtime('to_plain_map')}({value}, {', '.join(classes)})"
@@ -262,7 +262,7 @@ class Conversions:
         return f"{self.f.runtime('meshrt.values.collections.map', 'Map')}.of_list({pairs})"
 
     def _iterator(self, type_: TCon, value: str) -> str:
-        made = self.runtime("Iter", "meshrt.values.collections.iter")
+        iter_class = self.runtime("Iter", "meshrt.values.collections.iter")
         module = (
             "meshrt.python.thread" if self.crosses_threads else "meshrt.python.exception_mapping"
         )
@@ -274,18 +274,18 @@ class Conversions:
             # An item of the wrong type is also reported as a panic in this function.
             checked = self.runtime("pulled", "meshrt.python.exception_mapping")
             items = f"{checked}(({converted} for {name} in {items}), {self.function!r})"
-        return f"{made}({items})"
+        return f"{iter_class}({items})"
 
     def _tuple(self, type_: TTuple, value: str) -> str:
         """Convert a tuple through a module-level helper that takes one parameter per component."""
         inner = self._of_module()
         names = [inner.f.names.claim(f"part{at + 1}") for at in range(len(type_.items))]
         parts = [inner.from_python(t, name) for t, name in zip(type_.items, names, strict=True)]
-        made = parse_expression(self.f, f"lambda {', '.join(names)}: ({', '.join(parts)},)")
+        converter = parse_expression(self.f, f"lambda {', '.join(names)}: ({', '.join(parts)},)")
         # Iterators report errors under the function's name, so their helpers cannot be shared.
         full = repr(type_)
         key = f"from Python {self.function if 'Iter' in full else ''} {full}"
-        reader = ast.unparse(module_constant(self.f, key, "tuple_from_python", made))
+        reader = ast.unparse(module_constant(self.f, key, "tuple_from_python", converter))
         return f"{reader}(*{self.runtime('to_tuple')}({value}, {len(type_.items)}))"
 
     def _of_module(self) -> Conversions:
@@ -323,8 +323,8 @@ class Conversions:
             return module.constants[key][0]
         name = _printed(info.name)
         # Register the name before converting the fields, because the struct may be recursive.
-        own = module_constant(self.f, key, f"{name}_from_python", self.f.py.constant(None))
-        alias = ast.unparse(own)
+        constant = module_constant(self.f, key, f"{name}_from_python", self.f.py.constant(None))
+        alias = ast.unparse(constant)
         assert info.module is not None
         cls = module.definition(info.module, ("struct", info.name))
         inner = self._of_module()
@@ -335,11 +335,11 @@ class Conversions:
         ]
         slots = tuple(map(slot_name, info.fields))
         renamed = f", {slots!r}" if slots != tuple(info.fields) else ""
-        made = (
+        reader = (
             f"{self.runtime('struct_reader')}({name!r}, {tuple(info.fields)!r}, "
             f"lambda: {cls}, lambda {', '.join(names)}: {cls}({', '.join(parts)}){renamed})"
         )
-        module.constants[key] = (alias, parse_expression(self.f, made))
+        module.constants[key] = (alias, parse_expression(self.f, reader))
         return alias
 
 

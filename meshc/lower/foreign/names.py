@@ -36,9 +36,9 @@ def resolve_dotted(f: Lowerer, dotted: str) -> str:
     if hasattr(builtins, dotted.partition(".")[0]):
         return dotted
     before, _, last = dotted.rpartition(".")
-    whole = before or dotted
+    package = before or dotted
     find = f.runtime("meshrt.python.name_lookup", "package")
-    made = parse_expression(f, f"{find}({whole!r})")
-    constant = module_constant(f, f"Python {whole}", whole.replace(".", "_"), made)
-    found = ast.unparse(constant)
-    return f"{found}.{last}" if before else found
+    lookup = parse_expression(f, f"{find}({package!r})")
+    constant = module_constant(f, f"Python {package}", package.replace(".", "_"), lookup)
+    alias = ast.unparse(constant)
+    return f"{alias}.{last}" if before else alias

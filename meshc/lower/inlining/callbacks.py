@@ -81,10 +81,10 @@ def inlinable_callback(
         return InlinedCallback(patterns, lambda values: _by_class(f, ref, values))
     if isinstance(ref, FunctionRef) and not suspends(f, ref) and not f.passed(function):
         clause = _short_clause(f, ref)
-        written = _from_clause(f, clause, count) if clause is not None else None
-        if written is not None:
+        inlined = _from_clause(f, clause, count) if clause is not None else None
+        if inlined is not None:
             f.module.inlined.add(f.module.own.names["fn", ref.name, ref.arity])
-            return written._replace(named=True)
+            return inlined._replace(named=True)
         return InlinedCallback(patterns, lambda values: f.py.call(target(f, ref), values))
     if isinstance(ref, LocalRef) and not f.passed(function):
         value = f.value(function, [])
@@ -177,10 +177,10 @@ class Scope:
 
     def body(self, name: str) -> Statements:
         """Return statements that assign the callback's result to `name`."""
-        f, does = self._f, self._function.does
-        if isinstance(does, tree.Block):
+        f, callback_body = self._f, self._function.does
+        if isinstance(callback_body, tree.Block):
             return self._function.inline(f, name)
-        return [f.py.assign(name, does([rebuild(f, names) for names in self.names]))]
+        return [f.py.assign(name, callback_body([rebuild(f, names) for names in self.names]))]
 
     def leave(self) -> None:
         self._f.env, self._f.in_python_loop, self._f.rebinds = self._saved

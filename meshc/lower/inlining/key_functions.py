@@ -63,9 +63,9 @@ def with_keys(
             f.runtime("meshrt.values.collections.sorting", "index_of_extreme"),
             [py.name(which), keys],
         )
-    found = construct_variant(f, Variant("Some", py.subscript(items, place)))
+    some = construct_variant(f, Variant("Some", py.subscript(items, place)))
     return distinct(
-        f, EITHER(items, found, construct_variant(f, Variant("NONE", None)), **py.place), type_
+        f, EITHER(items, some, construct_variant(f, Variant("NONE", None)), **py.place), type_
     )
 
 

@@ -138,8 +138,8 @@ def _filter_map(
     f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statements
 ) -> ast.expr:
     py = f.py
-    source, scope, found, body = _loop_parts(f, items, function, "found", out)
-    value = only_value(body, found)
+    source, scope, option, body = _loop_parts(f, items, function, "found", out)
+    value = only_value(body, option)
     if value is not None and (either := known_variant(value)):
         test, success, other = either
         if success.payload is None:
@@ -147,10 +147,10 @@ def _filter_map(
         assert success.payload is not None
         return _collect(f, scope, source, [], success.payload, out, test)
     last = assigned(body[-1])
-    if last is not None and last[0] == found and isinstance(last[1], ast.Name):
-        body, found = body[:-1], last[1].id
-    there = py.compare(py.name(found), "is not", py.name(f.runtime("meshrt.values", "NONE")))
-    return _collect(f, scope, source, body, py.field(py.name(found), "_0", SOME), out, there)
+    if last is not None and last[0] == option and isinstance(last[1], ast.Name):
+        body, option = body[:-1], last[1].id
+    is_some = py.compare(py.name(option), "is not", py.name(f.runtime("meshrt.values", "NONE")))
+    return _collect(f, scope, source, body, py.field(py.name(option), "_0", SOME), out, is_some)
 
 
 def _map(
@@ -226,13 +226,13 @@ def _filter_entries(
     if function is None:
         return None
     pattern = tree.PTuple(function.patterns[0].span, tuple(function.patterns))
-    does = function.does
-    if not isinstance(does, tree.Block):
-        of_two = does
-        does = lambda values: of_two(values[0].elts)  # type: ignore[attr-defined]  # noqa: E731
+    body = function.does
+    if not isinstance(body, tree.Block):
+        of_two = body
+        body = lambda values: of_two(values[0].elts)  # type: ignore[attr-defined]  # noqa: E731
     (table,) = f.values(args[:1], out)
     pairs = f.py.operation(table, "pairs", [])
-    chosen = as_python(_filter(f, pairs, function._replace(patterns=[pattern], does=does), out))
+    chosen = as_python(_filter(f, pairs, function._replace(patterns=[pattern], does=body), out))
     return f.py.operation(
         f.py.name(f.runtime("meshrt.values.collections.map", "Map")), "of_list", [chosen]
     )
@@ -246,34 +246,34 @@ def _reduce(
         source = f.saved(source, out, "items")
     scope = Scope(f, function)
     accumulated, names = scope.names
-    whole = accumulated if isinstance(accumulated, str) else f.temporary("result")
-    body = scope.body(whole)
+    accumulator = accumulated if isinstance(accumulated, str) else f.temporary("result")
+    body = scope.body(accumulator)
     scope.leave()
     if isinstance(accumulated, str):
-        body = _assigning(f, body, whole, [whole])
+        body = _assigning(f, body, accumulator, [accumulator])
     else:
         # Each component of a tuple is a variable. A nested tuple is unpacked in each iteration.
         parts = [name if isinstance(name, str) else f.temporary("part") for name in accumulated]
         nested = [(n, part) for n, part in zip(accumulated, parts, strict=True) if n is not part]
         unpacking = [f.py.unpack(inner, f.py.name(part)) for inner, part in nested]
-        body = [*unpacking, *_assigning(f, body, whole, parts)]
+        body = [*unpacking, *_assigning(f, body, accumulator, parts)]
         accumulated = parts
     out += [f.py.unpack(accumulated, initial), f.py.for_(names, source, body)]
     return rebuild(f, accumulated)
 
 
-def _assigning(f: Lowerer, body: Statements, whole: str, parts: Sequence[str]) -> Statements:
-    """Rewrite the assignments to `whole` in `body` as assignments to the loop variables `parts`."""
+def _assigning(f: Lowerer, body: Statements, accumulator: str, parts: Sequence[str]) -> Statements:
+    """Rewrite the assignments to `accumulator` in `body` as assignments to the loop variables `parts`."""
     out: Statements = []
     for statement in body:
         before = f.py.move_to(statement)
         match statement:
             case ast.If() | ast.For() | ast.While():
-                inner = _assigning(f, statement.body, whole, parts) or [f.py.pass_()]
-                orelse = _assigning(f, statement.orelse, whole, parts)
+                inner = _assigning(f, statement.body, accumulator, parts) or [f.py.pass_()]
+                orelse = _assigning(f, statement.orelse, accumulator, parts)
                 out.append(replace(statement, body=inner, orelse=orelse))
-            case ast.Assign([target], value) if is_name(target, whole):
-                if whole in parts:
+            case ast.Assign([target], value) if is_name(target, accumulator):
+                if accumulator in parts:
                     out += assign_in_parallel(f, parts, [value])
                 elif isinstance(value, ast.Tuple):
                     out += assign_in_parallel(f, parts, value.elts)

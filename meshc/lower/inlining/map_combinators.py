@@ -47,21 +47,23 @@ def merged_with(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
     table = py.name(name)
     f.module.value_types[table] = f.type_of(first)
     scope = Scope(f, function)
-    given = scope.names[1]
-    assert isinstance(given, str)
+    other_value = scope.names[1]
+    assert isinstance(other_value, str)
     body: Statements = []
-    value = _next_value(f, scope, table, py.name(key), py.name(given), body)
+    value = _next_value(f, scope, table, py.name(key), py.name(other_value), body)
     body.append(py.assign(name, f.keyed(py.operation(table, "put", [py.name(key), value]))))
-    out.append(py.for_([key, given], py.operation(other, "pairs", []), body))
+    out.append(py.for_([key, other_value], py.operation(other, "pairs", []), body))
     return table
 
 
 def _of_names(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> InlinedCallback | None:
     """Return the inlinable form of a callback that does not destructure its arguments, or None."""
-    found = inlinable_callback(f, function, count)
-    if found is None or not all(isinstance(p, tree.PName | tree.PWildcard) for p in found.patterns):
+    callback = inlinable_callback(f, function, count)
+    if callback is None or not all(
+        isinstance(p, tree.PName | tree.PWildcard) for p in callback.patterns
+    ):
         return None
-    return found
+    return callback
 
 
 def _next_value(
@@ -77,12 +79,12 @@ def _next_value(
     body = scope.body(value)
     scope.leave()
     absent = f.py.name(f.runtime("meshrt.values", "ABSENT"))
-    found = f.keyed(f.py.operation(table, "get", [key, absent]))
+    lookup = f.keyed(f.py.operation(table, "get", [key, absent]))
     changed = only_value(body, value)
     if changed is not None:
-        there = f.py.compare(f.py.walrus(before, found), "is not", absent)
-        return f.py.choose(there, changed, initial)
-    out.append(f.py.assign(before, found))
-    there = f.py.compare(f.py.name(before), "is not", absent)
-    out.append(f.py.if_(there, body, [f.py.assign(value, initial)]))
+        is_present = f.py.compare(f.py.walrus(before, lookup), "is not", absent)
+        return f.py.choose(is_present, changed, initial)
+    out.append(f.py.assign(before, lookup))
+    is_present = f.py.compare(f.py.name(before), "is not", absent)
+    out.append(f.py.if_(is_present, body, [f.py.assign(value, initial)]))
     return f.py.name(value)

@@ -80,24 +80,29 @@ def search(
     py = f.py
     items = as_iterable(f, items)
     scope = Scope(f, function)
-    holds, found = f.temporary("holds"), f.temporary("every" if combinator == "all" else "found")
+    holds, result_name = (
+        f.temporary("holds"),
+        f.temporary("every" if combinator == "all" else "found"),
+    )
     body = scope.body(holds)
     scope.leave()
     test = only_value(body, holds)
     body, test = (body, py.name(holds)) if test is None else ([], test)
-    names = wanted = scope.names[0]
+    names = payload_names = scope.names[0]
     if combinator == "find_index":
-        wanted = f.temporary("at")
-        names, items = [wanted, names], py.call("enumerate", [items])
+        payload_names = f.temporary("at")
+        names, items = [payload_names, names], py.call("enumerate", [items])
     if combinator in ("any", "all"):
         otherwise, result = py.constant(combinator == "all"), py.constant(combinator == "any")
     else:
         otherwise = construct_variant(f, _NOTHING)
-        result = distinct(f, construct_variant(f, Variant("Some", rebuild(f, wanted))), type_)
+        result = distinct(
+            f, construct_variant(f, Variant("Some", rebuild(f, payload_names))), type_
+        )
     decides = py.negated(test) if combinator == "all" else test
-    body.append(py.if_(decides, [py.assign(found, result), py.break_()]))
-    out += [py.assign(found, otherwise), py.for_(names, items, body)]
-    return py.name(found)
+    body.append(py.if_(decides, [py.assign(result_name, result), py.break_()]))
+    out += [py.assign(result_name, otherwise), py.for_(names, items, body)]
+    return py.name(result_name)
 
 
 def leading(
@@ -122,13 +127,13 @@ def find_map(f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statem
     py = f.py
     items = as_iterable(f, items)
     scope = Scope(f, function)
-    found = f.temporary("found")
-    body = scope.body(found)
+    option = f.temporary("found")
+    body = scope.body(option)
     scope.leave()
     nothing = construct_variant(f, _NOTHING)
-    body.append(py.if_(py.compare(py.name(found), "is not", nothing), [py.break_()]))
-    out += [py.assign(found, nothing), py.for_(scope.names[0], items, body)]
-    return py.name(found)
+    body.append(py.if_(py.compare(py.name(option), "is not", nothing), [py.break_()]))
+    out += [py.assign(option, nothing), py.for_(scope.names[0], items, body)]
+    return py.name(option)
 
 
 def min_or_max(
@@ -145,8 +150,8 @@ def min_or_max(
             [py.name(which), named],
         )
         best = py.subscript(named, place)
-    found = construct_variant(f, Variant("Some", best))
-    return distinct(f, EITHER(first, found, construct_variant(f, _NOTHING), **f.py.place), type_)
+    some = construct_variant(f, Variant("Some", best))
+    return distinct(f, EITHER(first, some, construct_variant(f, _NOTHING), **f.py.place), type_)
 
 
 def chained(

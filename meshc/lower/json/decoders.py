@@ -114,16 +114,16 @@ def _from_json(module: ModuleContext, info: StructInfo | SumInfo) -> ast.stmt:
         tag = [members, py.constant("tag"), _runtime(module, "json_to_string")]
         body.append(py.assign("tag", py.call(_runtime(module, "json_field"), tag)))
         for variant in info.variants.values():
-            made = py.name(module.own.names[("variant", info.name, variant.ref.name)])
+            variant_value = py.name(module.own.names[("variant", info.name, variant.ref.name)])
             if variant.payload:
                 payload = _runtime(module, "json_payload")
                 values = [
                     py.call(payload, [members, py.constant(at), decoder(module, type_, params)])
                     for at, type_ in enumerate(variant.payload)
                 ]
-                made = py.call(made, values)
+                variant_value = py.call(variant_value, values)
             test = py.compare(py.name("tag"), "==", py.constant(variant.ref.name))
-            body.append(py.if_(test, [py.return_(made)]))
+            body.append(py.if_(test, [py.return_(variant_value)]))
         unknown = py.call(_runtime(module, "json_no_variant"), [py.constant(info.name)])
         body.append(py.raise_(unknown))
     name = module.own.names[("from_json", info.name)]
@@ -152,16 +152,16 @@ def _field(module: ModuleContext, name: str, type_: Type, params: _Parameters) -
     if not (isinstance(type_, TCon) and type_.module is None and type_.name in _CLASSES):
         return field
     member = py.walrus("value", py.method(py.name("members"), "get", [py.constant(name)]))
-    found = py.name("value")
+    fast_path = py.name("value")
     if helper == "json_optional_field":
-        found = py.call(module.runtime("meshrt.values", "Some"), [found])
+        fast_path = py.call(module.runtime("meshrt.values", "Some"), [fast_path])
     test = py.class_is(member, _CLASSES[type_.name])
     if type_.name == "Float":
         # The difference is NaN for an infinite number, which the slow path reports.
         number = py.walrus("value", py.call("float", [py.name("value")]))
         is_finite = py.compare(py.binary(number, "-", py.name("value")), "==", py.constant(0.0))
         test = py.all_of([test, is_finite])
-    return py.choose(test, found, field)
+    return py.choose(test, fast_path, field)
 
 
 def _from_row(module: ModuleContext, info: StructInfo) -> ast.stmt:
@@ -177,9 +177,9 @@ def _from_row(module: ModuleContext, info: StructInfo) -> ast.stmt:
         parse = py.name(module.runtime("meshrt.sql.row_decoding", f"row_{kind.lower()}"))
         decoded = py.call(helper, [py.name("row"), py.constant(name), parse])
         values.append(_or_default(module, info, name, "row", decoded))
-    made = py.call(module.own.names[("struct", info.name)], values)
+    construction = py.call(module.own.names[("struct", info.name)], values)
     name = module.own.names[("from_row", info.name)]
-    return py.function(name, py.arguments(["row"]), [py.return_(made)])
+    return py.function(name, py.arguments(["row"]), [py.return_(construction)])
 
 
 # ---------------------------------------------------------------- static functions

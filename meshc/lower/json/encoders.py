@@ -106,10 +106,10 @@ def text(
     depth: int = 1,
 ) -> ast.expr:
     """Return an expression that encodes `value` as a JSON string."""
-    made = part(module, type_, value, params, depth)
+    encoded = part(module, type_, value, params, depth)
     if isinstance(type_, TCon) and type_.module is None and type_.name in ("Int", "Decimal"):
-        return module.python.call("str", [made])
-    return made
+        return module.python.call("str", [encoded])
+    return encoded
 
 
 def encoder(

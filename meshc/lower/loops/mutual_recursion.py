@@ -53,8 +53,10 @@ def cycles(
     for key in keys:
         called = (means(callee) for body in bodies[key] for callee in tail_callees(body))
         graph.append([numbers[other] for other in called if other in numbers])
-    found = [[keys[member] for member in group] for group in strongly_connected_components(graph)]
-    return [group for group in found if 1 < len(group) <= MAX_ELIF_CHAIN]
+    components = [
+        [keys[member] for member in group] for group in strongly_connected_components(graph)
+    ]
+    return [group for group in components if 1 < len(group) <= MAX_ELIF_CHAIN]
 
 
 def cycle_name(names: Sequence[str]) -> str:
@@ -70,17 +72,17 @@ def merge_cycle(
     before = py.move_to(functions[0])
     functions = _rename_captures(f, functions)
     at = f.names.claim("turn")
-    params = list(dict.fromkeys(arg.arg for made in functions for arg in made.args.args))
+    params = list(dict.fromkeys(arg.arg for function in functions for arg in function.args.args))
     if "me" in params:
         params.remove("me")
         leading = ["me", at]
     else:
         leading = [at]
-    loop = _Loop(py, at, {made.name: made for made in functions})
+    loop = _Loop(py, at, {function.name: function for function in functions})
     chain: Statements = []
-    for made in reversed(functions):
-        test = py.compare(py.name(at), "==", py.constant(made.name))
-        branch = loop.branch(made)
+    for function in reversed(functions):
+        test = py.compare(py.name(at), "==", py.constant(function.name))
+        branch = loop.branch(function)
         chain = [py.if_(test, branch, chain)] if chain else branch
     arguments = py.arguments([*leading, *params])
     arguments.defaults = [py.constant(None) for _ in params]
@@ -88,21 +90,23 @@ def merge_cycle(
     if any(map(contains_yield, functions[0].body)):
         body = as_generator(py, body)
     entrance = _LoopEntry(py, name, [*leading, *params], at, loop.functions)
-    whole = py.function(name, arguments, all_rewritten(body, entrance.direct))
+    merged = py.function(name, arguments, all_rewritten(body, entrance.direct))
     py.back(before)
-    return [*map(entrance.entry, functions), whole]
+    return [*map(entrance.entry, functions), merged]
 
 
 def _rename_captures(f: Lowerer, functions: Sequence[ast.FunctionDef]) -> list[ast.FunctionDef]:
     """Rename the locals that would capture a free variable of another function in the cycle."""
-    bound = [_bound_names(made) for made in functions]
+    bound = [_bound_names(function) for function in functions]
     f.names.used.update(*map(all_names, functions))
-    outer = set().union(*(loaded_names(m) - own for m, own in zip(functions, bound, strict=True)))
+    outer = set().union(
+        *(loaded_names(m) - local_names for m, local_names in zip(functions, bound, strict=True))
+    )
     others = {name: f.names.claim(name) for name in sorted(outer & set().union(*bound))}
 
-    def renamed(own: set[str]) -> Callable[[ast.AST], ast.AST | None]:
+    def renamed(local_names: set[str]) -> Callable[[ast.AST], ast.AST | None]:
         def rule(node: ast.AST) -> ast.AST | None:
-            if isinstance(node, ast.Name) and node.id in others and node.id in own:
+            if isinstance(node, ast.Name) and node.id in others and node.id in local_names:
                 return ast.Name(**{**vars(node), "id": others[node.id]})
             if isinstance(node, ast.arg) and node.arg in others:
                 return ast.arg(**{**vars(node), "arg": others[node.arg]})
@@ -112,17 +116,20 @@ def _rename_captures(f: Lowerer, functions: Sequence[ast.FunctionDef]) -> list[a
 
     if not others:
         return list(functions)
-    return [rewritten(made, renamed(own)) for made, own in zip(functions, bound, strict=True)]
+    return [
+        rewritten(function, renamed(local_names))
+        for function, local_names in zip(functions, bound, strict=True)
+    ]
 
 
 def _bound_names(function: ast.FunctionDef) -> set[str]:
-    found: set[str] = set()
+    names: set[str] = set()
     for node in walk(function):
         if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store):
-            found.add(node.id)
+            names.add(node.id)
         elif isinstance(node, ast.arg):
-            found.add(node.arg)
-    return found
+            names.add(node.arg)
+    return names
 
 
 @dataclass(slots=True)
@@ -138,20 +145,22 @@ class _LoopEntry:
     at: str
     functions: Mapping[str, ast.FunctionDef]
 
-    def loop_call(self, made: ast.FunctionDef, values: Sequence[ast.expr]) -> ast.expr:
-        """Return the call to the loop that replaces calling `made` with `values`."""
-        given = {arg.arg: value for arg, value in zip(made.args.args, values, strict=True)}
-        given[self.at] = self.py.constant(made.name)
-        last = max(map(self.params.index, given))
+    def loop_call(self, function: ast.FunctionDef, values: Sequence[ast.expr]) -> ast.expr:
+        """Return the call to the loop that replaces calling `function` with `values`."""
+        arguments = {arg.arg: value for arg, value in zip(function.args.args, values, strict=True)}
+        arguments[self.at] = self.py.constant(function.name)
+        last = max(map(self.params.index, arguments))
         none = self.py.constant(None)
-        return self.py.call(self.loop, [given.get(name, none) for name in self.params[: last + 1]])
+        return self.py.call(
+            self.loop, [arguments.get(name, none) for name in self.params[: last + 1]]
+        )
 
-    def entry(self, made: ast.FunctionDef) -> ast.FunctionDef:
-        """Return the stub that replaces `made` for outside callers."""
-        before = self.py.move_to(made)
-        call = self.loop_call(made, [self.py.name(arg.arg) for arg in made.args.args])
-        entry = self.py.function(made.name, made.args, [self.py.return_(call)])
-        entry.decorator_list = made.decorator_list
+    def entry(self, function: ast.FunctionDef) -> ast.FunctionDef:
+        """Return the stub that replaces `function` for outside callers."""
+        before = self.py.move_to(function)
+        call = self.loop_call(function, [self.py.name(arg.arg) for arg in function.args.args])
+        entry = self.py.function(function.name, function.args, [self.py.return_(call)])
+        entry.decorator_list = function.decorator_list
         self.py.back(before)
         return entry
 
@@ -162,14 +171,14 @@ class _LoopEntry:
         """
         if not isinstance(node, ast.Call) or not isinstance(node.func, ast.Name) or node.keywords:
             return None
-        made = self.functions.get(node.func.id)
-        if made is None or len(node.args) != len(made.args.args):
+        function = self.functions.get(node.func.id)
+        if function is None or len(node.args) != len(function.args.args):
             return None
-        places = [self.params.index(arg.arg) for arg in made.args.args]
+        places = [self.params.index(arg.arg) for arg in function.args.args]
         if places != sorted(places):
             return None
         before = self.py.move_to(node)
-        call = self.loop_call(made, [rewritten(value, self.direct) for value in node.args])
+        call = self.loop_call(function, [rewritten(value, self.direct) for value in node.args])
         self.py.back(before)
         return call
 
@@ -182,13 +191,13 @@ class _Loop:
         self.at = at
         self.functions = functions
 
-    def branch(self, made: ast.FunctionDef) -> Statements:
+    def branch(self, function: ast.FunctionDef) -> Statements:
         """Return the branch for a function. Every path ends in `return` or `continue`."""
-        body, _ = self._with_jumps(made.body, made.name, self.py.continue_())
+        body, _ = self._with_jumps(function.body, function.name, self.py.continue_())
         return body if never_falls_through(body) else [*body, self.py.return_(None)]
 
     def _with_jumps(
-        self, statements: Statements, own: str, leave: ast.stmt
+        self, statements: Statements, function_name: str, leave: ast.stmt
     ) -> tuple[Statements, bool]:
         """Replace tail calls to other members of the cycle with jumps.
 
@@ -197,35 +206,35 @@ class _Loop:
         """
         py = self.py
         out: Statements = []
-        found = False
+        has_jumps = False
         for statement in statements:
             target = self._target(statement)
-            if target is not None and target[0].name != own:
+            if target is not None and target[0].name != function_name:
                 before = py.move_to(statement)
                 out += [*self._moves(*target), py.assign(self.at, py.constant(target[0].name))]
                 out.append(leave)
                 py.back(before)
                 return out, True
             if isinstance(statement, ast.If):
-                then, one = self._with_jumps(statement.body, own, leave)
-                orelse, other = self._with_jumps(statement.orelse, own, leave)
-                if one or other:
-                    found = True
+                then, has_then_jumps = self._with_jumps(statement.body, function_name, leave)
+                orelse, other = self._with_jumps(statement.orelse, function_name, leave)
+                if has_then_jumps or other:
+                    has_jumps = True
                     statement = type(statement)(
                         **{**vars(statement), "body": then, "orelse": orelse}
                     )
             elif isinstance(statement, ast.For | ast.While):
-                body, inside = self._with_jumps(statement.body, own, py.break_())
+                body, inside = self._with_jumps(statement.body, function_name, py.break_())
                 if inside:
-                    found = True
+                    has_jumps = True
                     out.append(type(statement)(**{**vars(statement), "body": body}))
                     if never_falls_through([statement]):
                         return [*out, leave], True
-                    moved = py.compare(py.name(self.at), "!=", py.constant(own))
+                    moved = py.compare(py.name(self.at), "!=", py.constant(function_name))
                     out.append(py.if_(moved, [leave]))
                     continue
             out.append(statement)
-        return out, found
+        return out, has_jumps
 
     def _target(self, statement: ast.stmt) -> tuple[ast.FunctionDef, list[ast.expr]] | None:
         """Return the callee and arguments of a tail call within the cycle, or None."""
@@ -243,10 +252,10 @@ class _Loop:
         """Return statements that assign `values` to the parameters of `function`."""
         params = [arg.arg for arg in function.args.args]
         missing = len(params) - len(values)
-        given = [*values, *(function.args.defaults[-missing:] if missing else [])]
+        arguments = [*values, *(function.args.defaults[-missing:] if missing else [])]
         moves = [
             (name, value)
-            for name, value in zip(params, given, strict=True)
+            for name, value in zip(params, arguments, strict=True)
             if not (isinstance(value, ast.Name) and value.id == name)
         ]
         if len(moves) == 1:

@@ -72,13 +72,13 @@ def prepend_collected(f: Lowerer, front: str, body: Statements) -> Statements:
         before = py.move_to(node)
         rest, items = node.value, py.name(front)
         if is_empty_list(rest):
-            whole = f.adopted(items)
+            full_list = f.adopted(items)
         elif as_python(rest) is not rest:
-            whole = f.adopted(py.binary(items, "+", as_python(rest)))
+            full_list = f.adopted(py.binary(items, "+", as_python(rest)))
         else:
-            whole = py.operation(f.adopted(items), "concat", [rest])
-        made = py.return_(whole)
+            full_list = py.operation(f.adopted(items), "concat", [rest])
+        new_return = py.return_(full_list)
         py.back(before)
-        return made
+        return new_return
 
     return [rewritten(statement, rule) for statement in body]

@@ -17,15 +17,15 @@ from meshc.types.matching.normalized_patterns import LITERALS, Head
 _MAX_TUPLE_LITERALS = 4
 
 
-def part(f: Lowerer, place: Place, known: Mapping[Place, ast.expr]) -> ast.expr:
+def part(f: Lowerer, place: Place, bound_parts: Mapping[Place, ast.expr]) -> ast.expr:
     """Return an expression for the part of the subject at the access path `place`.
 
-    `known` holds expressions for the subject and for the parts that are already in locals.
+    `bound_parts` holds expressions for the subject and for the parts that are already in locals.
     """
     at = len(place)
-    while place[:at] not in known:
+    while place[:at] not in bound_parts:
         at -= 1
-    result = known[place[:at]]
+    result = bound_parts[place[:at]]
     for step in place[at:]:
         result = _step(f, result, *step)
     return result

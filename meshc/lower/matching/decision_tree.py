@@ -147,8 +147,8 @@ class Tree:
                     stack.append((node, True))
                     stack += [(n, False) for n in below]
                 continue
-            own = min(len(below), MIN_TABLE_CASES) if isinstance(node, Switch) else 1
-            depths[id(node)] = own + max((depths[id(n)] for n in below), default=0)
+            node_depth = min(len(below), MIN_TABLE_CASES) if isinstance(node, Switch) else 1
+            depths[id(node)] = node_depth + max((depths[id(n)] for n in below), default=0)
         return depths[id(self.root)] > MAX_ELIF_CHAIN
 
     def claim_locals(self, row: Row) -> None:
@@ -195,10 +195,10 @@ class Tree:
         env: dict[str, Local] = {}
         for name, place in bindings:
             value = part(f, place, self._known)
-            own = row.locals.get(name)
-            if own is not None:
-                if not (isinstance(value, ast.Name) and value.id == own):
-                    out.append(f.py.assign(own, value))
+            row_local = row.locals.get(name)
+            if row_local is not None:
+                if not (isinstance(value, ast.Name) and value.id == row_local):
+                    out.append(f.py.assign(row_local, value))
                 continue
             if not is_stable(value) or (isinstance(value, ast.Attribute) and row.reads[name] > 1):
                 local = f.names.claim(name)
@@ -212,13 +212,17 @@ class Tree:
         row = self.rows[node.row]
         assert row.arm.guard is not None
         # Binding the tail of a list allocates, so defer it until the guard has succeeded.
-        asked = {part.name for part in descendants(row.arm.guard) if isinstance(part, tree.Name)}
+        guard_names = {
+            part.name for part in descendants(row.arm.guard) if isinstance(part, tree.Name)
+        }
         later = tuple(
             (name, place)
             for name, place in node.bindings
-            if place and place[-1][0] == "rest" and name not in asked
+            if place and place[-1][0] == "rest" and name not in guard_names
         )
-        env = self._bind(row, tuple(each for each in node.bindings if each not in later), out)
+        env = self._bind(
+            row, tuple(binding for binding in node.bindings if binding not in later), out
+        )
         saved = f.env
         f.env = {**saved, **env}
         if row.guard is None:
@@ -227,9 +231,9 @@ class Tree:
         out.extend(row.guard[0])
         f.env = saved
         then: Statements = []
-        known = dict(self._known)
+        saved_parts = dict(self._known)
         self.chosen(row, env | self._bind(row, later, then), then)
-        self._known = known
+        self._known = saved_parts
         orelse = self.emit(node.otherwise)
         self._if(row.guard[1], then, orelse, out, flat=bool(out))
 
@@ -345,8 +349,8 @@ class Tree:
             table = constants_table(f, groups, [c.value for c in constants if c is not None])
             out.append(py.assign(name, py.method(table, "get", [value])))
             then = [_with_value(bodies[0][0], py.name(name))]
-            found = py.compare(py.name(name), "is not", py.constant(None))
-            self._if(found, then, default, out, flat=True)
+            is_present = py.compare(py.name(name), "is not", py.constant(None))
+            self._if(is_present, then, default, out, flat=True)
             return
         table = constants_table(f, groups, list(range(len(groups))))
         out.append(py.assign(name, py.method(table, "get", [value, py.constant(-1)])))
@@ -417,8 +421,8 @@ class Choice(Tree):
             return
         rest = binary_dispatch(f, self._arm, bodies)
         if len(bodies) < MIN_TABLE_CASES:
-            one = f.py.compare(f.py.name(self._arm), "==", f.py.constant(len(bodies)))
-            rest = chain(f, self._arm, bodies[:-1], [f.py.if_(one, bodies[-1][1])])
+            is_last_arm = f.py.compare(f.py.name(self._arm), "==", f.py.constant(len(bodies)))
+            rest = chain(f, self._arm, bodies[:-1], [f.py.if_(is_last_arm, bodies[-1][1])])
         else:
             some = f.py.compare(f.py.name(self._arm), ">", f.py.constant(0))
             rest = [f.py.if_(some, rest)]

@@ -53,11 +53,11 @@ def ways(f: Lowerer, pattern: tree.Pattern) -> list[Way]:
     """
     if isinstance(pattern, tree.POr) and _binds(f, pattern):
         return [{pattern: p, **way} for p in pattern.alternatives for way in ways(f, p)]
-    found: list[Way] = [{}]
+    combinations: list[Way] = [{}]
     for part in children(pattern):
         inner = ways(f, part)  # type: ignore[arg-type]
-        found = [{**way, **more} for way in found for more in inner]
-    return found
+        combinations = [{**way, **more} for way in combinations for more in inner]
+    return combinations
 
 
 def _binds(f: Lowerer, pattern: tree.Node) -> bool:

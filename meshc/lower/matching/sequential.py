@@ -89,12 +89,14 @@ def _body(f: Lowerer, choice: Branch, dest: Destination) -> Statements:
 
 def destructure(f: Lowerer, pattern: tree.Pattern, value: ast.expr, out: Statements) -> None:
     """Destructure `value`, which must be a name or constant, and panic if it does not match."""
-    found = match(f, pattern, value, open_=False)
-    if found.conditions:
+    pattern_match = match(f, pattern, value, open_=False)
+    if pattern_match.conditions:
         text = f.py.constant("non-exhaustive match")
         panic = f.py.call(f.runtime("meshrt.values", "Panic"), [text])
-        out.append(f.py.if_(f.py.negated(f.py.all_of(found.conditions)), [f.py.raise_(panic)]))
-    bind_all(f, found, out)
+        out.append(
+            f.py.if_(f.py.negated(f.py.all_of(pattern_match.conditions)), [f.py.raise_(panic)])
+        )
+    bind_all(f, pattern_match, out)
 
 
 def bind_all(f: Lowerer, match: Match, out: Statements) -> None:

@@ -86,16 +86,16 @@ def expand_arm(
     """
     values = subject.elts if len(row) != 1 and isinstance(subject, ast.Tuple) else [subject]
     pairs = list(zip(row, values, strict=True))
-    found: list[Way] = [{}]
+    binding_ways: list[Way] = [{}]
     if arm.guard is not None:
-        found = [dict(ChainMap(*parts)) for parts in product(*(ways(f, p) for p in row))]
+        binding_ways = [dict(ChainMap(*parts)) for parts in product(*(ways(f, p) for p in row))]
     return [
         Branch(
             _combine_columns([match(f, p, v, open_=is_open, way=way) for p, v in pairs]),
             arm.guard,
             arm.body,
         )
-        for way in found
+        for way in binding_ways
     ]
 
 

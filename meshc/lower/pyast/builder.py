@@ -115,9 +115,9 @@ class AstBuilder:
     ) -> ast.expr:
         return field_of(owner)(value, slot, ctx, **self.place)
 
-    def rest(self, items: ast.expr, gone: int) -> ast.expr:
-        """Return a list without its first `gone` items, which a pattern has shown to exist."""
-        name, args = ("tail", []) if gone == 1 else ("drop", [self.constant(gone)])
+    def rest(self, items: ast.expr, count: int) -> ast.expr:
+        """Return a list without its first `count` items, which a pattern has shown to exist."""
+        name, args = ("tail", []) if count == 1 else ("drop", [self.constant(count)])
         return self.call(Operation(items, name, LOAD, **self.place), args)
 
     def component(self, value: ast.expr, at: int) -> ast.expr:
@@ -410,8 +410,12 @@ class AstBuilder:
 
     def async_function(self, name: str, body: list[ast.stmt]) -> ast.stmt:
         """Return an async function without parameters."""
-        made = self.function(name, self.arguments([]), body)
-        parts = {field: getattr(made, field) for field in made._fields if hasattr(made, field)}
+        function = self.function(name, self.arguments([]), body)
+        parts = {
+            field: getattr(function, field)
+            for field in function._fields
+            if hasattr(function, field)
+        }
         return ast.AsyncFunctionDef(**parts, **self.place)
 
     def class_(self, name: str, base: str, body: list[ast.stmt]) -> ast.stmt:

@@ -156,8 +156,8 @@ def plan(module: TypedModule) -> Exports:
     for struct in module.structs:
         for field in struct.definition.fields:
             if field.default is not None:
-                wanted = mangle(f"{struct.ref.name}_default_{field.name}")
-                out[("default", struct.ref.name, field.name)] = names.claim(wanted)
+                base_name = mangle(f"{struct.ref.name}_default_{field.name}")
+                out[("default", struct.ref.name, field.name)] = names.claim(base_name)
     return Exports(out, names)
 
 
@@ -172,9 +172,9 @@ _METHOD = re.compile(r"(?:[\w.]+(?:<(.*)>)? for )?([\w.]+)\.(\w+)")
 def _plan_methods(module: TypedModule, names: Globals, out: dict[Key, str]) -> None:
     arities = Counter(method.name for method in module.methods)
     for method in module.methods:
-        found = _METHOD.fullmatch(method.name)
-        assert found is not None, method.name
-        args, owner, name = found.groups()
+        match = _METHOD.fullmatch(method.name)
+        assert match is not None, method.name
+        args, owner, name = match.groups()
         words = [owner, name, *re.findall(r"\w+", args or "")]
         if arities[method.name] > 1:
             words.append(str(method.arity))
@@ -183,32 +183,32 @@ def _plan_methods(module: TypedModule, names: Globals, out: dict[Key, str]) -> N
     for trait in traits:
         for name, declared in trait.methods.items():
             if declared.has_self:
-                wanted = mangle(f"{name}_of")
-                if wanted in names.used:
-                    wanted = mangle(f"{trait.name}_{name}_of")
-                out[("table", trait.key, name)] = names.claim(wanted)
+                base_name = mangle(f"{name}_of")
+                if base_name in names.used:
+                    base_name = mangle(f"{trait.name}_{name}_of")
+                out[("table", trait.key, name)] = names.claim(base_name)
 
 
 def _plan_service(service: Service, names: Globals, out: dict[Key, str]) -> None:
     name = service.definition.name
-    own = out[("service", name)] = names.claim(mangle(name))
+    python_name = out[("service", name)] = names.claim(mangle(name))
     if service.init or service.entity:
-        out[("init", name)] = names.claim(f"{own}_init")
+        out[("init", name)] = names.claim(f"{python_name}_init")
     if service.definition.messages is not None:
-        out[("messages", name)] = names.claim(f"{own}_on_message")
+        out[("messages", name)] = names.claim(f"{python_name}_on_message")
     if service.definition.terminate is not None:
-        out[("terminate", name)] = names.claim(f"{own}_terminate")
+        out[("terminate", name)] = names.claim(f"{python_name}_terminate")
     if service.entity is None:
-        out[("client", name, "start")] = names.claim(f"{own}_start")
+        out[("client", name, "start")] = names.claim(f"{python_name}_start")
     else:
         if service.entity.key is not None:
-            out[("client", name, "keys")] = names.claim(f"{own}_keys")
+            out[("client", name, "keys")] = names.claim(f"{python_name}_keys")
         for index in range(len(service.entity.upgrades)):
-            out[("upgrade", name, index)] = names.claim(f"{own}_upgrade")
+            out[("upgrade", name, index)] = names.claim(f"{python_name}_upgrade")
     for handler in service.handlers:
         client = handler.client.name
-        out[("handler", name, client)] = names.claim(f"{own}_on_{client}")
-        out[("client", name, client)] = names.claim(f"{own}_{client}")
+        out[("handler", name, client)] = names.claim(f"{python_name}_on_{client}")
+        out[("client", name, client)] = names.claim(f"{python_name}_{client}")
 
 
 def bound_names(pattern: tree.Pattern, variants: Container[tree.Node] = ()) -> list[str]:
@@ -216,11 +216,11 @@ def bound_names(pattern: tree.Pattern, variants: Container[tree.Node] = ()) -> l
 
     `variants` holds the nodes that name a variant, and therefore bind nothing.
     """
-    found: list[str] = []
+    names: list[str] = []
     stack: list[tree.Node] = [pattern]
     while stack:
         at = stack.pop()
         if isinstance(at, tree.PName | tree.PAs) and at not in variants:
-            found.append(at.name)
+            names.append(at.name)
         stack.extend(reversed(list(children(at))))
-    return found
+    return names

@@ -54,7 +54,7 @@ def _block(body: Sequence[ast.stmt], live: Live, on_break: Live, on_continue: Li
             case ast.Assign([target]):
                 live = loaded_names(node) | (live - _assigned(target))
             case _:
-                names = {each.id for each in walk(node) if isinstance(each, ast.Name)}
+                names = {part.id for part in walk(node) if isinstance(part, ast.Name)}
                 live = names | live | on_break | on_continue if _jumps(node) else names | live
     return live
 
@@ -67,4 +67,4 @@ def _assigned(target: ast.expr) -> Live:
 
 
 def _jumps(node: ast.stmt) -> bool:
-    return any(isinstance(each, ast.Break | ast.Continue) for each in walk(node))
+    return any(isinstance(part, ast.Break | ast.Continue) for part in walk(node))

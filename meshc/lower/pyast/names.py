@@ -65,22 +65,22 @@ class Globals:
         self.imports: dict[tuple[str, str], str] = {}
         self.reserved: set[tuple[str, str]] = set()
 
-    def claim(self, wanted: str) -> str:
-        """Allocate a new global name, adding a numeric suffix to `wanted` if necessary."""
-        n = self.counts.get(wanted, 1)
-        name = wanted if n == 1 else f"{wanted}_{n}"
+    def claim(self, base_name: str) -> str:
+        """Allocate a new global name, adding a numeric suffix to `base_name` if necessary."""
+        n = self.counts.get(base_name, 1)
+        name = base_name if n == 1 else f"{base_name}_{n}"
         while name in self.used or name in self.local_names:
             n += 1
-            name = f"{wanted}_{n}"
-        self.counts[wanted] = n
+            name = f"{base_name}_{n}"
+        self.counts[base_name] = n
         self.used.add(name)
         return name
 
-    def import_name(self, module: str, name: str, wanted: str | None = None) -> str:
+    def import_name(self, module: str, name: str, base_name: str | None = None) -> str:
         """Import `name` from a Python module and return its global name."""
         key = (module, name)
         if key not in self.imports:
-            self.imports[key] = name if key in self.reserved else self.claim(wanted or name)
+            self.imports[key] = name if key in self.reserved else self.claim(base_name or name)
         return self.imports[key]
 
     def reserve(self, module: str, names: Iterable[str]) -> None:
@@ -107,17 +107,17 @@ class Locals:
             at = at.parent
         return name in self.module.used
 
-    def claim(self, wanted: str) -> str:
+    def claim(self, base_name: str) -> str:
         """Allocate a new local name for a Mesh name."""
-        wanted = mangle(wanted)
-        if wanted == "_":
-            wanted = "_ignored"
-        n = self.counts.get(wanted, 1)
-        name = wanted if n == 1 else f"{wanted}_{n}"
+        base_name = mangle(base_name)
+        if base_name == "_":
+            base_name = "_ignored"
+        n = self.counts.get(base_name, 1)
+        name = base_name if n == 1 else f"{base_name}_{n}"
         while self.is_taken(name):
             n += 1
-            name = f"{wanted}_{n}"
-        self.counts[wanted] = n
+            name = f"{base_name}_{n}"
+        self.counts[base_name] = n
         self.used.add(name)
         self.module.local_names.add(name)
         return name

@@ -19,10 +19,14 @@ def with_qualnames(code: CodeType, module: TypedModule) -> CodeType:
     """Return a copy of a module's code in which functions have their Mesh names."""
     titles = _titles(module)
     functions = [constant for constant in code.co_consts if isinstance(constant, CodeType)]
-    own = set(plan(module).names.values())
+    defined_names = set(plan(module).names.values())
     for loop in functions:
         entries = [f for f in functions if f is not loop and loop.co_name in f.co_names]
-        if entries and loop.co_name not in own and not loop.co_name.startswith(("<", "__mesh_")):
+        if (
+            entries
+            and loop.co_name not in defined_names
+            and not loop.co_name.startswith(("<", "__mesh_"))
+        ):
             titles[loop.co_name] = " ".join(
                 f"{titles.get(entry.co_name, entry.co_name)}:{entry.co_firstlineno}"
                 for entry in sorted(entries, key=lambda entry: entry.co_firstlineno)
@@ -42,7 +46,7 @@ def _titles(module: TypedModule) -> dict[str, str]:
         for service in module.services
         for handler in service.handlers
     }
-    found: dict[str, str] = {}
+    titles: dict[str, str] = {}
     for key, name in plan(module).names.items():
         match key:
             case ("fn", str(mesh_name), int()):
@@ -62,5 +66,5 @@ def _titles(module: TypedModule) -> dict[str, str]:
             case _:
                 continue
         if title != name:
-            found[name] = title
-    return found
+            titles[name] = title
+    return titles

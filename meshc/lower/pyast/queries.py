@@ -54,13 +54,13 @@ def loaded_names(node: ast.AST) -> set[str]:
 
     Names bound by its lambdas and comprehensions, and the parameters of its methods, are excluded.
     """
-    found: set[str] = set()
+    names: set[str] = set()
     stack: list[tuple[ast.AST, frozenset[str]]] = [(node, frozenset())]
     while stack:
         at, bound = stack.pop()
         if isinstance(at, ast.Name):
             if isinstance(at.ctx, ast.Load) and at.id not in bound:
-                found.add(at.id)
+                names.add(at.id)
         elif isinstance(at, ast.Lambda):
             arguments = (*at.args.args, *at.args.kwonlyargs)
             defaults = (*at.args.defaults, *at.args.kw_defaults)
@@ -79,12 +79,12 @@ def loaded_names(node: ast.AST) -> set[str]:
                 for name in walk(generator.target)
                 if isinstance(name, ast.Name)
             )
-            parts = [part for each in at.generators for part in parts_of(each)]
+            parts = [part for clause in at.generators for part in parts_of(clause)]
             parts += [part for part in parts_of(at) if part not in at.generators]
             stack.extend((part, inner) for part in parts if part is not first)
         else:
             stack.extend((part, bound) for part in parts_of(at))
-    return found
+    return names
 
 
 _COMPREHENSIONS = (ast.ListComp, ast.SetComp, ast.GeneratorExp, ast.DictComp)

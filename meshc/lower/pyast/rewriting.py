@@ -86,15 +86,15 @@ def is_empty_list(value: ast.expr) -> bool:
 
 def occurrences(nodes: ast.AST | Iterable[ast.AST], names: Iterable[str]) -> int:
     """Count the reads and bindings of `names`, including those in nested functions."""
-    wanted = set(names)
+    name_set = set(names)
     stack = [nodes] if isinstance(nodes, ast.AST) else list(nodes)
     count = 0
     while stack:
         node = stack.pop()
         if isinstance(node, ast.Name):
-            count += node.id in wanted
+            count += node.id in name_set
         elif isinstance(node, ast.FunctionDef):
-            count += node.name in wanted
+            count += node.name in name_set
         stack.extend(parts_of(node))
     return count
 

@@ -23,26 +23,26 @@ FIELDS = _Fields({ast.Constant: ()})
 
 def parts_of(node: ast.AST) -> list[ast.AST]:
     """Return the direct children of a node, in order."""
-    found: list[ast.AST] = []
-    _add_parts(node, found)
-    return found
+    parts: list[ast.AST] = []
+    _add_parts(node, parts)
+    return parts
 
 
 def walk(node: ast.AST) -> list[ast.AST]:
     """Return a node and all its descendants, in breadth-first order."""
-    found = [node]
-    for each in found:
-        if FIELDS[each.__class__]:
-            _add_parts(each, found)
-    return found
+    nodes = [node]
+    for parent in nodes:
+        if FIELDS[parent.__class__]:
+            _add_parts(parent, nodes)
+    return nodes
 
 
-def _add_parts(node: ast.AST, found: list[ast.AST]) -> None:
+def _add_parts(node: ast.AST, parts: list[ast.AST]) -> None:
     for name in FIELDS[node.__class__]:
         value = getattr(node, name, None)
         if isinstance(value, ast.AST):
-            found.append(value)
+            parts.append(value)
         elif isinstance(value, list):
             for item in value:
                 if isinstance(item, ast.AST):
-                    found.append(item)
+                    parts.append(item)

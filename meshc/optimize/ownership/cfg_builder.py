@@ -50,7 +50,7 @@ class Unsupported(Exception):
     """The function cannot be analysed and is left unchanged."""
 
 
-def flow_of(function: ast.FunctionDef, known: KnownCalls) -> Flow | None:
+def flow_of(function: ast.FunctionDef, calls: KnownCalls) -> Flow | None:
     """Return the CFG of a function, or None if the function is unsupported.
 
     This includes functions that are too long, and functions that may run more code after an
@@ -59,7 +59,7 @@ def flow_of(function: ast.FunctionDef, known: KnownCalls) -> Flow | None:
     if function.decorator_list:
         return None
     try:
-        return _Builder(function, known).flow
+        return _Builder(function, calls).flow
     except Unsupported:
         return None
 
@@ -67,10 +67,10 @@ def flow_of(function: ast.FunctionDef, known: KnownCalls) -> Flow | None:
 class _Builder:
     """The CFG builder for one function. `_ends` holds the predecessors of the next step."""
 
-    def __init__(self, function: ast.FunctionDef, known: KnownCalls) -> None:
+    def __init__(self, function: ast.FunctionDef, calls: KnownCalls) -> None:
         parameters = [arg.arg for arg in function.args.args]
         stored, plain = variables(function)
-        self._known = known
+        self._known = calls
         self._locals = {*parameters, *stored}
         self._tracked = self._locals - plain
         self.flow = Flow(parameters, frozenset(self._tracked - stored), [], set())
@@ -139,10 +139,10 @@ class _Builder:
             self._statement(statement)
 
     def _branch(self, test: ast.expr, *ways: Callable[[], object]) -> None:
-        asked = variant_test(test)
-        path = self._path(test if asked is None else asked[0])
-        if asked is not None and path is not None and len(path) == 1:
-            starts = self._fork(path[0])[:: 1 if asked[1] else -1]
+        tested = variant_test(test)
+        path = self._path(test if tested is None else tested[0])
+        if tested is not None and path is not None and len(path) == 1:
+            starts = self._fork(path[0])[:: 1 if tested[1] else -1]
         else:
             self._borrow(path)
             starts = (self._ends, self._ends)
@@ -328,10 +328,12 @@ class _Builder:
                         self._escape(part)
                 return self._result(Construct(None, {VALUES: None} if values else {}))
             case ast.IfExp(test, then, orelse):
-                own = self._temporary()
-                self._branch(test, lambda: self._into(own, then), lambda: self._into(own, orelse))
+                temporary = self._temporary()
+                self._branch(
+                    test, lambda: self._into(temporary, then), lambda: self._into(temporary, orelse)
+                )
                 self._add(Step(None))
-                return (own,)
+                return (temporary,)
             case ast.BoolOp(op, [first, *others]):
                 rest = ast.BoolOp(op, others) if len(others) > 1 else others[0]
                 ways = (lambda: self._borrow(self._path(rest)), lambda: None)
@@ -367,9 +369,9 @@ class _Builder:
     def _part(self, node: ast.Attribute | ast.Subscript) -> Path | None:
         if isinstance(node, Entry):
             return self._get(node, node.value, node.slice, ast.Constant(None))
-        whole, index = node.value, node.slice if isinstance(node, ast.Subscript) else None
-        is_item = index is not None and isinstance(whole, Storage)
-        path = self._path(whole.value if is_item else whole)  # type: ignore[attr-defined]
+        container, index = node.value, node.slice if isinstance(node, ast.Subscript) else None
+        is_item = index is not None and isinstance(container, Storage)
+        path = self._path(container.value if is_item else container)  # type: ignore[attr-defined]
         if isinstance(node, Component) and isinstance(index, ast.Constant):
             return path and (*path, str(index.value))
         if index is not None:
@@ -386,22 +388,22 @@ class _Builder:
         return None
 
     def _call(self, node: ast.Call) -> Path | None:
-        known, args = self._known, node.args
+        calls, args = self._known, node.args
         match None if node.keywords else node.func:
             case ast.Name(name) if name in self._locals:
                 pass
-            case ast.Name(name) if name in known.functions:
+            case ast.Name(name) if name in calls.functions:
                 paths = [self._path(arg) for arg in args]
-                for one, other in permutations(filter(None, paths), 2):
-                    if overlap(one, other):
-                        self._move(None, one)
+                for first, other in permutations(filter(None, paths), 2):
+                    if overlap(first, other):
+                        self._move(None, first)
                 return self._result(Call(None, name, paths))
-            case ast.Name(name) if name in known.classes:
-                return self._construct(node, known.classes[name])
-            case ast.Name(name) if name in known.readers:
+            case ast.Name(name) if name in calls.classes:
+                return self._construct(node, calls.classes[name])
+            case ast.Name(name) if name in calls.readers:
                 self._borrow(self._with_arguments(args[0], args[1:]))
                 return None
-            case ast.Name(name) if name in known.constructors:
+            case ast.Name(name) if name in calls.constructors:
                 self._escape_children(node)
                 return self._result(Construct(None, {VALUES: None}))
             case ast.Name("panic"):
@@ -473,15 +475,15 @@ class _Builder:
             self._escape(node)
         return key
 
-    def _construct(self, node: ast.Call, made: Constructor) -> Path:
-        values = zip(made.labels.values(), self._values(node.args), strict=True)
+    def _construct(self, node: ast.Call, constructor: Constructor) -> Path:
+        values = zip(constructor.labels.values(), self._values(node.args), strict=True)
         parts = {label: value for label, value in values if label is not None}
         read = [
             field.value.id
             for field in certain_fields(node)
-            if field.owner == made.owner and isinstance(field.value, ast.Name)
+            if field.owner == constructor.owner and isinstance(field.value, ast.Name)
         ]
-        donors = [name for name in read if name in self._tracked and made.owner.module]
+        donors = [name for name in read if name in self._tracked and constructor.owner.module]
         return self._result(Construct(None, parts, node, max(donors, key=read.count, default=None)))
 
 

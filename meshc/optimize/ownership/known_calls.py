@@ -45,11 +45,13 @@ class KnownCalls:
         imports = module.names.imports
         self.functions = functions
         self.classes = classes
-        self.labels = {made.owner: made.labels for made in classes.values()}
+        self.labels = {constructor.owner: constructor.labels for constructor in classes.values()}
         self.readers = {"len", "no_item", "index_in", "sum", *map(imports.get, _READING_FUNCTIONS)}
         self.constructors = set(map(imports.get, _CONSTRUCTOR_FUNCTIONS))
         self.unchanging = {"ABSENT", "EMPTY_LIST", "NONE"}
-        self.unchanging.update(name for name, made in classes.items() if not made.labels)
+        self.unchanging.update(
+            name for name, constructor in classes.items() if not constructor.labels
+        )
         # With a user-defined iterator, a loop may pass its iterable to an impl that retains it.
         self.loops_only_read = not (module.has_impl("Iterable") or module.has_impl("Iterator"))
         self._types = module.value_types
@@ -68,8 +70,8 @@ def is_worth_adding(more: ast.expr) -> bool:
 def key_of(node: ast.expr) -> Key | None:
     """Return the syntactic form of a map key, or None if its form does not determine its value."""
     if isinstance(node, Field):
-        whole = key_of(node.value)
-        return whole and (*whole, f".{node.attr}")
+        base_key = key_of(node.value)
+        return base_key and (*base_key, f".{node.attr}")
     if isinstance(node, ast.Tuple):
         parts = [key for key in map(key_of, node.elts) if key is not None]
         return ("(", *chain(*parts), ")") if len(parts) == len(node.elts) else None

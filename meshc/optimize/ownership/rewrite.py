@@ -45,8 +45,8 @@ def change_in_place(module: ModuleContext, body: Statements) -> None:
     """Run ownership analysis on a module's functions and rewrite their updates in place."""
     functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
     classes = constructors(module)
-    known = KnownCalls(module, classes, functions)
-    flows = {name: flow for name, node in functions.items() if (flow := flow_of(node, known))}
+    calls = KnownCalls(module, classes, functions)
+    flows = {name: flow for name, node in functions.items() if (flow := flow_of(node, calls))}
     entries = functions.keys() - module.private_functions()
     for node in body:
         if not (isinstance(node, ast.FunctionDef) and node.name in flows):
@@ -141,11 +141,11 @@ class _Rewriter:
             inner = _Rewriter(self._f, self._classes, {})
             node.body = with_parts(node, inner._expression).body
             return node
-        made = with_parts(node, self._expression)
-        if not isinstance(made, ast.Call | ast.Compare | ast.Subscript):
-            return made
-        before = self._f.py.move_to(made)
-        result = self._direct(made, self._change(node), is_owned=node in self._sites)
+        new_node = with_parts(node, self._expression)
+        if not isinstance(new_node, ast.Call | ast.Compare | ast.Subscript):
+            return new_node
+        before = self._f.py.move_to(new_node)
+        result = self._direct(new_node, self._change(node), is_owned=node in self._sites)
         self._f.py.back(before)
         return result  # type: ignore[return-value]
 
@@ -222,12 +222,12 @@ class _Rewriter:
         return values
 
     def _reused(
-        self, donor: str, made: Constructor, args: Sequence[ast.expr], out: Statements
+        self, donor: str, constructor: Constructor, args: Sequence[ast.expr], out: Statements
     ) -> ast.expr:
         """Reuse the object in `donor` for a new value by overwriting the slots that differ."""
         py = self._f.py
-        own = py.name(donor)
-        values = zip(made.labels, self._operands(args, out, donor=donor), strict=True)
+        target = py.name(donor)
+        values = zip(constructor.labels, self._operands(args, out, donor=donor), strict=True)
         changes = [
             (slot, value)
             for slot, value in values
@@ -237,12 +237,14 @@ class _Rewriter:
         changes.sort(key=lambda change: _is_unaffected(change[1], donor))
         while changes and not any(_reads(value, donor, changes[0][0]) for _, value in changes[1:]):
             slot, value = changes.pop(0)
-            out.append(ast.Assign([py.field(own, slot, made.owner, STORE)], value, **py.place))
+            out.append(
+                ast.Assign([py.field(target, slot, constructor.owner, STORE)], value, **py.place)
+            )
         if changes:
-            slots = [py.field(own, slot, made.owner, STORE) for slot, _ in changes]
+            slots = [py.field(target, slot, constructor.owner, STORE) for slot, _ in changes]
             together = py.tuple_([value for _, value in changes])
             out.append(ast.Assign([ast.Tuple(slots, STORE, **py.place)], together, **py.place))
-        return own
+        return target
 
 
 _CALLING = (ast.Call, ast.Compare, ast.ListComp, ast.Subscript, ast.UnaryOp)

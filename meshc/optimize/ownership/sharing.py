@@ -97,16 +97,16 @@ class _Analysis:
     def sites(self) -> dict[str, Sites]:
         while self._pending:
             self._name, _ = self._pending.popitem()
-            own = self._summaries[self._name]
-            before = own.result, dict(own.leaks)
-            self._run(self._flows[self._name].steps, own)
-            if before != (own.result, own.leaks):
+            own_summary = self._summaries[self._name]
+            before = own_summary.result, dict(own_summary.leaks)
+            self._run(self._flows[self._name].steps, own_summary)
+            if before != (own_summary.result, own_summary.leaks):
                 # Process the callers last, because their other callees may change too.
-                self._pending = own.callers | self._pending
+                self._pending = own_summary.callers | self._pending
         return {name: summary.sites for name, summary in self._summaries.items()}
 
-    def _run(self, steps: list[Step], own: _Summary) -> None:
-        states = {steps[0]: {name: s for name, s in own.parameters.items() if () not in s}}
+    def _run(self, steps: list[Step], summary: _Summary) -> None:
+        states = {steps[0]: {name: s for name, s in summary.parameters.items() if () not in s}}
         changed = {steps[0]}
         while changed:
             for step in steps:
@@ -114,7 +114,7 @@ class _Analysis:
                     continue
                 changed.remove(step)
                 state = dict(states[step])
-                result = self._step(step, state, own)
+                result = self._step(step, state, summary)
                 if step.target is not None:
                     _set(state, step.target, result)
                 for following in step.after:
@@ -122,13 +122,13 @@ class _Analysis:
                         state = state | {
                             step.variable: _failed(_sharing_at(state, (step.variable,)))
                         }
-                    known = states.get(following)
-                    both = state if known is None else _join(known, state)
-                    if both != known:
+                    old_state = states.get(following)
+                    both = state if old_state is None else _join(old_state, state)
+                    if both != old_state:
                         states[following] = both
                         changed.add(following)
 
-    def _step(self, step: Step, state: State, own: _Summary) -> Sharing:
+    def _step(self, step: Step, state: State, summary: _Summary) -> Sharing:
         """Apply a step's transfer function to `state`, and return its target's sharing."""
         live = self._liveness.live_after[step]
         match step:
@@ -155,17 +155,17 @@ class _Analysis:
             case Call():
                 return self._call(step, state, live)
             case Return():
-                own.result = _bounded(own.result | _used(state, step.value))
+                summary.result = _bounded(summary.result | _used(state, step.value))
         return _SHARED
 
     def _decide(self, site: ast.AST, path: Path, sharing: Sharing) -> bool:
         """Record and return whether a site uniquely owns the value at `path`."""
-        own = self._summaries[self._name]
-        if () not in sharing and site not in own.rejected:
-            own.sites[site] = path[0]
+        summary = self._summaries[self._name]
+        if () not in sharing and site not in summary.rejected:
+            summary.sites[site] = path[0]
             return True
-        own.rejected.add(site)
-        if own.sites.pop(site, None) is not None:
+        summary.rejected.add(site)
+        if summary.sites.pop(site, None) is not None:
             self._pending[self._name] = None
         return False
 
@@ -194,13 +194,13 @@ class _Analysis:
         for name, before in callee.parameters.items():
             path = paths.get(name)
             if path is None:
-                given = _SHARED
+                sharing = _SHARED
             elif is_live(path, live):
-                given = _sharing_at(state, path)
+                sharing = _sharing_at(state, path)
                 self._leak(state, path, callee.leaks[name])
             else:
-                given = _moved(state, path)
-            callee.parameters[name] = _bounded(before | given)
+                sharing = _moved(state, path)
+            callee.parameters[name] = _bounded(before | sharing)
             if callee.parameters[name] != before:
                 self._pending[call.function] = None
         return callee.result
@@ -245,10 +245,10 @@ def _set(state: State, variable: str, sharing: Sharing) -> None:
         state[variable] = _bounded(sharing)
 
 
-def _join(one: State, other: State) -> State:
+def _join(first: State, other: State) -> State:
     return {
         name: sharing if sharing == other[name] else _bounded(sharing | other[name])
-        for name, sharing in one.items()
+        for name, sharing in first.items()
         if name in other
     }
 

@@ -136,10 +136,10 @@ class _Inference:
         self, node: ast.AST, operands: Sequence[Shape | None], result: Shape | None
     ) -> Shape | None:
         """Record the shapes at a node, unifying repeated occurrences. Return `result`."""
-        known = self._sites.get(node)
-        if known is not None:
-            operands = [unify(*pair) for pair in zip(known.operands, operands, strict=True)]
-            result = unify(known.result, result)
+        previous = self._sites.get(node)
+        if previous is not None:
+            operands = [unify(*pair) for pair in zip(previous.operands, operands, strict=True)]
+            result = unify(previous.result, result)
         self._sites[node] = Site(operands, result)
         return result
 
@@ -150,12 +150,12 @@ class _Inference:
         for shape in on_cycles(self._copied):
             add_flags(shape, BOXED)
         while True:
-            boxed = [made for of, made in self._following if not bare_kind(of)]
+            boxed = [derived for of, derived in self._following if not bare_kind(of)]
             boxed = [shape for shape in boxed if shape and not has(shape, BOXED)]
             if not boxed:
                 return self._sites
-            for each in boxed:
-                add_flags(each, BOXED)
+            for boxed_shape in boxed:
+                add_flags(boxed_shape, BOXED)
 
     def top_level(self, function: ast.FunctionDef) -> None:
         self._variables = {}
@@ -183,7 +183,7 @@ class _Inference:
     def _function(self, node: ast.FunctionDef | ast.Lambda) -> Shape:
         parameters = node.args
         parts: dict[Hashable, Shape | None] = {
-            argument(at): self._variables[each.arg] for at, each in enumerate(parameters.args)
+            argument(at): self._variables[arg.arg] for at, arg in enumerate(parameters.args)
         }
         defaults = [
             *zip(reversed(parameters.args), reversed(parameters.defaults), strict=False),
@@ -207,8 +207,8 @@ class _Inference:
         It includes the captured variables, which may be serialized with the closure to another OS
         process.
         """
-        own = {each.arg for each in node.args.args}
-        names = loaded_names(node).intersection(self._variables) - own
+        parameter_names = {parameter.arg for parameter in node.args.args}
+        names = loaded_names(node).intersection(self._variables) - parameter_names
         captured = shape_with_parts({(node, name): self._variables[name] for name in sorted(names)})
         return unify(self._function(node), captured)
 
@@ -223,9 +223,9 @@ class _Inference:
             case ast.Assign([target], value):
                 self._store(target, self.value(value))
             case ast.AugAssign(ast.Name(name), _, value):
-                own = self._name(name)
-                add_flags(own, CHANGED)
-                unify(part(own, EACH), part(self.value(value), EACH))
+                target_shape = self._name(name)
+                add_flags(target_shape, CHANGED)
+                unify(part(target_shape, EACH), part(self.value(value), EACH))
             case ast.Return(value):
                 unify(self._result, None if value is None else self.value(value))
             case ast.Expr(value):
@@ -266,11 +266,14 @@ class _Inference:
             case ast.Tuple(targets):
                 for at, inner in enumerate(targets):
                     self._store(inner, part(value, at))
-            case ast.Subscript(whole, index):
-                own = self.value(whole)
-                add_flags(own, CHANGED)
+            case ast.Subscript(container, index):
+                container_shape = self.value(container)
+                add_flags(container_shape, CHANGED)
                 escape(self.value(index))
-                unify(part(own, AT), part(value, EACH) if isinstance(index, ast.Slice) else value)
+                unify(
+                    part(container_shape, AT),
+                    part(value, EACH) if isinstance(index, ast.Slice) else value,
+                )
             case _:
                 unify(self.value(target), value)
 
@@ -345,29 +348,31 @@ class _Inference:
         return self._unknown(node)
 
     def _name(self, name: str) -> Shape | None:
-        found = self._variables.get(name) or self.tracked.get(name)
-        return found or (None if name in self._empty else UNKNOWN)
+        shape = self._variables.get(name) or self.tracked.get(name)
+        return shape or (None if name in self._empty else UNKNOWN)
 
     def _attribute(self, node: ast.Attribute) -> Shape | None:
-        whole = self.value(node.value)
+        base_shape = self.value(node.value)
         if isinstance(node, Field):
-            return part(whole, (node.owner, node.attr)) if node.owner else escape(whole)
+            return part(base_shape, (node.owner, node.attr)) if node.owner else escape(base_shape)
         if isinstance(node, Storage):
-            return self.site(node, [whole], whole if node.attr in ("items", "entries") else None)
-        return None if node.attr in ("__class__", "mesh_tag") else escape(whole)
+            return self.site(
+                node, [base_shape], base_shape if node.attr in ("items", "entries") else None
+            )
+        return None if node.attr in ("__class__", "mesh_tag") else escape(base_shape)
 
     def _subscript(self, node: ast.Subscript) -> Shape | None:
-        whole = self.value(node.value)
+        container_shape = self.value(node.value)
         escape(self.value(node.slice))
         match node.slice:
             case ast.Slice():
-                return whole and sequence(part(whole, EACH))
+                return container_shape and sequence(part(container_shape, EACH))
             case ast.Constant(int(at)) if at >= 0:
-                return part(whole, at)
-        return part(whole, AT)
+                return part(container_shape, at)
+        return part(container_shape, AT)
 
     def _compare(self, node: ast.Compare) -> None:
-        operands = [self.value(each) for each in (node.left, *node.comparators)]
+        operands = [self.value(operand) for operand in (node.left, *node.comparators)]
         match node.ops:
             case [ast.In() | ast.NotIn()]:
                 escape(operands[0], part(operands[1], EACH))
@@ -382,42 +387,42 @@ class _Inference:
                 escape(*operands)
 
     def _call(self, node: ast.Call) -> Shape | None:
-        if node.keywords or any(isinstance(each, ast.Starred) for each in node.args):
+        if node.keywords or any(isinstance(arg, ast.Starred) for arg in node.args):
             return self._unknown(node)
         function = node.func
         if isinstance(function, ast.Attribute) and not isinstance(function, Field):
             return self.method(node, function)
         if isinstance(function, ast.Name) and not self.is_variable(function.id):
-            made = self._classes.get(function.id)
-            if made is not None:
-                labels = [(made.owner, slot) for slot in made.labels]
+            constructor = self._classes.get(function.id)
+            if constructor is not None:
+                labels = [(constructor.owner, slot) for slot in constructor.labels]
                 return shape_with_parts(dict(zip(labels, map(self.value, node.args), strict=True)))
             if function.id not in self.tracked:
                 return self.function(node, function.id)
         called = self.value(function)
-        for at, given in enumerate(node.args):
-            unify(part(called, argument(at)), self.value(given))
+        for at, operand in enumerate(node.args):
+            unify(part(called, argument(at)), self.value(operand))
         return part(called, RESULT)
 
     def items(self, node: ast.expr) -> Shape | None:
         """Return the shape of the items that iterating over an expression yields."""
-        whole = self.value(node)
+        iterable = self.value(node)
         if self._loops_call and not _is_python_list(node):
-            return escape(whole)
-        add_flags(whole, ITERATED)
-        return part(whole, EACH)
+            return escape(iterable)
+        add_flags(iterable, ITERATED)
+        return part(iterable, EACH)
 
     # ------------------------------------------------------------ runtime functions
 
     def function(self, node: ast.Call, name: str) -> Shape | None:
         """Infer a call to a global that is neither a private function nor a constructor."""
         match name, node.args:
-            case (("len" | "no_item"), [whole, *index]):
-                self.value(whole)
+            case (("len" | "no_item"), [container, *index]):
+                self.value(container)
                 escape(*map(self.value, index))
                 return None
-            case "index_in", [whole, item]:
-                return escape(part(self.value(whole), EACH), self.value(item))
+            case "index_in", [container, item]:
+                return escape(part(self.value(container), EACH), self.value(item))
             case "panic", [text]:
                 escape(self.value(text))
                 return None
@@ -462,7 +467,7 @@ class _Inference:
         return self._of_library(node, name)
 
     def _of_library(self, node: ast.Call, name: str) -> Shape | None:
-        operands = [self.value(each) for each in node.args]
+        operands = [self.value(arg) for arg in node.args]
         function = self._library.get(name)
         if function is not None and function.name in ITEM_ACCESSORS:
             escape(*operands[1:])
@@ -473,25 +478,25 @@ class _Inference:
             for operand in operands:
                 add_flags(operand, ESCAPED)
             return self.site(node, operands, UNKNOWN)
-        found = None if function is None else library_call(function, operands)
-        if found is None:
+        inferred = None if function is None else library_call(function, operands)
+        if inferred is None:
             return escape(*operands)
-        site, result = found
+        site, result = inferred
         self._constructor(node, site.result, site.operands)
         return result
 
     def _constructor(
-        self, node: ast.Call, made: Shape | None, operands: Sequence[Shape | None] = ()
+        self, node: ast.Call, shape: Shape | None, operands: Sequence[Shape | None] = ()
     ) -> Shape | None:
         """Record a call that creates a new value. A table stays boxed unless it has native keys."""
-        if has(made, MAP | SET) and node.func not in self._module.native_constructors:
-            add_flags(made, BOXED)
-        return self.site(node, operands, made)
+        if has(shape, MAP | SET) and node.func not in self._module.native_constructors:
+            add_flags(shape, BOXED)
+        return self.site(node, operands, shape)
 
     def _boxed_dict(self, node: ast.Call, kind: str, entries: ast.expr) -> Shape | None:
-        own = self.value(entries)
-        add_flags(own, _TABLES[kind])
-        return self.site(node, [own], own)
+        shape = self.value(entries)
+        add_flags(shape, _TABLES[kind])
+        return self.site(node, [shape], shape)
 
     # ------------------------------------------------------------ methods
 
@@ -506,13 +511,13 @@ class _Inference:
             return self._new_table(node, method.value.id, name)
         if name == "to_python":
             return self._copy(node, method.value)
-        own = self.value(method.value)
-        operands = [own, *map(self.value, args)]
+        receiver = self.value(method.value)
+        operands = [receiver, *map(self.value, args)]
         if name == "take" and len(args) == 1 and not is_small_count(args[0]):
             # The result may be the list itself, returned in constant time, so the two share a
             # shape.
             escape(operands[1])
-            return self.site(node, operands, unify(own, sequence(None, LIST)))
+            return self.site(node, operands, unify(receiver, sequence(None, LIST)))
         for rules in (self._of_list, self._of_table):
             result = rules(name, operands)
             if result is not None:
@@ -521,32 +526,32 @@ class _Inference:
 
     def _python_method(self, node: ast.Call, method: ast.Attribute) -> Shape | None:
         """Return the shape of a method call on a Python object."""
-        own = self.value(method.value)
+        receiver = self.value(method.value)
         match method, node.args:
             case Changing(_, "append"), [item]:
-                unify(part(own, EACH), self.value(item))
+                unify(part(receiver, EACH), self.value(item))
             case Changing(_, "extend"), [items]:
-                unify(part(own, EACH), self.items(items))
+                unify(part(receiver, EACH), self.items(items))
             case Changing(_, "pop"), [key, _]:
                 escape(self.value(key))
             case Method(_, "fromkeys" | "join"), [items]:
-                return escape(own, self.items(items))
+                return escape(receiver, self.items(items))
             case _:
-                return escape(own, *map(self.value, node.args))
-        add_flags(own, CHANGED)
-        return self.site(node, [own], None)
+                return escape(receiver, *map(self.value, node.args))
+        add_flags(receiver, CHANGED)
+        return self.site(node, [receiver], None)
 
     def _new_list(self, node: ast.Call, name: str) -> Shape | None:
         if name != "adopt":
             return escape(*map(self.value, node.args))
         (items,) = node.args
-        given = self.value(items)
-        add_flags(given, CHANGED)
-        made = sequence(part(given, EACH), LIST)
+        source_shape = self.value(items)
+        add_flags(source_shape, CHANGED)
+        list_shape = sequence(part(source_shape, EACH), LIST)
         if isinstance(items, ast.List):
             is_known = not any(isinstance(item, ast.Starred) for item in items.elts)
-            made.size = len(items.elts) if is_known else ANY_SIZE
-        return self.site(node, [given], made)
+            list_shape.size = len(items.elts) if is_known else ANY_SIZE
+        return self.site(node, [source_shape], list_shape)
 
     def _new_table(self, node: ast.Call, kind: str, name: str) -> Shape | None:
         if name not in ("of_list", "from_pairs"):
@@ -565,77 +570,77 @@ class _Inference:
                 self._put_into(plain_name(name), operands)
                 self.site(items, operands, None)
                 return sequence(part(operands[0], EACH))
-        own = self.value(items)
-        return self.site(node, [own], sequence(part(own, EACH)))
+        receiver = self.value(items)
+        return self.site(node, [receiver], sequence(part(receiver, EACH)))
 
     @staticmethod
     def _put_into(name: str, operands: list[Shape | None]) -> None:
         """Constrain the arguments of a method that returns a new version of a list."""
-        own, *args = operands
+        receiver, *args = operands
         if name == "concat":
-            unify(own, *args)
+            unify(receiver, *args)
         elif name in ("append", "prepend", "push", "replaced"):
             escape(*args[:-1])
-            unify(part(own, EACH), args[-1])
+            unify(part(receiver, EACH), args[-1])
         else:
             escape(*args)
 
     def _of_list(self, name: str, operands: list[Shape | None]) -> Shape | None:
-        own = operands[0]
+        receiver = operands[0]
         if name in IN_PLACE:
             self._put_into(plain_name(name), operands)
-            add_flags(own, CHANGED)
-            return own
+            add_flags(receiver, CHANGED)
+            return receiver
         if name in CONSUMING:
             self._put_into(plain_name(name), operands)
-            add_flags(own, CHANGED)
-            made = sequence(part(own, EACH), LIST)
-            self._following.append((own, made))
-            self._copied.append((own, made))
-            return made
+            add_flags(receiver, CHANGED)
+            new_list = sequence(part(receiver, EACH), LIST)
+            self._following.append((receiver, new_list))
+            self._copied.append((receiver, new_list))
+            return new_list
         if name == "front":
-            return part(own, EACH)
+            return part(receiver, EACH)
         if plain_name(name) in SHARING or name in ("push", "replaced", "rest"):
             self._put_into(plain_name(name), operands)
-            add_flags(own, BOXED)
-            return own
+            add_flags(receiver, BOXED)
+            return receiver
         if name == "take":
             self._put_into(name, operands)
-            made = sequence(part(own, EACH), LIST)
-            self._following.append((own, made))
-            return made
+            new_list = sequence(part(receiver, EACH), LIST)
+            self._following.append((receiver, new_list))
+            return new_list
         return None
 
     def _of_table(self, name: str, operands: list[Shape | None]) -> Shape | None:
-        own, *args = operands
+        receiver, *args = operands
         match plain_name(name), args:
             case "get", [key, default]:
                 escape(key)
-                return unify(part(own, AT), default)
+                return unify(part(receiver, AT), default)
             case (("keys" | "values" | "pairs"), []):
-                add_flags(own, ITERATED)
-                value = part(own, AT)
+                add_flags(receiver, ITERATED)
+                value = part(receiver, AT)
                 pair = shape_with_parts({0: UNKNOWN, 1: value})
                 return sequence({"keys": UNKNOWN, "values": value, "pairs": pair}[name])
             case "with_values", [values]:
-                add_flags(own, ITERATED)
-                made = table(part(values, EACH), MAP)
-                self._following.append((own, made))
-                return made
+                add_flags(receiver, ITERATED)
+                new_table = table(part(values, EACH), MAP)
+                self._following.append((receiver, new_table))
+                return new_table
             case (("intersection" | "difference"), [other]):
-                add_flags(unify(own, other), ITERATED)
-                made = table(None, SET)
-                self._following.append((own, made))
-                return made
+                add_flags(unify(receiver, other), ITERATED)
+                new_table = table(None, SET)
+                self._following.append((receiver, new_table))
+                return new_table
             case (("put" | "add" | "delete" | "remove"), [key, *value]):
                 escape(key)
-                unify(part(own, AT), *value)
+                unify(part(receiver, AT), *value)
             case (("merge" | "union"), [other]):
-                add_flags(unify(own, other), ITERATED)
+                add_flags(unify(receiver, other), ITERATED)
             case _:
                 return None
-        add_flags(own, CHANGED if name.endswith("_in_place") else BOXED)
-        return own
+        add_flags(receiver, CHANGED if name.endswith("_in_place") else BOXED)
+        return receiver
 
 
 def _is_python_list(node: ast.expr) -> bool:

@@ -137,8 +137,8 @@ class _Rewriter:
             for name in ("body", "orelse", "finalbody")
             if (statements := getattr(node, name, None))
         }
-        made = with_parts(replace(node, **dict.fromkeys(blocks, ())), self._other)
-        return replace(made, **blocks)
+        new_node = with_parts(replace(node, **dict.fromkeys(blocks, ())), self._other)
+        return replace(new_node, **blocks)
 
     def expression(self, node: ast.expr) -> ast.expr:
         """Rewrite an expression."""
@@ -148,49 +148,51 @@ class _Rewriter:
         if isinstance(node, ast.Name) and site is None:
             return node
         before = self.py.move_to(node)
-        made = (site and self._at_site(node, site)) or self._rewrite_children(node)
+        new_node = (site and self._at_site(node, site)) or self._rewrite_children(node)
         self.py.back(before)
-        if made is not node and node in self.f.module.positions:
-            self.f.module.positions[made] = self.f.module.positions[node]
-        return made
+        if new_node is not node and node in self.f.module.positions:
+            self.f.module.positions[new_node] = self.f.module.positions[node]
+        return new_node
 
     def _at_site(self, node: ast.expr, site: Site) -> ast.expr | None:
         """Rewrite a collection site, or return None if it needs no change."""
-        own = bare_kind(site.operands[0]) if site.operands else 0
+        receiver_kind = bare_kind(site.operands[0]) if site.operands else 0
         match node:
             case ast.Name():
                 return self.py.list_([]) if bare_kind(site.result) else None
-            case Storage(whole, name):
-                return self.attribute(whole, name) if own else None
+            case Storage(receiver, name):
+                return self.attribute(receiver, name) if receiver_kind else None
             case ast.Call(Operation(ast.Name("List")), [items]):
                 return self.expression(items) if bare_kind(site.result) else None
             case ast.Call(ast.Name("Map" | "Set" | "grouped") | Operation(ast.Name("Map" | "Set"))):
                 return self.new_table(node, site)
-            case ast.Call(Changing(whole, "pop"), [key, _]) if own and has(
+            case ast.Call(Changing(receiver, "pop"), [key, _]) if receiver_kind and has(
                 site.operands[0], ITERATED
             ):
-                return self.call_helper("entry_deleted", [*map(self.expression, (whole, key))])
-            case ast.Call(Operation(whole, name)) if own:
-                rule = self.of_table if own & TABLE else self.of_list
-                return rule(name, whole, node.args, site)
+                return self.call_helper("entry_deleted", [*map(self.expression, (receiver, key))])
+            case ast.Call(Operation(receiver, name)) if receiver_kind:
+                rule = self.of_table if receiver_kind & TABLE else self.of_list
+                return rule(name, receiver, node.args, site)
             case ast.Call(ast.Name(), []) if bare_kind(site.result) == QUEUE:
                 return self.call_helper("new_deque", [])
             case ast.Call(ast.Name()):
                 return self.item_access(node, site) or self._of_library(node, site)
         return None
 
-    def _once(self, node: ast.expr, made: ast.expr, wanted: str) -> ast.expr:
+    def _once(self, node: ast.expr, new_node: ast.expr, base_name: str) -> ast.expr:
         """Hoist the rewritten `node` to a module constant if it is a never-mutated literal."""
         site = self.sites.get(node)
         is_once = self._name == "__mesh_init__"
-        if is_once or site is None or is_changed(site.result) or not _is_long_literal(made):
-            return made
-        return module_constant(self.f, f"{self._name} {ast.dump(made)}", wanted.upper(), made)
+        if is_once or site is None or is_changed(site.result) or not _is_long_literal(new_node):
+            return new_node
+        return module_constant(
+            self.f, f"{self._name} {ast.dump(new_node)}", base_name.upper(), new_node
+        )
 
     def _of_library(self, node: ast.Call, site: Site) -> ast.expr:
         """Rewrite a standard library call to box its arguments and unbox its result."""
         pairs = zip(node.args, site.operands, strict=True)
-        call = replace(node, args=[self._boxed(each, bare_kind(shape)) for each, shape in pairs])
+        call = replace(node, args=[self._boxed(arg, bare_kind(shape)) for arg, shape in pairs])
         kind = bare_kind(site.result)
         return self.py.storage(call, "items" if kind == LIST else "entries") if kind else call
 
@@ -199,8 +201,8 @@ class _Rewriter:
         if not kind:
             return value
         match node, value:
-            case ast.Call(ast.Name()), Storage(ast.Call() as made) if node in self.sites:
-                return made
+            case ast.Call(ast.Name()), Storage(ast.Call() as call) if node in self.sites:
+                return call
         return self.f.adopted(value) if kind == LIST else self.table_of(value, is_map=kind == MAP)
 
     def _rewrite_children(self, node: ast.expr) -> ast.expr:
@@ -230,8 +232,8 @@ class _Rewriter:
                 return replace(node, left=self.expression(item), comparators=[self.iterable(items)])
             case ast.Call(ast.Name("len"), [items]) if (common := self.common(items)) is not None:
                 return replace(node, args=[common])
-            case ast.Compare() if (asked := self.emptiness(node)) is not None:
-                return asked
+            case ast.Compare() if (emptiness_test := self.emptiness(node)) is not None:
+                return emptiness_test
             case ast.BoolOp(ast.Or(), [Storage(table, "entries") as entries, _]) if (
                 entries in self.sites and bare_kind(self.sites[entries].result)
             ):
@@ -241,8 +243,8 @@ class _Rewriter:
             ):
                 # Skip `simplified`, because a dict treats the index -1 as an ordinary key.
                 return with_parts(node, self._other)
-        made = with_parts(node, self._other)
-        return made if made is node else self.simplified(made)
+        new_node = with_parts(node, self._other)
+        return new_node if new_node is node else self.simplified(new_node)
 
     def _comprehension(self, node: ast.ListComp) -> ast.expr:
         loops: list[ast.comprehension] = []
@@ -257,19 +259,19 @@ class _Rewriter:
 
     def test(self, node: ast.expr) -> ast.expr:
         """Rewrite an expression that is used only for its truth value."""
-        made = self.expression(node)
-        return made if made is node else _truth(made)
+        new_node = self.expression(node)
+        return new_node if new_node is node else _truth(new_node)
 
     # ------------------------------------------------------------ the attributes of a box
 
-    def attribute(self, whole: ast.expr, name: str) -> ast.expr:
-        py, own = self.py, self.expression(whole)
+    def attribute(self, receiver: ast.expr, name: str) -> ast.expr:
+        py, unboxed = self.py, self.expression(receiver)
         if name == "stop":
-            return py.call("len", [own])
+            return py.call("len", [unboxed])
         if name != "start":
-            return own
-        if contains([whole], (ast.Call, ast.NamedExpr, ast.YieldFrom)):
-            return py.binary(py.call("len", [own]), "*", py.constant(0))
+            return unboxed
+        if contains([receiver], (ast.Call, ast.NamedExpr, ast.YieldFrom)):
+            return py.binary(py.call("len", [unboxed]), "*", py.constant(0))
         return py.constant(0)
 
     def emptiness(self, node: ast.Compare) -> ast.expr | None:
@@ -278,10 +280,10 @@ class _Rewriter:
             case ast.Compare(Storage(items, "start") as start, [op], [Storage(_, "stop")]) if (
                 start in self.sites and bare_kind(self.sites[start].operands[0])
             ):
-                py, own = self.py, self.expression(items)
+                py, unboxed = self.py, self.expression(items)
                 if isinstance(op, ast.Eq):
-                    return py.not_(own)
-                return py.compare(py.call("len", [own]), ">", py.constant(0))
+                    return py.not_(unboxed)
+                return py.compare(py.call("len", [unboxed]), ">", py.constant(0))
         return None
 
     def simplified(self, node: ast.expr) -> ast.expr:
@@ -316,42 +318,42 @@ class _Rewriter:
         match items:
             case ast.Call(ast.Name("enumerate" | "reversed"), [inner]):
                 return replace(items, args=[self.iterable(inner, during)])
-            case ast.Call(Operation(whole, name)) if self.is_copy(items):
+            case ast.Call(Operation(receiver, name)) if self.is_copy(items):
                 shape = self.sites[items].operands[0]
-                if not (is_changed(shape) and mentions(during, *_owners(whole))):
-                    return self.contents(name, self.expression(whole))
+                if not (is_changed(shape) and mentions(during, *_owners(receiver))):
+                    return self.contents(name, self.expression(receiver))
         return self.expression(items)
 
-    def contents(self, copying: str, own: ast.expr) -> ast.expr:
-        """Return a view of `own` with the items that the boxed method `copying` would return."""
+    def contents(self, copying: str, unboxed: ast.expr) -> ast.expr:
+        """Return a view of `unboxed` with the items that the boxed method `copying` would return."""
         name = {"values": "values", "pairs": "items"}.get(copying)
-        return own if name is None else self.py.method(own, name, [])
+        return unboxed if name is None else self.py.method(unboxed, name, [])
 
     def version(self, items: ast.expr) -> ast.expr | None:
         """Return a Python list for a derived list that exists only to be copied, or None."""
         match items:
-            case ast.Call(Operation(whole, name), args) if (
+            case ast.Call(Operation(receiver, name), args) if (
                 plain_name(name) in SHARING and items in self.sites
             ):
                 if bare_kind(self.sites[items].operands[0]) != LIST:
                     return None
             case _:
                 return None
-        py, own, values = self.py, self.expression(whole), [*map(self.expression, args)]
+        py, unboxed, values = self.py, self.expression(receiver), [*map(self.expression, args)]
         match plain_name(name), values:
             case "append", _:
-                return py.binary(own, "+", py.list_(values))
+                return py.binary(unboxed, "+", py.list_(values))
             case "concat", [other]:
-                return py.binary(own, "+", other)
+                return py.binary(unboxed, "+", other)
             case "between", [first, last]:
-                return self._sliced(own, first, last)
+                return self._sliced(unboxed, first, last)
             case "drop", [count] if _is_count(count):
-                return self._sliced(own, count, None)
+                return self._sliced(unboxed, count, None)
             case "drop", _:
-                return self.call_helper("items_after", [own, *values])
+                return self.call_helper("items_after", [unboxed, *values])
             case "tail", _:
-                return self.call_helper("without_head", [own])
-        return self.call_helper("item_prepended", [own, *values])
+                return self.call_helper("without_head", [unboxed])
+        return self.call_helper("item_prepended", [unboxed, *values])
 
     # ------------------------------------------------------------ methods of lists and queues
 
@@ -361,30 +363,30 @@ class _Rewriter:
         assert last is not None
         return self.call_helper("items_between", [items, first or self.py.constant(0), last])
 
-    def of_list(self, name: str, whole: ast.expr, args: list[ast.expr], site: Site) -> ast.expr:
-        own, values = self.expression(whole), [*map(self.expression, args)]
+    def of_list(self, name: str, receiver: ast.expr, args: list[ast.expr], site: Site) -> ast.expr:
+        unboxed, values = self.expression(receiver), [*map(self.expression, args)]
         match name:
             case "to_python":
                 is_kept = is_changed(site.operands[0]) or is_changed(site.result)
-                is_new = isinstance(own, ast.List | ast.ListComp)
-                return self.py.method(own, "copy", []) if is_kept and not is_new else own
+                is_new = isinstance(unboxed, ast.List | ast.ListComp)
+                return self.py.method(unboxed, "copy", []) if is_kept and not is_new else unboxed
             case "front":
-                return self.py.subscript(own, self.py.constant(0))
+                return self.py.subscript(unboxed, self.py.constant(0))
             case _ if name in IN_PLACE:
-                return self.call_helper(IN_PLACE[name], [own, *values])
+                return self.call_helper(IN_PLACE[name], [unboxed, *values])
             case _ if name in CONSUMING and not bare_kind(site.result):
-                return self.py.operation(self.f.adopted(own), name, values)
+                return self.py.operation(self.f.adopted(unboxed), name, values)
             case "prepend_in_place":
-                made = self.call_helper("item_prepended", [own, *values])
+                new_list = self.call_helper("item_prepended", [unboxed, *values])
             case "tail_in_place":
-                made = self.call_helper("without_head", [own])
+                new_list = self.call_helper("without_head", [unboxed])
             case "drop_in_place":
-                made = self.call_helper("items_after", [own, *values])
+                new_list = self.call_helper("items_after", [unboxed, *values])
             case "take" if is_small_count(args[0]):
-                made = self._sliced(own, None, values[0])
+                new_list = self._sliced(unboxed, None, values[0])
             case _:
-                made = self.call_helper("first_items", [own, *values])
-        return made if bare_kind(site.result) else self.f.adopted(made)
+                new_list = self.call_helper("first_items", [unboxed, *values])
+        return new_list if bare_kind(site.result) else self.f.adopted(new_list)
 
     def popped(self, pair: ast.Tuple) -> ast.expr | None:
         """Rewrite a tuple of a queue's front and rest to use `popleft`, or return None."""
@@ -403,34 +405,34 @@ class _Rewriter:
             case ast.Call(Operation(ast.Name("EMPTY_LIST"))):
                 # This is not a variable: each occurrence becomes a new list.
                 pass
-            case ast.Call(Operation(whole, "rest_in_place")) if (
-                site is not None and bare_kind(site.result) and is_stable(whole)
+            case ast.Call(Operation(receiver, "rest_in_place")) if (
+                site is not None and bare_kind(site.result) and is_stable(receiver)
             ):
-                out.append(self.py.change(whole, "popleft", []))
-                return whole
-            case ast.Call(Operation(whole, name), [*index, item]) if (
+                out.append(self.py.change(receiver, "popleft", []))
+                return receiver
+            case ast.Call(Operation(receiver, name), [*index, item]) if (
                 name in IN_PLACE
                 and site is not None
                 and bare_kind(site.result)
-                and is_stable(whole)
+                and is_stable(receiver)
             ):
-                if isinstance(whole, ast.Name) or not contains([item], (ast.Call,)):
+                if isinstance(receiver, ast.Name) or not contains([item], (ast.Call,)):
                     # A panic must name the line of the call, not that of the statement.
                     before = self.py.move_to(node)
-                    change = self._change(name, whole, index, item)
+                    change = self._change(name, receiver, index, item)
                     self.py.back(before)
                     if change is not None:
                         out.append(change)
-                        return whole
+                        return receiver
         return self.expression(node)
 
     def _change(
-        self, name: str, own: ast.expr, index: list[ast.expr], item: ast.expr
+        self, name: str, unboxed: ast.expr, index: list[ast.expr], item: ast.expr
     ) -> ast.stmt | None:
         py = self.py
         if not index:
             method = "append" if IN_PLACE[name] == "item_appended" else "extend"
-            return py.change(own, method, [self.expression(item)])
+            return py.change(unboxed, method, [self.expression(item)])
         # Python evaluates the assigned value before the index.
         if not is_stable(index[0]) or (
             isinstance(index[0], ast.Attribute) and not is_unobservable(item)
@@ -438,12 +440,12 @@ class _Rewriter:
             return None
         place = item_at(
             self.f,
-            py.call("len", [own]),
+            py.call("len", [unboxed]),
             index[0],
             lambda at: at,
-            lambda at: self.call_helper("no_item", [own, at]),
+            lambda at: self.call_helper("no_item", [unboxed, at]),
         )
-        return py.assign_item(own, place, self.expression(item))
+        return py.assign_item(unboxed, place, self.expression(item))
 
     # ------------------------------------------------------------ list items
 
@@ -456,47 +458,47 @@ class _Rewriter:
         if not bare_kind(shape) or is_name(items, "EMPTY_LIST"):
             first = items if is_name(items, "EMPTY_LIST") else self.expression(items)
             return replace(node, args=[first, *map(self.expression, node.args[1:])])
-        own = self.expression(items)
+        unboxed = self.expression(items)
         if which == "get":
             index = self.expression(node.args[1])
             if isinstance(as_python(items), ast.List):
                 # A call on a literal is the fallback of an inlined lookup, and reports the missing
                 # item.
-                return self.call_helper("item_of", [own, index])
-            return self._item(own, shape, index)
+                return self.call_helper("item_of", [unboxed, index])
+            return self._item(unboxed, shape, index)
         py = self.py
         at = py.constant(0 if which == "head" else -1)
         nothing = py.name(self.f.runtime("meshrt.values", "EMPTY_LIST"))
-        match own:
+        match unboxed:
             case ast.Call(ast.Name("list"), [keys]) if (
                 which == "head" and self.is_copy(as_python(items)) and is_stable(keys)
             ):
                 first = py.call("next", [py.call("iter", [keys])])
                 return py.choose(keys, first, replace(node, args=[nothing]))
         if size_of(shape):
-            return py.subscript(own, at)
-        if not (self.allows_walrus or is_stable(own)):
-            return replace(node, args=[self.f.adopted(own)])
-        first, again = self.f.named(own, "items")
+            return py.subscript(unboxed, at)
+        if not (self.allows_walrus or is_stable(unboxed)):
+            return replace(node, args=[self.f.adopted(unboxed)])
+        first, again = self.f.named(unboxed, "items")
         return py.choose(first, py.subscript(again, at), replace(node, args=[nothing]))
 
-    def _item(self, own: ast.expr, shape: Shape | None, index: ast.expr) -> ast.expr:
+    def _item(self, unboxed: ast.expr, shape: Shape | None, index: ast.expr) -> ast.expr:
         f, py = self.f, self.py
         size = size_of(shape)
         low, high = f.module.positions.get(index, FULL)
         if size is not None and low >= 0 and high < size:
-            return py.subscript(own, index)
-        if not (self.allows_walrus or (is_stable(own) and is_stable(index))):
-            return self.call_helper("item_of", [own, index])
-        if is_stable(own):
+            return py.subscript(unboxed, index)
+        if not (self.allows_walrus or (is_stable(unboxed) and is_stable(index))):
+            return self.call_helper("item_of", [unboxed, index])
+        if is_stable(unboxed):
             return item_at(
                 f,
-                py.call("len", [own]) if size is None else py.constant(size),
+                py.call("len", [unboxed]) if size is None else py.constant(size),
                 index,
-                lambda at: py.subscript(own, at),
-                lambda at: self.call_helper("item_of", [own, at]),
+                lambda at: py.subscript(unboxed, at),
+                lambda at: self.call_helper("item_of", [unboxed, at]),
             )
-        (first, items), (place, at) = f.named(own, "items"), f.named(index, "at")
+        (first, items), (place, at) = f.named(unboxed, "items"), f.named(index, "at")
         tests = [py.compare(py.call("len", [first]), ">", place)]
         tests += [py.compare(at, ">=", py.constant(0))] if low < 0 else []
         return py.choose(
@@ -522,8 +524,8 @@ class _Rewriter:
                 # With processes, keep the runtime call, which works in chunks so that other
                 # processes can run.
                 if not self.f.module.effects.uses_processes:
-                    made = self._filled(kind, self.iterable(items))
-                    return made if is_bare else self.table_of(made, is_map=kind == "Map")
+                    new_dict = self._filled(kind, self.iterable(items))
+                    return new_dict if is_bare else self.table_of(new_dict, is_map=kind == "Map")
                 call = replace(node, args=[self.expression(items)])
                 return py.storage(call, "entries") if is_bare else call
             case _ if not is_bare:
@@ -546,12 +548,14 @@ class _Rewriter:
     def common(self, node: ast.expr) -> ast.expr | None:
         """Rewrite an intersection as an unordered `&` of dict keys, or return None."""
         match node:
-            case ast.Call(Operation(one, "intersection"), [other]) if (
+            case ast.Call(Operation(receiver, "intersection"), [other]) if (
                 node in self.sites
                 and bare_kind(self.sites[node].operands[0])
                 and not self.f.module.effects.uses_processes
             ):
-                left, right = (self.py.method(self.expression(s), "keys", []) for s in (one, other))
+                left, right = (
+                    self.py.method(self.expression(s), "keys", []) for s in (receiver, other)
+                )
                 return ast.BinOp(left, ast.BitAnd(), right, **self.py.place)
         return None
 
@@ -592,19 +596,19 @@ class _Rewriter:
         group = self.py.method(table, "setdefault", [key, self.py.list_([])])
         return self.py.change(group, "append", [item])
 
-    def of_table(self, name: str, whole: ast.expr, args: list[ast.expr], site: Site) -> ast.expr:
+    def of_table(self, name: str, receiver: ast.expr, args: list[ast.expr], site: Site) -> ast.expr:
         py = self.py
-        own, values = self.expression(whole), [*map(self.expression, args)]
+        unboxed, values = self.expression(receiver), [*map(self.expression, args)]
         if name == "get":
-            return py.method(own, name, values)
+            return py.method(unboxed, name, values)
         if name in ("keys", "pairs", "values"):
-            return py.call("list", [self.contents(name, own)])
+            return py.call("list", [self.contents(name, unboxed)])
         if name == "with_values":
-            made = py.call("dict", [py.call("zip", [own, *values])])
+            new_dict = py.call("dict", [py.call("zip", [unboxed, *values])])
         else:
-            made = self.call_helper(_HELPERS[name], [own, *values])
+            new_dict = self.call_helper(_HELPERS[name], [unboxed, *values])
         is_map = name == "with_values"
-        return made if bare_kind(site.result) else self.table_of(made, is_map=is_map)
+        return new_dict if bare_kind(site.result) else self.table_of(new_dict, is_map=is_map)
 
 
 def _is_long_literal(value: ast.expr) -> bool:
@@ -651,10 +655,10 @@ def _is_same(target: ast.expr, value: ast.expr) -> bool:
 def _owners(value: ast.expr) -> set[str]:
     """Return the variables that a value may be a part of."""
     match value:
-        case ast.Attribute(whole) | ast.Subscript(whole):
-            return _owners(whole)
-        case ast.Call(Method(whole, "get"), [_, default]):
-            return _owners(whole) | _owners(default)
+        case ast.Attribute(container) | ast.Subscript(container):
+            return _owners(container)
+        case ast.Call(Method(container, "get"), [_, default]):
+            return _owners(container) | _owners(default)
     return loaded_names(value)
 
 
@@ -666,8 +670,8 @@ def _is_length(value: ast.expr) -> bool:
     return isinstance(value, ast.Call) and is_name(value.func, "len")
 
 
-def _is_equivalent(one: ast.expr, other: ast.expr) -> bool:
-    return ast.dump(one) == ast.dump(other)
+def _is_equivalent(first: ast.expr, other: ast.expr) -> bool:
+    return ast.dump(first) == ast.dump(other)
 
 
 def _as_extension(py: AstBuilder, loop: ast.For) -> ast.stmt | None:

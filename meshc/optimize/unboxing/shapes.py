@@ -67,18 +67,18 @@ UNKNOWN: Final = Shape(BOXED | ESCAPED | CHANGED, ANY_SIZE)
 """The shape of values that unknown code can reach, and of all their parts. It never changes."""
 
 
-def part(whole: Shape | None, label: Hashable) -> Shape | None:
+def part(parent: Shape | None, label: Hashable) -> Shape | None:
     """Return the shape of a part: a component, or a function's argument, result or capture."""
-    if whole is None:
+    if parent is None:
         return None
-    whole = whole.found()
-    if whole.facts & ESCAPED:
+    parent = parent.found()
+    if parent.facts & ESCAPED:
         return UNKNOWN
-    found = whole.parts.get(label)
-    if found is None:
-        found = whole.parts[label] = Shape()
-        _unify_all(_implied(whole))
-    return found
+    child = parent.parts.get(label)
+    if child is None:
+        child = parent.parts[label] = Shape()
+        _unify_all(_implied(parent))
+    return child
 
 
 def shape_with_parts(parts: dict[Hashable, Shape | None], facts: int = 0) -> Shape:
@@ -101,9 +101,9 @@ def table(value: Shape | None, facts: int = 0) -> Shape:
 
 def unify(*shapes: Shape | None) -> Shape | None:
     """Unify the shapes of values that may flow to the same location, and return the result."""
-    found = [shape for shape in shapes if shape is not None]
-    _unify_all([(found[0], other) for other in found[1:]])
-    return found[0] if found else None
+    present = [shape for shape in shapes if shape is not None]
+    _unify_all([(present[0], other) for other in present[1:]])
+    return present[0] if present else None
 
 
 def escape(*shapes: Shape | None) -> Shape:
@@ -121,20 +121,20 @@ def add_flags(shape: Shape | None, facts: int) -> None:
 
 def _unify_all(pairs: list[tuple[Shape, Shape]]) -> None:
     while pairs:
-        kept, other = (shape.found() for shape in pairs.pop())
-        if kept is other:
+        root, other = (shape.found() for shape in pairs.pop())
+        if root is other:
             continue
         if other is UNKNOWN:
-            kept, other = other, kept
-        other.same = kept
-        if kept is UNKNOWN:
+            root, other = other, root
+        other.same = root
+        if root is UNKNOWN:
             pairs += [(UNKNOWN, inner) for inner in other.parts.values()]
             continue
-        kept.facts |= other.facts
+        root.facts |= other.facts
         if other.size is not None:
-            kept.size = other.size if kept.size in (None, other.size) else ANY_SIZE
-        pairs += [(kept.parts.setdefault(label, of), of) for label, of in other.parts.items()]
-        pairs += _implied(kept)
+            root.size = other.size if root.size in (None, other.size) else ANY_SIZE
+        pairs += [(root.parts.setdefault(label, of), of) for label, of in other.parts.items()]
+        pairs += _implied(root)
 
 
 def _implied(shape: Shape) -> list[tuple[Shape, Shape]]:
@@ -164,13 +164,13 @@ def on_cycles(edges: Sequence[tuple[Shape | None, Shape]]) -> list[Shape]:
 
 def with_all_parts(shapes: Sequence[Shape | None]) -> set[Shape]:
     """Return these shapes and, transitively, the shapes of all their parts."""
-    found: set[Shape] = set()
+    reachable: set[Shape] = set()
     left = [shape for shape in shapes if shape is not None]
     while left:
-        if (shape := left.pop().found()) not in found:
-            found.add(shape)
+        if (shape := left.pop().found()) not in reachable:
+            reachable.add(shape)
             left += shape.parts.values()
-    return found
+    return reachable
 
 
 def bare_kind(shape: Shape | None) -> int:

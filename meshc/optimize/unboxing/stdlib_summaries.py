@@ -105,14 +105,14 @@ def library_call(
         return None
     shapes = _Instance(function.name)
     outermost = 0 if function.name in _COPYING else BOXED
-    for wanted, given in zip(type_.params, operands, strict=True):
-        unify(shapes.of(wanted, outermost, is_given=True), given)
+    for param_type, operand in zip(type_.params, operands, strict=True):
+        unify(shapes.of(param_type, outermost, is_given=True), operand)
     result = shapes.of(type_.result, outermost)
-    *arguments, made = (
+    *arguments, result_collection = (
         shape if isinstance(of, TCon) and of.built_in in ("List", "Map", "Set") else None
         for of, shape in zip((*type_.params, type_.result), (*operands, result), strict=True)
     )
-    return Site(arguments, made), result
+    return Site(arguments, result_collection), result
 
 
 class _Instance:
@@ -132,7 +132,7 @@ class _Instance:
             case TTuple(items):
                 return shape_with_parts(dict(enumerate(map(self.of, items))))
             case TFun(params, result):
-                parts = {argument(at): self.of(each) for at, each in enumerate(params)}
+                parts = {argument(at): self.of(param) for at, param in enumerate(params)}
                 return shape_with_parts({**parts, RESULT: self.of(result)})
             case TCon("List", [item], None):
                 shape = sequence(self.of(item), facts | LIST)

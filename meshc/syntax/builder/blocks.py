@@ -234,8 +234,8 @@ def _receive(cx: TreeBuilder, n: Node) -> Expr:
     timeout: Expr | None = None
     body: Block | None = None
     if after.children:
-        _, milliseconds, what = after.children[0].children
-        timeout, body = cx.walk(milliseconds), _body(cx, what)
+        _, milliseconds, timeout_body = after.children[0].children
+        timeout, body = cx.walk(milliseconds), _body(cx, timeout_body)
     return Receive(cx.span(n), build_arms(cx, arms), timeout, body)
 
 

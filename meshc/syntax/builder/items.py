@@ -99,8 +99,8 @@ def _from_import(cx: TreeBuilder, n: Node) -> Import:
     else:
         names = listed.children[1] if listed.expr.name == "name_block" else listed
         indices = cx.words(names)
-    found = tuple((cx.word(index), cx.token_span(index)) for index in indices)
-    return Import(cx.span(n), cx.path(path), cx.span(path), found)
+    imported_names = tuple((cx.word(index), cx.token_span(index)) for index in indices)
+    return Import(cx.span(n), cx.path(path), cx.span(path), imported_names)
 
 
 def _glob_import(cx: TreeBuilder, n: Node, path: tuple[str, ...]) -> None:
@@ -156,19 +156,19 @@ def _python_fn(cx: TreeBuilder, n: Node) -> FunctionDef:
             "the error type must follow a result type",
             help="if the function returns no value, write `-> () ! String`",
         )
-    own = build_plain_params(cx, params, "a Python function", used=True)
-    names = tuple(getattr(param.pattern, "name", "_") for param in own)
+    parameters = build_plain_params(cx, params, "a Python function", used=True)
+    names = tuple(getattr(param.pattern, "name", "_") for param in parameters)
     body = _python_code(cx, code, names if params.children else None)
-    given = _result_type(cx, result) or TypeTuple(body.span, ())
+    result_type = _result_type(cx, result) or TypeTuple(body.span, ())
     return FunctionDef(
         cx.span(n),
         cx.word(name.start),
         cx.token_span(name.start),
         bool(public.children),
         _type_params(cx, generics),
-        given,
+        result_type,
         (),
-        Clause(cx.span(n), own, None, Block(body.span, (body,))),
+        Clause(cx.span(n), parameters, None, Block(body.span, (body,))),
         True,
         None,
         doc_comment(cx, n),
@@ -278,11 +278,11 @@ def _member(
             help="a field with a default is written `name :: Type = value`",
         )
     elif word in _SCHEMA_VALUES:
-        what, kinds = _SCHEMA_VALUES[word]
+        description, kinds = _SCHEMA_VALUES[word]
         if not has_value or cx.kinds[n.start + 1] not in kinds:
             cx.problem_at(
                 n.start,
-                f"expected {what} after `{word}`",
+                f"expected {description} after `{word}`",
                 help=f"`{word}` is a schema option and cannot be a field name",
             )
             return

@@ -173,10 +173,10 @@ def _pat_name(cx: TreeBuilder, n: Node) -> Pattern:
             return PWildcard(span) if names[0] == "_" else PName(span, names[0])
         args: tuple[Pattern, ...] | None = None
     else:
-        ending = end.children[0]
-        if ending.expr.name == "pat_fields":
-            return _struct_pattern(cx, n, names, ending)
-        args = tuple(cx.optional_spread(ending.children[1]))
+        suffix = end.children[0]
+        if suffix.expr.name == "pat_fields":
+            return _struct_pattern(cx, n, names, suffix)
+        args = tuple(cx.optional_spread(suffix.children[1]))
     if args is not None and len(names) == 1 and not names[0][:1].isupper():
         cx.problem(
             path,
@@ -289,17 +289,17 @@ def build_clause_params(cx: TreeBuilder, n: Node) -> tuple[Param, ...]:
 
 
 def build_plain_params(
-    cx: TreeBuilder, n: Node, what: str, *, used: bool = False
+    cx: TreeBuilder, n: Node, description: str, *, used: bool = False
 ) -> tuple[Param, ...]:
     """Build parameters that must be names rather than patterns.
 
-    `what` describes their owner in the error message. If `used` is true, `_` is rejected too.
+    `description` describes their owner in the error message. If `used` is true, `_` is rejected too.
     """
     params = _params(cx, n)
     for param in params:
         if not isinstance(param.pattern, PName if used else PName | PWildcard):
             cx.problems.report(
-                f"the parameters of {what} must be names, not patterns",
+                f"the parameters of {description} must be names, not patterns",
                 param.pattern.span.start,
                 param.pattern.span.end,
                 label="expected a name",
@@ -334,11 +334,11 @@ def _pattern_param(cx: TreeBuilder, n: Node) -> Param:
     pattern = cx.walk(inner)
     annotation: TypeExpr | None = None
     if end.children:
-        ending = end.children[0]
-        if ending.expr.name == "cons_more":
-            pattern = _cons(cx, n.start, pattern, ending)
+        suffix = end.children[0]
+        if suffix.expr.name == "cons_more":
+            pattern = _cons(cx, n.start, pattern, suffix)
         else:
-            type_ = cx.walk(ending.children[1])
+            type_ = cx.walk(suffix.children[1])
             tail = _tail_pattern(type_)
             if tail is None:
                 annotation = type_

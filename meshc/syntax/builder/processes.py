@@ -239,20 +239,20 @@ def _setting(
     n: Node,
     settings: dict[str, Any],
     where: str,
-    known: dict[str, tuple[str, tuple[type[Any], ...]]],
+    valid_settings: dict[str, tuple[str, tuple[type[Any], ...]]],
 ) -> None:
     """Validate a `word: value` line of a supervisor or child, and add it to `settings`."""
     word = cx.word(n.start)
-    if word not in known:
+    if word not in valid_settings:
         cx.problem_at(
             n.start,
             f"unexpected `{word}` in a {where}",
-            help="the valid settings are " + ", ".join(f"`{name}`" for name in known),
+            help="the valid settings are " + ", ".join(f"`{name}`" for name in valid_settings),
         )
         return
-    what, classes = known[word]
+    description, classes = valid_settings[word]
     value: Expr = cx.walk(n.children[2])
     if classes and not isinstance(value, classes):
-        cx.problem(n.children[2], f"expected {what} after `{word}:`")
+        cx.problem(n.children[2], f"expected {description} after `{word}:`")
         return
     settings[word] = value

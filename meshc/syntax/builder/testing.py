@@ -49,20 +49,24 @@ def _assert_receive(cx: TreeBuilder, n: Node) -> Expr:
     """
     _, pattern, limit = n.children
     span = cx.span(n)
-    shown = cx.text[cx.starts[pattern.start] : cx.ends[pattern.end - 1]]
+    pattern_text = cx.text[cx.starts[pattern.start] : cx.ends[pattern.end - 1]]
     if not limit.children:
-        return _receive_with_timeout(span, cx.walk(pattern), shown, Int(span, ASSERT_RECEIVE_MS))
+        return _receive_with_timeout(
+            span, cx.walk(pattern), pattern_text, Int(span, ASSERT_RECEIVE_MS)
+        )
     ms = cx.walk(limit.children[0].children[1])
     if isinstance(ms, Int):
-        return _receive_with_timeout(span, cx.walk(pattern), shown, ms)
+        return _receive_with_timeout(span, cx.walk(pattern), pattern_text, ms)
     # The timeout is used twice, so bind it to a name to evaluate it only once.
-    inner = _receive_with_timeout(span, cx.walk(pattern), shown, Name(ms.span, _TIMEOUT))
+    inner = _receive_with_timeout(span, cx.walk(pattern), pattern_text, Name(ms.span, _TIMEOUT))
     arm = Arm(span, PName(ms.span, _TIMEOUT), None, Block(span, (inner,)))
     return Case(span, ms, (arm,))
 
 
-def _receive_with_timeout(span: Span, pattern: Pattern, shown: str, ms: Int | Name) -> Receive:
+def _receive_with_timeout(
+    span: Span, pattern: Pattern, pattern_text: str, ms: Int | Name
+) -> Receive:
     arm = Arm(span, pattern, None, Block(span, (Unit(span),)))
     again = Int(span, ms.value) if isinstance(ms, Int) else Name(ms.span, ms.name)
-    missed = Call(span, Name(span, RECEIVE_MISSED), (String(span, shown), again), (), False)
+    missed = Call(span, Name(span, RECEIVE_MISSED), (String(span, pattern_text), again), (), False)
     return Receive(span, (arm,), ms, Block(span, (missed,)))

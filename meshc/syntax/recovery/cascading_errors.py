@@ -17,20 +17,21 @@ from meshc.syntax.walk import children, descendants
 
 
 def without_cascading_errors(
-    module: tree.Module, syntax_errors: Sequence[Diagnostic], found: Sequence[Diagnostic]
+    module: tree.Module, syntax_errors: Sequence[Diagnostic], diagnostics: Sequence[Diagnostic]
 ) -> list[Diagnostic]:
-    """Return the diagnostics in `found` that cannot be caused by the given syntax errors.
+    """Return the diagnostics in `diagnostics` that cannot be caused by the given syntax errors.
 
     `module` is the AST of the file that has the syntax errors.
     """
     if not syntax_errors:
-        return list(found)
+        return list(diagnostics)
     source = syntax_errors[0].source
-    near = _AffectedCode(source, module, [each.span.start for each in syntax_errors])
+    near = _AffectedCode(source, module, [diagnostic.span.start for diagnostic in syntax_errors])
     return [
-        each
-        for each in found
-        if each.source is not source or (each.severity == "error" and not near.has(each.span.start))
+        diagnostic
+        for diagnostic in diagnostics
+        if diagnostic.source is not source
+        or (diagnostic.severity == "error" and not near.has(diagnostic.span.start))
     ]
 
 
@@ -46,7 +47,7 @@ class _AffectedCode:
         self._lines |= {source.position(offset)[0] for offset in offsets}
         self._statements = {self._statement(offset) for offset in offsets}
         # A broken definition may have the wrong type, or lack some of its parts.
-        self._names = {name for each in self._statements for name in _defined_names(each)}
+        self._names = {name for statement in self._statements for name in _defined_names(statement)}
         self._names |= {
             item.name
             for item in module.items
@@ -66,7 +67,7 @@ class _AffectedCode:
 
     def _statement(self, offset: int) -> tree.Node:
         """Return the innermost statement that contains `offset`, or the module if none does."""
-        found: tree.Node = self._module
+        innermost: tree.Node = self._module
         nodes: list[tree.Node] = list(self._module.items)
         inside_block = True
         while nodes:
@@ -75,10 +76,10 @@ class _AffectedCode:
                 break
             node = around[-1]
             if inside_block:
-                found = node
+                innermost = node
             inside_block = isinstance(node, tree.Block)
             nodes = list(children(node))
-        return found
+        return innermost
 
 
 def _defined_names(statement: tree.Node) -> list[str]:

@@ -99,12 +99,12 @@ def furthest(kinds: str) -> Expected | None:
     if node is not None and reached == position:
         expected.add(_NL)
     classes = []
-    for name, what in _CLASSES:
+    for name, description in _CLASSES:
         rule = rules[name]
         if seen[id(rule)].get(position, rule) is None:
             expected -= first[id(rule)][0]
-            if what not in classes:
-                classes.append(what)
+            if description not in classes:
+                classes.append(description)
     if "an expression" in classes:
         expected -= first[id(rules["item"])][0]
     expected.discard(_ERROR)

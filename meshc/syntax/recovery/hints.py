@@ -50,13 +50,13 @@ class _ErrorContext:
     def expects(self, names: str) -> bool:
         return bool(self.expected.kinds & kind_set(names))
 
-    def expects_class(self, what: str) -> bool:
-        return what in self.expected.classes
+    def expects_class(self, description: str) -> bool:
+        return description in self.expected.classes
 
     def line_has(self, names: str) -> bool:
         """Return whether one of the named kinds precedes the token on its line."""
-        wanted = kind_set(names)
-        return any(kind in wanted for kind in self.kinds[self.start : self.at])
+        named_kinds = kind_set(names)
+        return any(kind in named_kinds for kind in self.kinds[self.start : self.at])
 
     def starts_with(self, names: str) -> bool:
         """Return whether the statement starts with one of the named kinds."""
@@ -333,7 +333,7 @@ def hint(kinds: str, at: int, expected: Expected, word: Callable[[int], str]) ->
     """Return a hint for an error at token `at`, or None. `word` returns the text of a token."""
     context = _ErrorContext(kinds, at, expected, word)
     for find in _HINTS:
-        found = find(context)
-        if found is not None:
-            return found
+        hint_text = find(context)
+        if hint_text is not None:
+            return hint_text
     return None

@@ -235,10 +235,10 @@ class _Recovery:
     def run(self) -> tuple[Module, list[Diagnostic]]:
         problems, text = self.problems, self.text
         item_cache = self.item_cache
-        written = (
+        original_scan = (
             scan(text, problems) if item_cache is None else item_cache.scan(self.source, problems)
         )
-        raw = rescan_runaway_strings(text, written, problems)
+        raw = rescan_runaway_strings(text, original_scan, problems)
         raw = correct_keywords(text, raw, problems)
         raw = correct_reserved_names(text, raw, problems)
         raw = correct_words(text, raw, problems)
@@ -246,11 +246,11 @@ class _Recovery:
         scanned = len(problems.found)
         first_look = SyntaxErrors(self.source)
         structure = self.structure
-        known = item_cache.layouts if item_cache is not None else None
+        layout_cache = item_cache.layouts if item_cache is not None else None
         try:
-            if raw is not written:
-                _, structure = layout(text, raw, first_look, known=known)
-            tokens, _ = layout(text, raw, problems, structure, known)
+            if raw is not original_scan:
+                _, structure = layout(text, raw, first_look, cache=layout_cache)
+            tokens, _ = layout(text, raw, problems, structure, layout_cache)
         except TooDeep:
             if len(problems.found) == scanned:
                 problems.found += first_look.found[-1:]
@@ -281,13 +281,13 @@ class _Recovery:
         """
         problems = self.problems
         first: dict[int, Diagnostic] = {}
-        for found in sorted(problems.found, key=lambda each: _UNCLOSED not in each.message):
-            first.setdefault(self.line(found.span.start), found)
+        for diagnostic in sorted(problems.found, key=lambda error: _UNCLOSED not in error.message):
+            first.setdefault(self.line(diagnostic.span.start), diagnostic)
         problems.found = [
-            found
-            for found in problems.found
-            if found is (primary := first[self.line(found.span.start)])
-            or found.label == primary.label == RESERVED_LABEL
+            diagnostic
+            for diagnostic in problems.found
+            if diagnostic is (primary := first[self.line(diagnostic.span.start)])
+            or diagnostic.label == primary.label == RESERVED_LABEL
         ]
         return problems.in_order()
 
@@ -323,10 +323,10 @@ class _Recovery:
             item.cut(0, len(item.kinds) - 1, "")
         else:
             builder = TreeBuilder(self.text, item.kinds, item.starts, item.ends, self.problems)
-            known = len(self.problems.found)
+            error_count = len(self.problems.found)
             statements = build_statements(builder, 0, node.children).statements
             self.statements += statements
-            if self.item_cache is not None and is_valid and len(self.problems.found) == known:
+            if self.item_cache is not None and is_valid and len(self.problems.found) == error_count:
                 self.item_cache.put(key, tokens.starts[start], statements)
         self.lost.update(self.text[first:last] for first, last in item.lost)
 
@@ -374,11 +374,11 @@ class _Recovery:
         at = expected.position
         kind = item.kinds[at]
         start, end = item.starts[at], item.ends[at]
-        found = pretty(kind)
+        actual_text = pretty(kind)
         if kind in _SHOWN_AS_WRITTEN and len(self.text[start:end]) <= _LONGEST_SHOWN:
-            found = f"`{self.text[start:end]}`"
+            actual_text = f"`{self.text[start:end]}`"
         if kind == _EOF:
-            found = "end of line" if start < len(self.text) else "end of file"
+            actual_text = "end of line" if start < len(self.text) else "end of file"
         if kind in (_NL, _EOF):
             end = start
         inside_line = at > 0 and item.kinds[at - 1] not in _SEPARATORS
@@ -392,13 +392,18 @@ class _Recovery:
         if at and "`,`" in words and self.line(item.starts[at - 1]) < self.line(start):
             # A comma is missing at the end of the previous line.
             start = end = item.ends[at - 1]
-            found = "end of line"
+            actual_text = "end of line"
         unexpected = words == [pretty(_NL)] and CODE["+"] in expected.kinds
         if words and not unexpected:
-            wanted = words[0] if len(words) == 1 else ", ".join(words[:-1]) + " or " + words[-1]
-            message, label = f"expected {wanted}, found {found}", f"expected {wanted}"
+            expected_text = (
+                words[0] if len(words) == 1 else ", ".join(words[:-1]) + " or " + words[-1]
+            )
+            message, label = (
+                f"expected {expected_text}, found {actual_text}",
+                f"expected {expected_text}",
+            )
         else:
-            message, label = f"unexpected {found}", "not expected here"
+            message, label = f"unexpected {actual_text}", "not expected here"
         self.problems.report(message, start, end, label=label, opener=opener, help=help_)
 
 

@@ -37,12 +37,12 @@ def rescan_runaway_strings(text: str, tokens: Scan, problems: SyntaxErrors) -> S
 def _first_runaway(text: str, tokens: Scan) -> int | None:
     """Return the start of the first multi-line string that seems to end at an opening quote."""
     opened: list[int] = []
-    for found in _STRING_TOKEN.finditer("".join(tokens.kinds)):
-        start, end = tokens.starts[found.start()], tokens.ends[found.start()]
-        if found[0] == _SSTART:
+    for token_match in _STRING_TOKEN.finditer("".join(tokens.kinds)):
+        start, end = tokens.starts[token_match.start()], tokens.ends[token_match.start()]
+        if token_match[0] == _SSTART:
             opened.append(start)
             continue
-        if found[0] == _SEND:
+        if token_match[0] == _SEND:
             start = opened.pop()
         if text.find("\n", start, end) < 0:
             continue

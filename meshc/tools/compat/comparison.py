@@ -70,14 +70,14 @@ class _Comparison:
     def _report(self, place: Place, severity: Severity, text: str) -> None:
         self._found.append(Difference(place, severity, text))
 
-    def _changed(self, what: str, old: Endpoint, new: Endpoint) -> bool:
+    def _changed(self, subject: str, old: Endpoint, new: Endpoint) -> bool:
         """Report a changed signature or order of names. Return whether the signature changed."""
         if old.signature != new.signature:
-            text = f"{what} changed from {old.signature} to {new.signature}"
+            text = f"{subject} changed from {old.signature} to {new.signature}"
             self._report(new.place, "breaking", text)
         elif moved := _moved_names(old, new):
             # The values are sent by position, so they would be exchanged without any error.
-            self._report(new.place, "breaking", f"{what} changed the position of {moved}")
+            self._report(new.place, "breaking", f"{subject} changed the position of {moved}")
         return old.signature != new.signature
 
     def _endpoints(
@@ -216,34 +216,39 @@ class _Comparison:
         before, after = _members(old), _members(new)
         added = [field for field in after if field not in before]
         for field, was in before.items():
-            what = f"field {name}.{field}"
+            subject = f"field {name}.{field}"
             optional = field in old.optional_fields
             if field in after:
-                if not self._changed(what, was, after[field]) and optional != (
+                if not self._changed(subject, was, after[field]) and optional != (
                     field in new.optional_fields
                 ):
                     change = "lost its default" if optional else "gained a default"
-                    self._report(after[field].place, "breaking", f"{what} {change}")
+                    self._report(after[field].place, "breaking", f"{subject} {change}")
                 continue
             # The decoder accepts a renamed field with a default, but its values would be lost.
-            renamed = next((each for each in added if after[each].signature == was.signature), None)
+            renamed = next(
+                (candidate for candidate in added if after[candidate].signature == was.signature),
+                None,
+            )
             if renamed is not None:
                 added.remove(renamed)
-                self._report(after[renamed].place, "breaking", f"{what} was renamed to {renamed}")
+                self._report(
+                    after[renamed].place, "breaking", f"{subject} was renamed to {renamed}"
+                )
             elif not optional:
-                self._report(was.place, "breaking", f"{what} was removed, and had no default")
+                self._report(was.place, "breaking", f"{subject} was removed, and had no default")
             elif strict:
-                self._report(was.place, "breaking", f"{what} was removed {strict}")
+                self._report(was.place, "breaking", f"{subject} was removed {strict}")
             else:
-                self._report(was.place, "safe", f"{what} was removed, and had a default")
+                self._report(was.place, "safe", f"{subject} was removed, and had a default")
         for field in added:
-            what, place = f"field {name}.{field} was added", after[field].place
+            subject, place = f"field {name}.{field} was added", after[field].place
             if field not in new.optional_fields:
-                self._report(place, "breaking", f"{what} without a default")
+                self._report(place, "breaking", f"{subject} without a default")
             elif strict:
-                self._report(place, "staged", f"{what} with a default {strict}")
+                self._report(place, "staged", f"{subject} with a default {strict}")
             else:
-                self._report(place, "safe", f"{what} with a default")
+                self._report(place, "safe", f"{subject} with a default")
 
     def _variants(self, name: str, old: SumInfo, new: SumInfo) -> None:
         self._endpoints(

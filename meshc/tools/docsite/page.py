@@ -81,14 +81,14 @@ def render_page(page: Page, sections: Sequence[Section], site: str) -> str:
     """Return the complete HTML of `page`. `site` is the name of the site."""
     navigation = []
     for section in sections:
-        here = any(other is page for other in section.pages)
+        is_current = any(other is page for other in section.pages)
         items = "".join(
             f'<li><a href="{page.link(other.path)}"{" aria-current=page" * (other is page)}>'
             f"{escape(other.title)}</a></li>"
             for other in section.pages
         )
         navigation.append(
-            f"<details{' open' * here}><summary>{escape(section.title)}</summary>"
+            f"<details{' open' * is_current}><summary>{escape(section.title)}</summary>"
             f"<ul>{items}</ul></details>"
         )
     text = _PAGE.format(

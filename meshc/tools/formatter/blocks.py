@@ -61,8 +61,8 @@ def format_body(
     for n in nodes:
         if cx.kinds[n.start] in SEPARATORS:
             continue
-        own = comments.above.get(n.start)
-        blank = own[0].blank if own else n.start in comments.blank
+        comment_lines = comments.above.get(n.start)
+        blank = comment_lines[0].blank if comment_lines else n.start in comments.blank
         above = cx.comments_above(n.start)
         part = cx.part(n)
         this = n, is_hard(part)
@@ -106,8 +106,8 @@ def _closure(cx: Formatter, n: Node) -> Part:
         head = row(head, " ", cx.token(arrow.start))
         return _closure_block(cx, head, _after_arrow(cx, arrow), end, between=HARD)
     clauses = [_clause(cx, head, arrow)]
-    for one in more.children:
-        bar, clause = one.children
+    for alternative in more.children:
+        bar, clause = alternative.children
         params, guard, body = clause.children
         head = cx.with_spaces(cx.token(bar.start), params, guard)
         clauses.append(_clause(cx, head, body))
@@ -189,9 +189,9 @@ def _lines_of(cx: Formatter, n: Node) -> list[Node]:
     """Return the statements of a `lines` or `arm_lines` node."""
     first, more = n.children
     nodes = [first]
-    for one in more.children:
-        if cx.kinds[one.start] not in SEPARATORS:
-            nodes.append(one.children[1] if one.expr.name == "arm_item" else one)
+    for element in more.children:
+        if cx.kinds[element.start] not in SEPARATORS:
+            nodes.append(element.children[1] if element.expr.name == "arm_item" else element)
     return nodes
 
 

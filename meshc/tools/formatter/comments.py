@@ -94,31 +94,33 @@ class Comments:
                     self.blank.add(following)
                 newlines = 0
             else:
-                own = CommentLine(" ".join(texts), line[0][1], line[-1][2], newlines > 1)
-                self.above.setdefault(following, []).append(own)
+                comment_line = CommentLine(" ".join(texts), line[0][1], line[-1][2], newlines > 1)
+                self.above.setdefault(following, []).append(comment_line)
             if not at_token:
                 newlines = 0
             line.clear()
 
-        while (found := _PIECE.search(gap, at)) is not None:
-            at = found.end()
-            piece = found.group()
+        while (piece_match := _PIECE.search(gap, at)) is not None:
+            at = piece_match.end()
+            piece = piece_match.group()
             if piece[0] != "#":
                 finish(at_token=False)
                 after_token = False
                 newlines += 1
                 continue
             if piece == "#=":
-                at = _block_end(gap, found.start())
-            text = _LINE_END.sub("\n", gap[found.start() : at]).rstrip(" \t")
-            line.append((text, offset + found.start(), offset + at))
+                at = _block_end(gap, piece_match.start())
+            text = _LINE_END.sub("\n", gap[piece_match.start() : at]).rstrip(" \t")
+            line.append((text, offset + piece_match.start(), offset + at))
         finish(at_token=self.last != following and kind not in _JOINING)
         if newlines > 1:
             self.blank.add(following)
 
     def near(self, index: int) -> bool:
         """Return whether a token has a comment that forces a line break."""
-        return index in self.above or any(one.ends_line for one in self.trailing.get(index, ()))
+        return index in self.above or any(
+            comment.ends_line for comment in self.trailing.get(index, ())
+        )
 
     def drop(self, index: int, following: int) -> None:
         """Reattach the comments of a trailing comma that the formatter removes.
@@ -130,7 +132,9 @@ class Comments:
         above = self.above.pop(index, [])
         trailing = self.trailing.pop(index, [])
         if above or self.near(index - 1):
-            above += [CommentLine(one.text, one.end, one.end, False) for one in trailing]
+            above += [
+                CommentLine(comment.text, comment.end, comment.end, False) for comment in trailing
+            ]
         else:
             self.trailing.setdefault(index - 1, []).extend(trailing)
         if above:

@@ -76,10 +76,10 @@ class Formatter:
             if child.start == child.end:
                 continue
             several = not child.expr.name and len(child.children) > 1
-            for one in child.children if several else (child,):
+            for element in child.children if several else (child,):
                 if parts and before == "_":
                     parts.append(" ")
-                parts.append(self.part(one))
+                parts.append(self.part(element))
         return row(*parts)
 
     def with_spaces(self, first: Part, *nodes: Node) -> Part:

@@ -195,14 +195,14 @@ def row(*parts: Part) -> Part:
             comments = comments or part.begins == COMMENT or part.ends > LINE
     if only_text:
         return "".join(parts)  # type: ignore[arg-type]
-    kept = [part for part in parts if part != ""]
-    if len(kept) == 1:
-        return kept[0]
+    nonempty = [part for part in parts if part != ""]
+    if len(nonempty) == 1:
+        return nonempty[0]
     if comments:
-        return _row_with_comments(kept)
-    first, last = kept[0], kept[-1]
+        return _row_with_comments(nonempty)
+    first, last = nonempty[0], nonempty[-1]
     return Seq(
-        kept,
+        nonempty,
         total,
         hard,
         TEXT if isinstance(first, str) else first.begins,

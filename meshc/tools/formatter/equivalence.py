@@ -11,30 +11,30 @@ from meshc.syntax.soft_keywords import RECEIVE_MISSED
 _FIELDS: dict[type, tuple[str, ...]] = {}
 
 
-def same(one: Any, other: Any) -> bool:
+def same(first: Any, other: Any) -> bool:
     """Return whether two ASTs, or two field values, are equal apart from their spans."""
-    todo = [(one, other)]
+    todo = [(first, other)]
     while todo:
-        one, other = todo.pop()
-        class_ = one.__class__
+        first, other = todo.pop()
+        class_ = first.__class__
         if class_ is not other.__class__:
             return False
         if class_ is tree.Span:
             continue
         if class_ is tuple:
-            if len(one) != len(other):
+            if len(first) != len(other):
                 return False
-            todo.extend(zip(one, other, strict=True))
-        elif isinstance(one, tree.Node):
-            if _quotes_source(one):
+            todo.extend(zip(first, other, strict=True))
+        elif isinstance(first, tree.Node):
+            if _quotes_source(first):
                 continue
             names = _FIELDS.get(class_)
             if names is None:
                 names = _FIELDS[class_] = tuple(
                     field.name for field in fields(class_) if "span" not in field.name
                 )
-            todo += [(getattr(one, name), getattr(other, name)) for name in names]
-        elif one != other and not (one != one and other != other):
+            todo += [(getattr(first, name), getattr(other, name)) for name in names]
+        elif first != other and not (first != first and other != other):
             return False
     return True
 

@@ -108,8 +108,8 @@ def _full(cx: Formatter, n: Node) -> Part:
     first, more = n.children
     operands = [cx.part(first)]
     operators = []
-    for one in more.children:
-        operator, operand = one.children
+    for operation in more.children:
+        operator, operand = operation.children
         operators.append(operator.start)
         operands.append(cx.part(operand))
     return format_operators(cx, n, operands, operators)
@@ -182,9 +182,12 @@ def _map(cx: Formatter, n: Node) -> Part:
     else:
         before = ""
         arrow, value, more, comma = rest.children
-        commas = [one.start for one in more.children]
+        commas = [more_entry.start for more_entry in more.children]
         last = comma.start if comma.start < comma.end else None
-        entries = [(first, arrow, value), *((one.children[1],) for one in more.children)]
+        entries = [
+            (first, arrow, value),
+            *((more_entry.children[1],) for more_entry in more.children),
+        ]
         elements = [Element(*pair) for pair in zip(entries, [*commas, last], strict=True)]
     return format_bracketed(cx, opening, elements, closing, LITERAL, before=before)
 

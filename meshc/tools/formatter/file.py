@@ -67,28 +67,28 @@ def edits(source: Source, style: Style = Style()) -> list[Edit] | None:  # noqa:
     if text is None:
         return None
     old, new = _LINE.findall(source.text), _LINE.findall(text)
-    found = []
-    read = written = 0  # The number of lines consumed from `old` and from `new`.
+    line_edits = []
+    read = emitted = 0  # The number of lines consumed from `old` and from `new`.
     ahead = 0  # The weight consumed from `old`, minus the weight consumed from `new`.
-    while read < len(old) or written < len(new):
-        first, start = read, written
-        while first == read or start == written or ahead:
-            if read < len(old) and (ahead <= 0 or written == len(new)):
+    while read < len(old) or emitted < len(new):
+        first, start = read, emitted
+        while first == read or start == emitted or ahead:
+            if read < len(old) and (ahead <= 0 or emitted == len(new)):
                 ahead += _weight(old[read])
                 read += 1
-            elif written < len(new):
-                ahead -= _weight(new[written])
-                written += 1
+            elif emitted < len(new):
+                ahead -= _weight(new[emitted])
+                emitted += 1
             else:
                 break
-        last, end = read, written
+        last, end = read, emitted
         while first < last and start < end and old[first] == new[start]:
             first, start = first + 1, start + 1
         while first < last and start < end and old[last - 1] == new[end - 1]:
             last, end = last - 1, end - 1
         if first < last or start < end:
-            found.append(Edit(first, last, "".join(new[start:end])))
-    return found
+            line_edits.append(Edit(first, last, "".join(new[start:end])))
+    return line_edits
 
 
 def _weight(line: str) -> int:

@@ -63,8 +63,10 @@ def list_elements(cx: Formatter, listed: Node) -> list[Element]:
     if not listed.expr.name:
         listed = listed.children[0]
     first, more, *end = listed.children
-    nodes = [first, *(one.children[-1] for one in more.children)]
-    commas = [one.start if cx.kinds[one.start] == _COMMA else None for one in more.children]
+    nodes = [first, *(element.children[-1] for element in more.children)]
+    commas = [
+        element.start if cx.kinds[element.start] == _COMMA else None for element in more.children
+    ]
     last = end[0].start if end and end[0].start < end[0].end else None
     return [Element((node,), at) for node, at in zip(nodes, [*commas, last], strict=True)]
 

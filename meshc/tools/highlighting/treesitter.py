@@ -26,7 +26,7 @@ def tables() -> dict[str, list[str]]:
     return {
         "keywords": list(KEYWORDS),
         "fields": list(token_classes.KEYS),
-        "operators": [each for each in OPERATORS if each not in _STRUCTURE],
+        "operators": [operator for operator in OPERATORS if operator not in _STRUCTURE],
     }
 
 

@@ -31,8 +31,8 @@ def documented(module: TypedModule) -> Iterator[DocItem]:
             if function is not None and (item.public or item.doc):
                 yield DocItem(item.name, _header(function), item.doc or "")
         elif isinstance(item, _TYPES) and (item.public or item.doc):
-            written = text[item.span.start : item.span.end]
-            yield DocItem(item.name, written, item.doc or "")
+            source_text = text[item.span.start : item.span.end]
+            yield DocItem(item.name, source_text, item.doc or "")
         elif isinstance(item, (tree.ActorDef, tree.ServiceDef, tree.SupervisorDef)):
             parts = item.handlers if isinstance(item, tree.ServiceDef) else ()
             lines = [_first_line(text, item), *(f"  {_first_line(text, part)}" for part in parts)]

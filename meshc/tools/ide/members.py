@@ -30,14 +30,14 @@ class Member(NamedTuple):
 def members_of_module(analysis: Analysis, name: str) -> list[Member] | None:
     """Return the members of the module, service or type `name`, or None if it is none of these."""
     meanings = analysis.meanings
-    found: list[Member] = []
+    members: list[Member] = []
     is_known = False
     module = analysis.scope.qualifiers.get(name)
     if module is not None:
         is_known = True
         for function, overloads in meanings.modules[module].functions.items():
             if public_functions(overloads) is not None and "." not in function:
-                found += _members(analysis, Symbol("function", module, function), "function")
+                members += _members(analysis, Symbol("function", module, function), "function")
         imported = meanings.modules[module]
         exports = {
             "actor": [*imported.actors],
@@ -47,7 +47,7 @@ def members_of_module(analysis: Analysis, name: str) -> list[Member] | None:
             "variant": [variant.ref.name for variant in imported.constructors()],
         }
         for kind, names in exports.items():
-            found += [
+            members += [
                 Member(member, kind, f"{kind} {member}") for member in names if "." not in member
             ]
     service = meanings.service(name)
@@ -56,17 +56,17 @@ def members_of_module(analysis: Analysis, name: str) -> list[Member] | None:
         clients = meanings.modules[service.module].services[service.name].clients
         for client in clients:
             symbol = Symbol("client", service.module, client, service.name)
-            found += _members(analysis, symbol, "function")
+            members += _members(analysis, symbol, "function")
     type_ = meanings.type_named((name,)) if name[:1].isupper() else None
     interface = meanings.modules.get(type_.module) if type_ is not None else None
     info = interface.types.get(type_.name) if interface is not None and type_ is not None else None
     if isinstance(info, SumInfo):
         is_known = True
-        found += [Member(variant, "variant", name) for variant in info.variants]
+        members += [Member(variant, "variant", name) for variant in info.variants]
     if name in library_modules() and service is None and module is None:
         is_known = True
-        found += library_members(name)
-    return found if is_known else None
+        members += library_members(name)
+    return members if is_known else None
 
 
 def _members(analysis: Analysis, symbol: Symbol, kind: str) -> Iterator[Member]:
@@ -76,25 +76,25 @@ def _members(analysis: Analysis, symbol: Symbol, kind: str) -> Iterator[Member]:
 
 def library_members(module: str) -> list[Member]:
     """Return the functions of a standard library module."""
-    found = []
+    members = []
     for name, function in LIBRARY.items():
         owner, _, short = name.rpartition(".")
         if owner == module and "/" not in short and name not in INTERNAL:
             doc = library_signature(function).doc
-            found.append(Member(short, "function", function.heading, doc))
-    return found
+            members.append(Member(short, "function", function.heading, doc))
+    return members
 
 
 def members_of_value(analysis: Analysis, type_: Type | Scheme | None) -> list[Member]:
     """Return the fields of a type, followed by its methods."""
-    known = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
-    if known is None or isinstance(known, TVar):
+    pruned = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
+    if pruned is None or isinstance(pruned, TVar):
         return []
-    found: list[Member] = []
-    info = analysis.meanings.type_info(known)
+    members: list[Member] = []
+    info = analysis.meanings.type_info(pruned)
     if isinstance(info, StructInfo):
-        found += [Member(name, "field", show(field)) for name, field in info.fields.items()]
-    head = head_of(known)
+        members += [Member(name, "field", show(field)) for name, field in info.fields.items()]
+    head = head_of(pruned)
     for interface in analysis.meanings.modules.values():
         for impl in interface.impls:
             if impl.head == head:
@@ -102,10 +102,10 @@ def members_of_value(analysis: Analysis, type_: Type | Scheme | None) -> list[Me
                     if impl.has_self(name):
                         symbol = Symbol("method", impl.trait.module or "", name, impl.trait.key)
                         methods = list(_members(analysis, symbol, "method"))
-                        found += methods or [Member(name, "method", impl.trait.name)]
+                        members += methods or [Member(name, "method", impl.trait.name)]
     if head is not None and head[0] is None:
         for member in library_members(head[1]):
             function = LIBRARY[f"{head[1]}.{member.name}"]
             if function.signature.startswith(f"({head[1]}"):
-                found.append(member._replace(kind="method"))
-    return found
+                members.append(member._replace(kind="method"))
+    return members

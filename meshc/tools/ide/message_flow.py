@@ -119,8 +119,8 @@ def send_sites(typed: TypedModule) -> Iterator[SendSite]:
     sent = [node for node in typed.types if isinstance(node, tree.Send) and len(node.args) == 2]
     for node in sorted(sent, key=lambda node: node.span):
         pid = prune(typed.types.get(node.args[0]) or TCon(""))
-        made = node.args[1]
-        variant = made.callee if isinstance(made, tree.Call) else made
+        message = node.args[1]
+        variant = message.callee if isinstance(message, tree.Call) else message
         ref = typed.refs.get(variant)
         if isinstance(ref, VariantRef) and isinstance(pid, TCon) and pid.args:
             yield SendSite(node, typed, pid.args[0], variant, ref)
@@ -132,12 +132,12 @@ def modules_of(analysis: Analysis) -> list[TypedModule]:
     return [*others, analysis.typed]
 
 
-def receivers(sending: SendSite, known: list[Mailbox]) -> list[Mailbox]:
+def receivers(sending: SendSite, all_mailboxes: list[Mailbox]) -> list[Mailbox]:
     """Return the mailboxes whose message type matches a `send`."""
     head = prune(sending.message)
     return [
         box
-        for box in known
+        for box in all_mailboxes
         if isinstance(other := prune(box.message), TCon)
         and isinstance(head, TCon)
         and (other.name, other.module) == (head.name, head.module)
@@ -149,10 +149,10 @@ def lost_messages(analysis: Analysis) -> list[Diagnostic]:
     sent = list(send_sites(analysis.typed))
     if not sent or analysis.syntax_errors:
         return []
-    known = [box for typed in modules_of(analysis) for box in mailboxes(typed)]
-    found = []
+    all_mailboxes = [box for typed in modules_of(analysis) for box in mailboxes(typed)]
+    hints = []
     for sending in sent:
-        boxes = receivers(sending, known)
+        boxes = receivers(sending, all_mailboxes)
         if not boxes or any(box.takes_all or sending.ref.name in box.takes for box in boxes):
             continue
         names = ", ".join(f"`{box.definition.name}`" for box in boxes)
@@ -164,7 +164,7 @@ def lost_messages(analysis: Analysis) -> list[Diagnostic]:
             )
             for box in boxes
         ]
-        found.append(
+        hints.append(
             Diagnostic(
                 LOST,
                 f"`{sending.ref.name}` is never received, so it stays in the mailbox forever",
@@ -175,15 +175,15 @@ def lost_messages(analysis: Analysis) -> list[Diagnostic]:
                 severity="hint",
             )
         )
-    return found
+    return hints
 
 
 def senders(analysis: Analysis, modules: list[TypedModule]) -> dict[Symbol, list[SendSite]]:
     """Return the send sites in `modules`, grouped by variant."""
-    found: dict[Symbol, list[SendSite]] = {}
+    sites_by_variant: dict[Symbol, list[SendSite]] = {}
     for typed in modules:
         for sending in send_sites(typed):
             symbol = analysis.meanings.of_ref(sending.ref)
             if symbol is not None:
-                found.setdefault(symbol, []).append(sending)
-    return found
+                sites_by_variant.setdefault(symbol, []).append(sending)
+    return sites_by_variant

@@ -64,17 +64,17 @@ class Names:
 
     def local(self, offset: int) -> dict[str, Symbol]:
         """Return the local names in scope at `offset`."""
-        found: dict[str, Symbol] = {}
+        symbols: dict[str, Symbol] = {}
         for span, scope in self.scopes:
             if span.start <= offset <= span.end:
                 for name, symbol in scope.items():
                     if name[0] in "<|":
                         continue
                     if symbol.place < offset or symbol.kind == "function":
-                        found[name] = symbol
+                        symbols[name] = symbol
                     elif (earlier := self._bound_before(name, span.start, offset)) is not None:
-                        found[name] = earlier
-        return found
+                        symbols[name] = earlier
+        return symbols
 
     def _bound_before(self, name: str, begin: int, offset: int) -> Symbol | None:
         """Return the last binding of a rebound name between `begin` and `offset` still in scope."""

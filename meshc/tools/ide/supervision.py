@@ -23,9 +23,11 @@ def child_summary(child: tree.ChildSpec, text: str) -> str:
 def render_tree(workspace: Workspace, symbol: Symbol) -> str:
     """Render a supervisor and its children as a tree, including nested supervisors."""
     modules = {a.scope.name: a.typed for a in workspace.analyses().values()}
-    found = _definition(modules.get(symbol.module), symbol.name)
-    text = modules[symbol.module].source.text if found is not None else ""
-    params = ", ".join(text[slice(*param.span)] for param in found.params) if found else ""
+    supervisor = _definition(modules.get(symbol.module), symbol.name)
+    text = modules[symbol.module].source.text if supervisor is not None else ""
+    params = (
+        ", ".join(text[slice(*param.span)] for param in supervisor.params) if supervisor else ""
+    )
     lines = [f"supervisor {symbol.name}({params})" if params else f"supervisor {symbol.name}"]
     _draw(modules, (symbol.module, symbol.name), "", lines, set())
     return "\n".join(lines)
@@ -43,12 +45,12 @@ def _draw(
     seen: set[tuple[str, str]],
 ) -> None:
     typed = modules.get(at[0])
-    found = _definition(typed, at[1])
-    if found is None or typed is None or at in seen:
+    supervisor = _definition(typed, at[1])
+    if supervisor is None or typed is None or at in seen:
         return
     seen.add(at)
-    for number, child in enumerate(found.children, 1):
-        is_last = number == len(found.children)
+    for number, child in enumerate(supervisor.children, 1):
+        is_last = number == len(supervisor.children)
         branch = "└─ " if is_last else "├─ "
         lines.append(f"{indent}{branch}{child.name} ({child_summary(child, typed.source.text)})")
         inner = _started(typed, child.start)

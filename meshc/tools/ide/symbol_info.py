@@ -59,9 +59,9 @@ def describe(analysis: Analysis, name: Occurrence) -> Description | None:
         return _process(analysis, interface, symbol)
     if symbol.kind == "client":
         return _client(analysis, interface, symbol)
-    found = signatures(analysis, symbol)
-    if found:
-        return Description("\n".join(map(header_of, found)), found[0].doc)
+    overloads = signatures(analysis, symbol)
+    if overloads:
+        return Description("\n".join(map(header_of, overloads)), overloads[0].doc)
     return None
 
 
@@ -83,14 +83,14 @@ def type_of_node(analysis: Analysis, node: tree.Node | None) -> Type | Scheme | 
 
 def _type_at(analysis: Analysis, name: Occurrence) -> str:
     """Return the type of a local name. If its binding has no recorded type, take it from a use."""
-    found = type_of_node(analysis, name.node)
+    type_ = type_of_node(analysis, name.node)
     untyped = tree.For | tree.Handler | tree.Messages | tree.Terminate
-    if found is None or isinstance(name.node, untyped):
+    if type_ is None or isinstance(name.node, untyped):
         uses = (
             n for n in analysis.names.occurrences if n.symbol == name.symbol and n.role == "use"
         )
-        found = next((t for use in uses if (t := type_of_node(analysis, use.node))), None)
-    return show_scheme(found) if found is not None else "?"
+        type_ = next((t for use in uses if (t := type_of_node(analysis, use.node))), None)
+    return show_scheme(type_) if type_ is not None else "?"
 
 
 # ---------------------------------------------------------------- functions
@@ -136,8 +136,8 @@ def signatures(analysis: Analysis, symbol: Symbol) -> list[Signature]:
         method = trait.methods.get(symbol.name) if trait is not None else None
         if method is None or trait is None or trait.definition is None:
             return []
-        written = next((m for m in trait.definition.methods if m.name == symbol.name), None)
-        names = _names(written.params) if written is not None else []
+        declaration = next((m for m in trait.definition.methods if m.name == symbol.name), None)
+        names = _names(declaration.params) if declaration is not None else []
         return [_plain(symbol.name, names, method.type)]
     return []
 
@@ -158,10 +158,10 @@ def _overload(name: str, overload: Overload) -> Signature:
 def _plain(
     name: str, names: tuple[str, ...] | list[str], type_: Scheme | Type, doc: str = ""
 ) -> Signature:
-    known = prune(type_.type if isinstance(type_, Scheme) else type_)
-    if not isinstance(known, TFun):
+    pruned = prune(type_.type if isinstance(type_, Scheme) else type_)
+    if not isinstance(pruned, TFun):
         return Signature(name, [], show_scheme(type_), doc)
-    count = len(known.params)
+    count = len(pruned.params)
     names = [*names, *(f"arg{at}" for at in range(len(names) + 1, count + 1))][:count]
     return _split(name, show_header(names, type_), doc)
 
@@ -190,8 +190,8 @@ def _split(name: str, header: str, doc: str) -> Signature:
 
 def library_functions(name: str) -> list[LibraryFunction]:
     """Return the overloads of a standard library function, given its qualified name."""
-    found = [LIBRARY[name]] if name in LIBRARY else []
-    return found + [LIBRARY[full] for n in range(9) if (full := f"{name}/{n}") in LIBRARY]
+    functions = [LIBRARY[name]] if name in LIBRARY else []
+    return functions + [LIBRARY[full] for n in range(9) if (full := f"{name}/{n}") in LIBRARY]
 
 
 def library_signature(function: LibraryFunction) -> Signature:
@@ -239,11 +239,11 @@ def _source_of(analysis: Analysis, module: str) -> tuple[str, tree.Module] | Non
 
 
 def _type(analysis: Analysis, symbol: Symbol) -> Description | None:
-    found = _source_of(analysis, symbol.module)
-    for item in found[1].items if found is not None else ():
+    parsed_source = _source_of(analysis, symbol.module)
+    for item in parsed_source[1].items if parsed_source is not None else ():
         kinds = (tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef)
-        if isinstance(item, kinds) and item.name == symbol.name and found is not None:
-            return Description(found[0][slice(*item.span)], item.doc or "")
+        if isinstance(item, kinds) and item.name == symbol.name and parsed_source is not None:
+            return Description(parsed_source[0][slice(*item.span)], item.doc or "")
     return None
 
 
@@ -287,17 +287,18 @@ def _process(analysis: Analysis, interface: Interface, symbol: Symbol) -> Descri
         lines = [f"{decorator}service {symbol.name}"]
         for name in service.clients:
             client = Symbol("client", symbol.module, name, symbol.name)
-            lines += [f"  {header_of(one)}" for one in signatures(analysis, client)]
+            lines += [f"  {header_of(overload)}" for overload in signatures(analysis, client)]
         return Description("\n".join(lines), service.definition.doc or "")
-    found = _source_of(analysis, symbol.module)
-    for item in found[1].items if found is not None else ():
+    parsed_source = _source_of(analysis, symbol.module)
+    for item in parsed_source[1].items if parsed_source is not None else ():
         if isinstance(item, tree.SupervisorDef) and item.name == symbol.name:
             return Description(f"supervisor {symbol.name}", item.doc or "")
     return None
 
 
 def _module(analysis: Analysis, symbol: Symbol) -> Description:
-    found = _source_of(analysis, symbol.module) if symbol.module else None
+    parsed_source = _source_of(analysis, symbol.module) if symbol.module else None
     return Description(
-        f"module {symbol.module or symbol.name}", (found[1].doc or "") if found is not None else ""
+        f"module {symbol.module or symbol.name}",
+        (parsed_source[1].doc or "") if parsed_source is not None else "",
     )

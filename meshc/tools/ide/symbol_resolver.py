@@ -88,9 +88,9 @@ class SymbolResolver:
             if interface is not None and name in interface.services:
                 return _declared(interface, name) or Symbol("service", interface.name, name)
             return _declared(interface, name) if interface is not None else None
-        own = _declared(self.modules[scope.name], name)
-        if own is not None:
-            return own
+        local_symbol = _declared(self.modules[scope.name], name)
+        if local_symbol is not None:
+            return local_symbol
         modules = list(scope.visible)
         if name in scope.names:
             module, name = scope.names[name]
@@ -98,9 +98,9 @@ class SymbolResolver:
         elif "." in name:
             return self.type_named(tuple(name.rsplit(".", 1)))
         for module in reversed([*scope.reachable(self.modules), *modules]):
-            found = _declared(self.modules[module], name)
-            if found is not None and (module in modules or found.kind == "interface"):
-                return found
+            symbol = _declared(self.modules[module], name)
+            if symbol is not None and (module in modules or symbol.kind == "interface"):
+                return symbol
         if name in KNOWN:
             return Symbol("interface", "", name)
         if name in BUILT_IN_SUMS:
@@ -139,21 +139,21 @@ class SymbolResolver:
 
     def type_info(self, type_: Type | Scheme | None) -> TypeInfo | None:
         """Return the declaration of a named type, or None."""
-        known = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
-        if not isinstance(known, TCon):
+        pruned = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
+        if not isinstance(pruned, TCon):
             return None
-        if known.module is None:
-            return BUILT_IN_SUMS.get(known.name) or BUILT_IN_STRUCTS.get(known.name)
-        interface = self.modules.get(known.module)
-        return interface.types.get(known.name) if interface is not None else None
+        if pruned.module is None:
+            return BUILT_IN_SUMS.get(pruned.name) or BUILT_IN_STRUCTS.get(pruned.name)
+        interface = self.modules.get(pruned.module)
+        return interface.types.get(pruned.name) if interface is not None else None
 
     def type_symbol(self, type_: Type | Scheme | None) -> Symbol | None:
         """Return the symbol of a named type, or None."""
-        known = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
-        if not isinstance(known, TCon):
+        pruned = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
+        if not isinstance(pruned, TCon):
             return None
-        info = self.type_info(known)
-        return Symbol(_kind(info) if info else "struct", known.module or "", known.name)
+        info = self.type_info(pruned)
+        return Symbol(_kind(info) if info else "struct", pruned.module or "", pruned.name)
 
     def field(self, type_: Type | Scheme | None, name: str) -> Symbol | None:
         """Return the symbol of a struct field, or None if the type is not a struct."""

@@ -41,13 +41,13 @@ class TokenIndex:
     def path(self, offset: int) -> list[Span]:
         """Return the span of each component of the dotted name that starts at `offset`."""
         at = self.index(offset)
-        found: list[Span] = []
+        spans: list[Span] = []
         while self.is_word(at):
-            found.append(self.span(at))
+            spans.append(self.span(at))
             if at + 1 >= len(self.kinds) or self.kinds[at + 1] != _DOT:
                 break
             at += 2
-        return found
+        return spans
 
     def find(self, word: str, start: int, end: int) -> Span | None:
         """Return the span of the first token between two offsets that equals `word`."""
@@ -62,13 +62,13 @@ class TokenIndex:
         """Return the spans of the words from `start` up to the token `closing` or the offset
         `end`.
         """
-        found: list[Span] = []
+        spans: list[Span] = []
         for at in range(self.index(start), len(self.starts)):
             if self.starts[at] >= end or self.word(at) == closing:
                 break
             if self.is_word(at):
-                found.append(self.span(at))
-        return found
+                spans.append(self.span(at))
+        return spans
 
     def before(self, offset: int, count: int = 1) -> int:
         """Return the index of the `count`th token before `offset`, not counting newlines."""

@@ -28,15 +28,15 @@ def unused_names(analysis: Analysis) -> list[Diagnostic]:
         return []
     names = analysis.names.occurrences
     used = {name.symbol for name in names if name.role not in (DEFINITION, IMPORT)}
-    found = [*_imports(analysis, names, used), *_definitions(analysis, names, used)]
-    found.sort(key=lambda hint: hint.span)
-    return found
+    hints = [*_imports(analysis, names, used), *_definitions(analysis, names, used)]
+    hints.sort(key=lambda hint: hint.span)
+    return hints
 
 
-def _hint(analysis: Analysis, name: Occurrence, what: str) -> Diagnostic:
+def _hint(analysis: Analysis, name: Occurrence, kind: str) -> Diagnostic:
     text = analysis.source.text[name.span.start : name.span.end]
     return Diagnostic(
-        UNUSED, f"{what} `{text}` is never used", analysis.source, name.span, severity="hint"
+        UNUSED, f"{kind} `{text}` is never used", analysis.source, name.span, severity="hint"
     )
 
 

@@ -183,15 +183,15 @@ class Workspace:
         file = self._files.get(relative)
         return file.input.data.decode("utf-8", "replace") if file is not None else None
 
-    def change(self, relative: str, shown: str, text: str) -> None:
-        """Add a file or replace its source. `shown` is its path in diagnostics."""
+    def change(self, relative: str, display_path: str, text: str) -> None:
+        """Add a file or replace its source. `display_path` is its path in diagnostics."""
         data = text.encode("utf-8", "surrogatepass")
         file = self._files.get(relative)
-        if file is None or (file.input.package is not None and file.input.shown != shown):
+        if file is None or (file.input.package is not None and file.input.shown != display_path):
             self._release(module_name(relative))
-            self._files[relative] = _File(InputFile(relative, shown, data))
+            self._files[relative] = _File(InputFile(relative, display_path, data))
         elif file.input.data != data:
-            file.input = InputFile(relative, shown, data, file.input.package)
+            file.input = InputFile(relative, display_path, data, file.input.package)
             self._unreadable.pop(relative, None)
             file.module = None
         else:
@@ -251,7 +251,7 @@ class Workspace:
 
     def missing_main(self) -> str | None:
         """Return an error message if the program has no valid `main`, otherwise None."""
-        entries = [found.typed for found in self.analyses().values() if found.module.entry]
+        entries = [analysis.typed for analysis in self.analyses().values() if analysis.module.entry]
         return missing_main(entries[0]) if entries else None
 
     def trial(self, texts: Mapping[str, str]) -> Workspace:
@@ -307,48 +307,48 @@ class Workspace:
     def _parsed(self, relative: str, is_entry: bool) -> ProjectModule:
         file = self._files[relative]
         if file.module is None or file.module.entry != is_entry:
-            kept = file.kept if self._incremental else None
+            item_cache = file.kept if self._incremental else None
             try:
-                parsed = parse_module(file.input, is_entry, self._single, kept)
+                parsed = parse_module(file.input, is_entry, self._single, item_cache)
             except ProjectError as problem:
                 # The file is not valid UTF-8. Analyze it with replacement characters.
                 self._unreadable[relative] = str(problem)
                 text = file.input.data.decode("utf-8", "replace").encode()
                 sound = InputFile(relative, file.input.shown, text, file.input.package)
-                parsed = parse_module(sound, is_entry, self._single, kept)
+                parsed = parse_module(sound, is_entry, self._single, item_cache)
             file.module, file.syntax_errors = parsed
         return file.module
 
     def _check(
         self,
         modules: list[ProjectModule],
-        known: dict[str, TypedModule] | None = None,
+        cached_modules: dict[str, TypedModule] | None = None,
         only: str | None = None,
     ) -> Iterator[None]:
         """Check modules in dependency order, yielding after each one.
 
-        If `only` is set, check just that file and take the other modules from `known`.
+        If `only` is set, check just that file and take the other modules from `cached_modules`.
         """
         ordered, by_name = self._ordered(modules)
         scopes, problems = resolve(Project(ordered, [], by_name))
         for problem in self._unreadable.values():
             self.problem = problem
         typed: dict[str, TypedModule] = {}
-        found: list[Analysis] = []
+        analyses: list[Analysis] = []
         analyzed: dict[str, Analysis] = {}
         for module, scope in zip(ordered, scopes, strict=True):
             if only is not None and module.relative != only:
-                typed[scope.name] = (known or {})[scope.name]
+                typed[scope.name] = (cached_modules or {})[scope.name]
                 continue
-            before = typed if only is None else {**(known or {})}
+            before = typed if only is None else {**(cached_modules or {})}
             analysis = self._module(module, scope, dict(before), analyzed, problems)
             typed[scope.name], analyzed[scope.name] = analysis.typed, analysis
             # Use the previous results for modules that have not been rechecked yet.
             analysis.modules = {**self._typed.get(only, {}), **typed}
-            found.append(analysis)
+            analyses.append(analysis)
             self._found[module.relative] = analysis
             yield
-        for analysis in found:
+        for analysis in analyses:
             analysis.set_modules(typed)
         self._typed[only] = typed
 
@@ -379,16 +379,16 @@ class Workspace:
         analyzed: dict[str, Analysis],
         problems: Iterable[Diagnostic],
     ) -> Analysis:
-        own = [each for each in problems if each.source is module.source]
+        import_problems = [problem for problem in problems if problem.source is module.source]
         needs = (
             _needs(scope, analyzed, before, self._open) if self._incremental else _Needs((), {}, ())
         )
         last = self._checked.get(module.relative)
         if last is not None and last.holds(module.tree, needs, before):
-            kept = last.analysis
-            others = (label.source for d in kept.diagnostics for label in d.labels)
-            if not own and all(s is None or s is module.source for s in others):
-                return replace(kept, modules=before, scope=scope)
+            cached = last.analysis
+            others = (label.source for d in cached.diagnostics for label in d.labels)
+            if not import_problems and all(s is None or s is module.source for s in others):
+                return replace(cached, modules=before, scope=scope)
         try:
             groups = self._files[module.relative].groups
             groups.environment = (needs.environment, scope.unresolved, scope.incomplete)
@@ -399,7 +399,7 @@ class Workspace:
             typed = TypedModule(scope.name, scope.source, scope.tree, interface)
             wrong = [too_deep(scope.source, deepest(scope.tree))]
         syntax_errors = self._files[module.relative].syntax_errors
-        wrong = without_cascading_errors(module.tree, syntax_errors, [*own, *wrong])
+        wrong = without_cascading_errors(module.tree, syntax_errors, [*import_problems, *wrong])
         diagnostics = [*syntax_errors, *wrong]
         diagnostics.sort(key=lambda d: (d.severity == "warning", d.span))
         analysis = Analysis(
@@ -409,7 +409,7 @@ class Workspace:
         self._open.discard(scope.name)
         if not typed.interface.is_closed:
             self._open.add(scope.name)
-        elif not own:
+        elif not import_problems:
             inspected = {name: before[name] for name in typed.inspected}
             self._checked[module.relative] = _Checked(module.tree, needs, analysis, inspected)
         return analysis

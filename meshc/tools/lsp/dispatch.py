@@ -38,12 +38,12 @@ class Request:
 
     def get(self, *path: str, of: type = dict) -> Any:
         """Return a nested parameter. Raises ResponseError if it is missing or not of type `of`."""
-        found: Any = self.params
+        parameter: Any = self.params
         for name in path:
-            found = found.get(name) if isinstance(found, dict) else None
-        if not isinstance(found, of):
+            parameter = parameter.get(name) if isinstance(parameter, dict) else None
+        if not isinstance(parameter, of):
             raise ResponseError(f"`{'.'.join(path)}` is missing", INVALID_PARAMS)
-        return found
+        return parameter
 
     @property
     def view(self) -> View:
@@ -73,10 +73,10 @@ def _references(request: Request) -> Any:
 
 def _symbols(request: Request) -> Any:
     query = request.get("query", of=str)
-    found = []
+    symbols = []
     for project in request.projects.all():
-        found += workspace_symbols(request.projects, project, query)
-    return found
+        symbols += workspace_symbols(request.projects, project, query)
+    return symbols
 
 
 _HANDLERS: dict[str, Callable[[Request], Any]] = {
@@ -103,7 +103,7 @@ _HANDLERS: dict[str, Callable[[Request], Any]] = {
 
 def answer(projects: Projects, method: str, params: Any) -> Any:
     """Handle a request and return its result. Raises ResponseError."""
-    found = _HANDLERS.get(method)
-    if found is None:
+    handler = _HANDLERS.get(method)
+    if handler is None:
         raise ResponseError(f"unknown method {method}", UNKNOWN_METHOD)
-    return found(Request(projects, params))
+    return handler(Request(projects, params))

@@ -53,10 +53,10 @@ class LiveNodeInfo:
                     self._changed.wait_for(lambda: self._asked_at >= now, _MAX_WAIT)
             if self._known is None or now - self._answered_at > _STALE:
                 return None
-            found = self._known.get(f"{module}.{name}", {"live": 0, "mailbox": 0, "restarts": 0})
+            stats = self._known.get(f"{module}.{name}", {"live": 0, "mailbox": 0, "restarts": 0})
         return (
-            f"On `{self.name}`: {found['live']} running, longest mailbox {found['mailbox']}, "
-            f"restarts {found['restarts']}"
+            f"On `{self.name}`: {stats['live']} running, longest mailbox {stats['mailbox']}, "
+            f"restarts {stats['restarts']}"
         )
 
     def _live(self) -> None:
@@ -67,9 +67,9 @@ class LiveNodeInfo:
                     return
                 self._wanted = False
             asked_at = monotonic()
-            known = self._ask()
+            stats = self._ask()
             with self._changed:
-                self._known = known
+                self._known = stats
                 self._asked_at, self._answered_at = asked_at, monotonic()
                 self._changed.notify_all()
 

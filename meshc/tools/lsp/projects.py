@@ -166,11 +166,11 @@ class Projects:
         try:
             return Project(root, Workspace(discover(root)))
         except ProjectError as problem:
-            found = str(problem)
+            error_message = str(problem)
         try:
-            return Project(root, Workspace(discover(root, packages=False)), found)
+            return Project(root, Workspace(discover(root, packages=False)), error_message)
         except ProjectError:
-            return Project(root, Workspace(Inputs(root, False, None, [])), found)
+            return Project(root, Workspace(Inputs(root, False, None, [])), error_message)
 
     def with_tests(self, project: Project) -> None:
         """Add the project's test files, which requests such as a rename must cover too.
@@ -180,13 +180,13 @@ class Projects:
         if project.has_tests or not project.root:
             return
         try:
-            found = find_files(project.root, TEST_SUFFIX)
+            test_files = find_files(project.root, TEST_SUFFIX)
         except ProjectError as problem:
             raise ResponseError(str(problem), INVALID_PARAMS) from None
         project.has_tests = True
-        known = set(project.workspace.files)
-        for relative in map("/".join, found):
-            if relative not in known:
+        loaded_files = set(project.workspace.files)
+        for relative in map("/".join, test_files):
+            if relative not in loaded_files:
                 path = os.path.join(project.root, relative)
                 with open(path, "rb") as file:
                     text = file.read().decode("utf-8", "replace")
@@ -215,10 +215,10 @@ class Projects:
 
     def positions(self, source: Source) -> Positions:
         """Return the cached position converter for a source file."""
-        known = self._positions.get(source.path)
-        if known is None or known.text is not source.text:
-            known = self._positions[source.path] = Positions(source.text, self.encoding)
-        return known
+        converter = self._positions.get(source.path)
+        if converter is None or converter.text is not source.text:
+            converter = self._positions[source.path] = Positions(source.text, self.encoding)
+        return converter
 
     def uri_of(self, source: Source) -> str:
         """Return the URI of a file, using the editor's spelling if the file is open."""

@@ -73,7 +73,7 @@ def capabilities(encoding: str) -> dict[str, Any]:
 def watching() -> dict[str, Any]:
     """Return the request that registers file watchers with the client."""
     globs = [{"globPattern": pattern} for pattern in ("**/*.mpl", "**/mesh.toml", "**/mesh.lock")]
-    wanted = {
+    registration = {
         "id": "files",
         "method": "workspace/didChangeWatchedFiles",
         "registerOptions": {"watchers": globs},
@@ -81,5 +81,5 @@ def watching() -> dict[str, Any]:
     return {
         "id": "watch",
         "method": "client/registerCapability",
-        "params": {"registrations": [wanted]},
+        "params": {"registrations": [registration]},
     }

@@ -264,14 +264,14 @@ class _Session:
         from meshc.tools.lsp.features.diagnostics import published
 
         try:
-            found = published(self.projects.view(document.uri))
+            diagnostics = published(self.projects.view(document.uri))
         except ResponseError as rejected:
             sys.stderr.write(f"{document.uri}: {rejected}\n")
             return
         except Exception:
             traceback.print_exc(file=sys.stderr)
             return
-        params: dict[str, Any] = {"uri": document.uri, "diagnostics": found}
+        params: dict[str, Any] = {"uri": document.uri, "diagnostics": diagnostics}
         if document.version is not None:
             params["version"] = document.version
         text = json.dumps(params)
@@ -291,7 +291,7 @@ def _inside(value: Any, *path: str) -> Any:
 
 
 def _part(params: Any, name: str) -> dict[str, Any]:
-    found = params.get(name) if isinstance(params, dict) else None
-    if not isinstance(found, dict):
+    member = params.get(name) if isinstance(params, dict) else None
+    if not isinstance(member, dict):
         raise ResponseError(f"`{name}` is missing", INVALID_PARAMS)
-    return found
+    return member

@@ -31,18 +31,18 @@ class Transport:
         """Wait for at least one message, and return all pending ones. None marks the end of
         input.
         """
-        found = [self._inbox.get()]
-        found += self.waiting()
-        return found
+        messages = [self._inbox.get()]
+        messages += self.waiting()
+        return messages
 
     def waiting(self) -> list[Message | None]:
         """Return the pending messages without blocking."""
-        found: list[Message | None] = []
+        messages: list[Message | None] = []
         while True:
             try:
-                found.append(self._inbox.get_nowait())
+                messages.append(self._inbox.get_nowait())
             except Empty:
-                return found
+                return messages
 
     def has_more(self) -> bool:
         """Return whether any messages are pending."""
@@ -58,8 +58,8 @@ class Transport:
     def _read(self) -> None:
         buffer = b""
         while True:
-            header, found, rest = buffer.partition(b"\r\n\r\n")
-            length = _length(header) if found else None
+            header, separator, rest = buffer.partition(b"\r\n\r\n")
+            length = _length(header) if separator else None
             if length is not None and len(rest) >= length:
                 buffer = rest[length:]
                 self._take(rest[:length])

@@ -130,9 +130,9 @@ def _select_commit(wish: Requirement, repository: _Repository, locked: str | Non
     kind, name = dependency.revision or ("branch", "")
     prefix = {"rev": "", "tag": "refs/tags/", "branch": "refs/heads/"}[kind]
     newest = repository.commit(prefix + name if name else "HEAD")
-    wanted = f"{kind} `{name}`" if name else "default branch"
+    revision_text = f"{kind} `{name}`" if name else "default branch"
     if newest is None or (kind == "rev" and newest != name):
-        message = f"the repository of `{dependency.name}` has no {wanted}"
+        message = f"the repository of `{dependency.name}` has no {revision_text}"
         raise wish.dependency_error(message, dependency.source)
     if locked is None or locked == newest:
         return newest
@@ -142,8 +142,8 @@ def _select_commit(wish: Requirement, repository: _Repository, locked: str | Non
             return locked
     raise wish.dependency_error(
         f"{LOCK} has the commit {locked} for `{dependency.name}`, which does not match "
-        f"its {wanted}",
-        f"the {wanted} is at {newest}",
+        f"its {revision_text}",
+        f"the {revision_text} is at {newest}",
         f"either {LOCK} was edited, or the repository's history was rewritten",
         "review the change, and then accept it with `meshc deps --update`",
     )
@@ -192,15 +192,15 @@ class _Repository(NamedTuple):
 
         Raises GitError if it fails, and InvalidPackage if it prints more than `limit` bytes.
         """
-        with TemporaryFile() as given, TemporaryFile() as errors:
-            given.write(stdin)
-            given.seek(0)
+        with TemporaryFile() as stdin_file, TemporaryFile() as errors:
+            stdin_file.write(stdin)
+            stdin_file.seek(0)
             try:
                 process = subprocess.Popen(
                     ["git", *_SETTINGS, *arguments],
                     cwd=os.path.dirname(self.path),
                     env=self._environment(),
-                    stdin=given,
+                    stdin=stdin_file,
                     stdout=subprocess.PIPE,
                     stderr=errors,
                 )
@@ -216,8 +216,8 @@ class _Repository(NamedTuple):
                 errors.seek(0)
                 # The last line may be cut inside a password, which could then not be recognized.
                 lines = errors.read(_MAX_ERROR_BYTES).decode(errors="replace").split("\n")[:-1]
-                said = [line.strip() for line in lines if line.strip()]
-                raise GitError(*said[:_MAX_ERROR_LINES] or ["git failed"])
+                error_lines = [line.strip() for line in lines if line.strip()]
+                raise GitError(*error_lines[:_MAX_ERROR_LINES] or ["git failed"])
         return output
 
     def _environment(self) -> dict[str, str]:

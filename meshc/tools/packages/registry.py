@@ -168,16 +168,16 @@ def _checksum(data: bytes) -> str:
 def _published_checksum(wish: Requirement, registry: str) -> str:
     name, version = wish.dependency.name, wish.dependency.source
     sums = _read(wish, registry, f"{name}/{SUMS}").decode("utf-8", "replace")
-    known = {
+    checksums = {
         file.removesuffix(ARCHIVE): checksum
         for checksum, _, file in (line.partition("  ") for line in sums.splitlines())
     }
-    if version not in known:
+    if version not in checksums:
         message = f"`{name}` has no version {version}"
         raise wish.dependency_error(
-            message, "not published", f"the available versions are {', '.join(known)}"
+            message, "not published", f"the available versions are {', '.join(checksums)}"
         )
-    return known[version]
+    return checksums[version]
 
 
 def _read(wish: Requirement, registry: str, path: str) -> bytes:

@@ -40,18 +40,18 @@ def check_signatures(modules: list[TypedModule], root: str) -> list[Diagnostic]:
     `root` is the project directory. Raises `InspectionFailed`.
     """
     declared = list(_declarations(modules))
-    questions = [each.question for each in declared]
+    questions = [declaration.question for declaration in declared]
     if not questions:
         return []
     path = _cache_path(questions, root)
-    answers = _read(path)
-    if answers is None:
-        answers = ask(root, questions)
-        _write(path, answers)
+    responses = _read(path)
+    if responses is None:
+        responses = ask(root, questions)
+        _write(path, responses)
     return [
-        Diagnostic("W0006", message, each.source, each.code.span, severity="warning")
-        for each, found in zip(declared, answers, strict=True)
-        for message in dict.fromkeys(found)
+        Diagnostic("W0006", message, declaration.source, declaration.code.span, severity="warning")
+        for declaration, problems in zip(declared, responses, strict=True)
+        for message in dict.fromkeys(problems)
     ]
 
 
@@ -87,16 +87,16 @@ def _cache_path(questions: list[Any], root: str) -> str | None:
         for part in ast.walk(ast.parse(question[1]))
         if isinstance(part, ast.Name) and part.id not in question[2]
     }
-    known = [sys.version, sys.prefix, *(_state_of(name, root) for name in sorted(names))]
-    text = json.dumps([questions, known])
+    fingerprints = [sys.version, sys.prefix, *(_state_of(name, root) for name in sorted(names))]
+    text = json.dumps([questions, fingerprints])
     return os.path.join(folder, f"signatures-{blake2b(text.encode(), digest_size=20).hexdigest()}")
 
 
 def _state_of(name: str, root: str) -> str:
     """Return a fingerprint of a package: its location and modification time."""
-    own = os.path.join(root, f"{name}.py")
-    origin: str | None = own
-    if not os.path.exists(own):
+    local_path = os.path.join(root, f"{name}.py")
+    origin: str | None = local_path
+    if not os.path.exists(local_path):
         try:
             spec = find_spec(name)
         except (ImportError, ValueError):
@@ -112,14 +112,14 @@ def _read(path: str | None) -> list[Any] | None:
         return None
     try:
         with open(path, encoding="utf-8") as file:
-            found: list[Any] = json.load(file)
-            return found
+            responses: list[Any] = json.load(file)
+            return responses
     except (OSError, ValueError):
         return None
 
 
-def _write(path: str | None, answers: list[Any]) -> None:
+def _write(path: str | None, responses: list[Any]) -> None:
     if path is not None:
         # The cache is optional, so ignore errors.
         with suppress(OSError):
-            write_atomically(path, json.dumps(answers).encode())
+            write_atomically(path, json.dumps(responses).encode())

@@ -49,12 +49,12 @@ class Unknown(Exception):
 def propose(name: str, root: str) -> str:
     """Return a declaration for a Python function, class or value. Raises `Unknown`."""
     try:
-        (found,) = ask(root, [["propose", name]])
+        (description,) = ask(root, [["propose", name]])
     except InspectionFailed as failure:
         raise Unknown(str(failure)) from None
-    if isinstance(found, str):
-        raise Unknown(found)
-    return _Proposal(found, root).text()
+    if isinstance(description, str):
+        raise Unknown(description)
+    return _Proposal(description, root).text()
 
 
 class _Parameter(NamedTuple):
@@ -73,20 +73,22 @@ class _Parameter(NamedTuple):
 class _Proposal:
     """A declaration under construction. `types` holds the type declarations it needs, by name."""
 
-    def __init__(self, found: dict[str, Any], root: str) -> None:
-        self.found = found
+    def __init__(self, description: dict[str, Any], root: str) -> None:
+        self.found = description
         self.types: dict[str, str] = {}
-        self.stub = _stub_of(found["module"], found["qualname"], [root, *sys.path])
+        self.stub = _stub_of(description["module"], description["qualname"], [root, *sys.path])
 
     def text(self) -> str:
         """Return the declaration, preceded by the declarations of its types."""
-        found = self.found
-        owner, _, own = found["name"].rpartition(".")
-        if found["parameters"] is None:
-            result = self.mesh_type(found["class"], result=True)
-            return self.lines(f'@python("{found["name"]}", :here) fn {_name(own)} -> {result}')
+        description = self.found
+        owner, _, short_name = description["name"].rpartition(".")
+        if description["parameters"] is None:
+            result = self.mesh_type(description["class"], result=True)
+            return self.lines(
+                f'@python("{description["name"]}", :here) fn {_name(short_name)} -> {result}'
+            )
         parameters = list(self.parameters())
-        called = found["name"]
+        called = description["name"]
         is_method = bool(parameters) and parameters[0].name == "self"
         if is_method:
             # Call the method on its receiver.
@@ -95,67 +97,77 @@ class _Proposal:
             known_class = owner.removeprefix("builtins.") in ("str", "bytes", "int", "float")
             type_ = self.mesh_type(of, result=False) if known_class else self.declared(owner, of)
             parameters[0] = _Parameter(receiver, False, type_)
-            called = f"{receiver}.{own}"
-        arguments = [each.argument for each in parameters]
+            called = f"{receiver}.{short_name}"
+        arguments = [parameter.argument for parameter in parameters]
         text = called
         if is_method:
             text = f"{called}({', '.join(arguments[1:])})"
-        elif any(each.by_name for each in parameters):
+        elif any(parameter.by_name for parameter in parameters):
             text = f"{called}({', '.join(arguments)})"
-        result = self.result(own)
+        result = self.result(short_name)
         place = ""
-        if found["is_async"]:
-            is_of_trio = found["name"].partition(".")[0] in ("anyio", "trio")
+        if description["is_async"]:
+            is_of_trio = description["name"].partition(".")[0] in ("anyio", "trio")
             place = ", :trio" if is_of_trio else ", :asyncio"
         arrow = "" if result == "()" else f" -> {result}"
-        declared = ", ".join(f"{_name(each.name)} :: {each.type}" for each in parameters)
-        known = found["has_signature"] or self.stub is not None
-        remark = [] if known else ["# Python provides no signature, so add the parameters by hand."]
-        return self.lines(*remark, f'@python("{text}"{place}) fn {_name(own)}({declared}){arrow}')
+        declared = ", ".join(
+            f"{_name(parameter.name)} :: {parameter.type}" for parameter in parameters
+        )
+        has_signature = description["has_signature"] or self.stub is not None
+        remark = (
+            []
+            if has_signature
+            else ["# Python provides no signature, so add the parameters by hand."]
+        )
+        return self.lines(
+            *remark, f'@python("{text}"{place}) fn {_name(short_name)}({declared}){arrow}'
+        )
 
     def lines(self, *lines: str) -> str:
         return "\n".join([*self.types.values(), *lines])
 
     def parameters(self) -> Iterator[_Parameter]:
         """Yield the required parameters."""
-        found = self.found["parameters"]
+        parameter_rows = self.found["parameters"]
         if not self.found["has_signature"] and self.stub is not None:
             arguments = self.stub.args
             plain = [*arguments.posonlyargs, *arguments.args]
             optional = len(plain) - len(arguments.defaults)
-            found = [[each.arg, "", at >= optional, None] for at, each in enumerate(plain)]
-        for name, kind, is_optional, annotation in found:
+            parameter_rows = [
+                [argument.arg, "", at >= optional, None] for at, argument in enumerate(plain)
+            ]
+        for name, kind, is_optional, annotation in parameter_rows:
             if not is_optional and not kind.startswith("VAR_"):
-                written = annotation or self.annotation(name)
-                type_ = self.mesh_type(written, result=False)
+                annotation_text = annotation or self.annotation(name)
+                type_ = self.mesh_type(annotation_text, result=False)
                 yield _Parameter(name.strip("_"), kind == "KEYWORD_ONLY", type_)
 
-    def result(self, own: str) -> str:
+    def result(self, short_name: str) -> str:
         """Return the result type. For a class, this is the type of its instances."""
-        found = self.found
-        if found["is_type"]:
-            return self.declared(found["name"], own)
-        written = found["result"]
-        if written is None and self.stub is not None and self.stub.returns is not None:
-            written = ast.unparse(self.stub.returns)
-        return self.mesh_type(written, result=True)
+        description = self.found
+        if description["is_type"]:
+            return self.declared(description["name"], short_name)
+        annotation_text = description["result"]
+        if annotation_text is None and self.stub is not None and self.stub.returns is not None:
+            annotation_text = ast.unparse(self.stub.returns)
+        return self.mesh_type(annotation_text, result=True)
 
     def annotation(self, name: str) -> str | None:
         """Return a parameter's annotation from the `.pyi` file, if any."""
         if self.stub is None:
             return None
         arguments = self.stub.args
-        for each in (*arguments.posonlyargs, *arguments.args, *arguments.kwonlyargs):
-            if each.arg.strip("_") == name.strip("_") and each.annotation is not None:
-                return ast.unparse(each.annotation)
+        for argument in (*arguments.posonlyargs, *arguments.args, *arguments.kwonlyargs):
+            if argument.arg.strip("_") == name.strip("_") and argument.annotation is not None:
+                return ast.unparse(argument.annotation)
         return None
 
     # ------------------------------------------------------------------ types
 
-    def mesh_type(self, written: str | None, *, result: bool) -> str:
+    def mesh_type(self, annotation_text: str | None, *, result: bool) -> str:
         """Convert an annotation to a Mesh type, falling back to the opaque type `Python`."""
         try:
-            return self._of(ast.parse(written or "object", mode="eval").body, result)
+            return self._of(ast.parse(annotation_text or "object", mode="eval").body, result)
         except SyntaxError:
             return "Python"
 
@@ -174,12 +186,14 @@ class _Proposal:
         if name in _COLLECTIONS:
             inner = "Python, Python" if _COLLECTIONS[name] == "Map" else "Python"
             return f"{_COLLECTIONS[name]}<{inner}>"
-        known = full if "." in full else self.found["classes"].get(name)
+        class_path = full if "." in full else self.found["classes"].get(name)
         # Use a specific class only for results, because parameters often accept many classes.
         is_class = (
-            known is not None and name[0].isupper() and known.partition(".")[0] not in _ABSTRACT
+            class_path is not None
+            and name[0].isupper()
+            and class_path.partition(".")[0] not in _ABSTRACT
         )
-        return self.declared(known, name) if is_class and result else "Python"
+        return self.declared(class_path, name) if is_class and result else "Python"
 
     def _union(self, parts: list[ast.expr], result: bool) -> str:
         """Convert a union. `T | None` becomes an Option, but Mesh has no other union types."""
@@ -193,9 +207,14 @@ class _Proposal:
         others = [part for part in flat if ast.unparse(part) != "None"]
         if len(others) != 1:
             # A parameter can use any member of the union, but a result must stay opaque.
-            known = [self._of(part, result) for part in others]
+            member_types = [self._of(part, result) for part in others]
             return (
-                "Python" if result else next((each for each in known if each != "Python"), "Python")
+                "Python"
+                if result
+                else next(
+                    (member_type for member_type in member_types if member_type != "Python"),
+                    "Python",
+                )
             )
         some = self._of(others[0], result)
         return some if len(flat) == 1 else f"{some}?"
@@ -221,9 +240,9 @@ class _Proposal:
 
     def declared(self, full: str, name: str) -> str:
         """Declare an opaque type for a Python class, and return its Mesh name."""
-        own = "".join(part[:1].upper() + part[1:] for part in name.split("_"))
-        self.types[own] = f'@python("{full}") type {own}'
-        return own
+        mesh_name = "".join(part[:1].upper() + part[1:] for part in name.split("_"))
+        self.types[mesh_name] = f'@python("{full}") type {mesh_name}'
+        return mesh_name
 
 
 def _name(name: str) -> str:
@@ -245,12 +264,17 @@ def _stub_of(
         *classes, name = qualname.split(".")
         for part in classes:
             inside = [
-                each.body for each in body if isinstance(each, ast.ClassDef) and each.name == part
+                statement.body
+                for statement in body
+                if isinstance(statement, ast.ClassDef) and statement.name == part
             ]
             body = inside[0] if inside else []
-        for each in body:
-            if isinstance(each, ast.FunctionDef | ast.AsyncFunctionDef) and each.name == name:
-                return each
+        for statement in body:
+            if (
+                isinstance(statement, ast.FunctionDef | ast.AsyncFunctionDef)
+                and statement.name == name
+            ):
+                return statement
     return None
 
 

@@ -31,10 +31,10 @@ def find(dotted: str) -> Any:
     """Resolve a dotted name in the same way as a running program. Raises `Missing`."""
     first, *rest = dotted.split(".")
     if hasattr(builtins, first):
-        found = getattr(builtins, first)
+        target = getattr(builtins, first)
     else:
         try:
-            found = import_module(first)
+            target = import_module(first)
         except ModuleNotFoundError as error:
             raise Missing(
                 f"the Python package `{error.name}` is not installed in {sys.prefix}"
@@ -44,16 +44,16 @@ def find(dotted: str) -> Any:
     path = first
     for part in rest:
         try:
-            found = getattr(found, part)
+            target = getattr(target, part)
         except AttributeError:
             try:
-                found = import_module(f"{path}.{part}")
+                target = import_module(f"{path}.{part}")
             except ImportError:
-                near = suggest(part, dir(found))
+                near = suggest(part, dir(target))
                 advice = f"; did you mean `{near}`?" if near else ""
                 raise Missing(f"`{path}` has no `{part}`{advice}") from None
         path = f"{path}.{part}"
-    return found
+    return target
 
 
 def check(text: str, parameters: list[str], options: list[str], is_type: bool) -> Iterator[str]:
@@ -65,15 +65,15 @@ def check(text: str, parameters: list[str], options: list[str], is_type: bool) -
         if name.partition(".")[0] in parameters:
             continue
         try:
-            found = find(name)
+            target = find(name)
         except Missing as missing:
             yield str(missing)
             continue
-        if is_type and not isinstance(found, type):
+        if is_type and not isinstance(target, type):
             yield f"`{name}` is not a class"
         call = called.get(id(node))
         if call is not None:
-            yield from _check_call(name, found, call, options)
+            yield from _check_call(name, target, call, options)
 
 
 def _names(expression: ast.expr) -> Iterator[ast.expr]:
@@ -90,22 +90,33 @@ def _names(expression: ast.expr) -> Iterator[ast.expr]:
             waiting += reversed(list(ast.iter_child_nodes(node)))
 
 
-def _check_call(name: str, found: Any, call: ast.Call, options: list[str]) -> Iterator[str]:
-    if inspect.iscoroutinefunction(found) and not {"trio", "asyncio"} & set(options):
+def _check_call(name: str, function: Any, call: ast.Call, options: list[str]) -> Iterator[str]:
+    if inspect.iscoroutinefunction(function) and not {"trio", "asyncio"} & set(options):
         yield f"`{name}` is an async function: declare it with `:asyncio` or `:trio`"
-    signature = _signature(found)
+    signature = _signature(function)
     unpacked = any(isinstance(argument, ast.Starred) for argument in call.args)
-    if signature is None or unpacked or any(each.arg is None for each in call.keywords):
+    if (
+        signature is None
+        or unpacked
+        or any(keyword_arg.arg is None for keyword_arg in call.keywords)
+    ):
         return
     try:
-        signature.bind(*call.args, **{each.arg: each.value for each in call.keywords if each.arg})
+        signature.bind(
+            *call.args,
+            **{
+                keyword_arg.arg: keyword_arg.value
+                for keyword_arg in call.keywords
+                if keyword_arg.arg
+            },
+        )
     except TypeError as error:
         yield f"`{name}{signature}`: {error}"
 
 
-def _signature(found: Any) -> inspect.Signature | None:
+def _signature(function: Any) -> inspect.Signature | None:
     try:
-        return inspect.signature(found)
+        return inspect.signature(function)
     except (ValueError, TypeError):
         # Some C functions have no signature.
         return None
@@ -113,28 +124,33 @@ def _signature(found: Any) -> inspect.Signature | None:
 
 def describe(name: str) -> dict[str, Any]:
     """Return the information needed to declare a function, class or value."""
-    found = find(name)
-    module = getattr(found, "__module__", None) or name.partition(".")[0]
+    target = find(name)
+    module = getattr(target, "__module__", None) or name.partition(".")[0]
     described: dict[str, Any] = {
         "name": name,
         "module": module,
         "classes": {},
         "has_signature": True,
-        "qualname": getattr(found, "__qualname__", name.rpartition(".")[2]),
-        "is_type": isinstance(found, type),
-        "is_async": inspect.iscoroutinefunction(found),
+        "qualname": getattr(target, "__qualname__", name.rpartition(".")[2]),
+        "is_type": isinstance(target, type),
+        "is_async": inspect.iscoroutinefunction(target),
         "parameters": None,
         "result": None,
-        "class": f"{type(found).__module__}.{type(found).__qualname__}",
+        "class": f"{type(target).__module__}.{type(target).__qualname__}",
     }
-    signature = _signature(found) if callable(found) else None
+    signature = _signature(target) if callable(target) else None
     if signature is not None:
         described["parameters"] = [
-            [each.name, each.kind.name, each.default is not each.empty, _written(each.annotation)]
-            for each in signature.parameters.values()
+            [
+                parameter.name,
+                parameter.kind.name,
+                parameter.default is not parameter.empty,
+                _written(parameter.annotation),
+            ]
+            for parameter in signature.parameters.values()
         ]
         described["result"] = _written(signature.return_annotation)
-    elif callable(found):
+    elif callable(target):
         described["parameters"] = []
         described["has_signature"] = False
     described["classes"] = dict(_classes(module, name.partition(".")[0]))
@@ -147,8 +163,8 @@ def _classes(module: str, package: str) -> Iterator[tuple[str, str]]:
     The package's re-exports come last, so that their shorter paths take precedence.
     """
     for source in (module, package):
-        for name, found in list(vars(sys.modules.get(source, builtins)).items()):
-            if isinstance(found, type) and not hasattr(builtins, name):
+        for name, member in list(vars(sys.modules.get(source, builtins)).items()):
+            if isinstance(member, type) and not hasattr(builtins, name):
                 yield name, f"{source}.{name}"
 
 
@@ -161,17 +177,17 @@ def _written(annotation: Any) -> str | None:
 
 def main() -> None:
     """Respond to the queries on standard input."""
-    answers = os.fdopen(os.dup(1), "w")
+    response_file = os.fdopen(os.dup(1), "w")
     with open(os.devnull, "w") as nothing:
         os.dup2(nothing.fileno(), 1)
         os.dup2(nothing.fileno(), 2)
     add_project(sys.argv[1])
     for line in sys.stdin:
         kind, *question = json.loads(line)
-        answer: Any
+        response: Any
         try:
-            answer = list(check(*question)) if kind == "check" else describe(*question)
+            response = list(check(*question)) if kind == "check" else describe(*question)
         except Missing as missing:
-            answer = str(missing)
-        answers.write(json.dumps(answer) + "\n")
-        answers.flush()
+            response = str(missing)
+        response_file.write(json.dumps(response) + "\n")
+        response_file.flush()

@@ -47,9 +47,9 @@ def ask(root: str, questions: list[Any]) -> list[Any]:
         raise InspectionFailed(
             f"the Python packages could not be imported within {TIMEOUT_SECONDS:.0f} seconds"
         ) from None
-    answers = [json.loads(line) for line in done.stdout.splitlines()]
-    if len(answers) != len(questions):
+    responses = [json.loads(line) for line in done.stdout.splitlines()]
+    if len(responses) != len(questions):
         code = done.returncode
         cause = f"was killed by signal {-code}" if code < 0 else f"exited with status {code}"
         raise InspectionFailed(f"Python {cause} while it imported the packages")
-    return answers
+    return responses

@@ -212,11 +212,11 @@ def _process_command(
         if of_process and not argument:
             shell.error(f"usage: :{name} PID")
             return
-        answer = await shell.machine.ask(name, argument)
-        if answer.startswith("Error: "):
-            shell.error(answer.removeprefix("Error: ").rstrip("\n"))
+        reply = await shell.machine.ask(name, argument)
+        if reply.startswith("Error: "):
+            shell.error(reply.removeprefix("Error: ").rstrip("\n"))
         else:
-            write_out(escape_lines(answer))
+            write_out(escape_lines(reply))
 
     return ask
 

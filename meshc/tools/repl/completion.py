@@ -28,24 +28,24 @@ def complete(session: Session, before: str) -> tuple[int, list[tuple[str, str]]]
     match = _WORD.search(before)
     assert match is not None
     owner, word = match.groups()
-    found = _names(session) if owner is None else _members(session, owner)
-    return len(word), sorted((name, about) for name, about in found if name.startswith(word))
+    candidates = _names(session) if owner is None else _members(session, owner)
+    return len(word), sorted((name, about) for name, about in candidates if name.startswith(word))
 
 
 def _names(session: Session) -> list[tuple[str, str]]:
-    own = [(name, known.type) for name, known in session.names.items()]
+    session_names = [(name, binding.type) for name, binding in session.names.items()]
     prelude = [(name, f.heading) for name, f in LIBRARY.items() if "." not in name]
     modules = [name.rpartition(".")[2] for name in session.modules]
-    others = {*modules, *library_modules(), *KEYWORDS} - {name for name, _ in own}
-    return own + prelude + [(name, "") for name in others if name.isidentifier()]
+    others = {*modules, *library_modules(), *KEYWORDS} - {name for name, _ in session_names}
+    return session_names + prelude + [(name, "") for name in others if name.isidentifier()]
 
 
 def _members(session: Session, owner: str) -> list[tuple[str, str]]:
-    known = session.names.get(owner)
-    if known is not None and known.members:
-        return [(name, "") for name in known.members]
-    if known is not None and known.name:
-        head = re.match(r"\w+", known.type)
+    binding = session.names.get(owner)
+    if binding is not None and binding.members:
+        return [(name, "") for name in binding.members]
+    if binding is not None and binding.name:
+        head = re.match(r"\w+", binding.type)
         if head is None:
             return []
         of_type = session.names.get(head[0])
@@ -57,7 +57,7 @@ def _members(session: Session, owner: str) -> list[tuple[str, str]]:
             if LIBRARY[f"{head[0]}.{member.name}"].signature.startswith(f"({head[0]}")
         ]
     for name, file in session.modules.items():
-        if (name == known.module) if known else (name.rpartition(".")[2] == owner):
+        if (name == binding.module) if binding else (name.rpartition(".")[2] == owner):
             text = file.data.decode("utf-8", "replace")
             exports = exports_of(parse(Source(module_name(file.relative), text))[0])
             return [(public, "") for public in exports.public]

@@ -20,11 +20,11 @@ def documentation(session: Session, name: str) -> str:
     imported = session.names.get(qualifier)
     if dot and imported is not None and not imported.name:
         name = f"{imported.module}.{member}"
-    known = session.names.get(name)
-    if known is not None and known.module in session.modules:
-        name = f"{known.module}.{known.name}".rstrip(".")
-    elif known is not None:
-        return _page(f"{name}{' :: ' + known.type if known.type else ''}", known.doc)
+    binding = session.names.get(name)
+    if binding is not None and binding.module in session.modules:
+        name = f"{binding.module}.{binding.name}".rstrip(".")
+    elif binding is not None:
+        return _page(f"{name}{' :: ' + binding.type if binding.type else ''}", binding.doc)
     definition = re.compile(_DEFINED % re.escape(name.rpartition(".")[2]).encode())
     modules = [
         module

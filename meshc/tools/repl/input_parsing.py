@@ -29,12 +29,12 @@ def is_complete(text: str) -> bool:
     """Return whether an input is valid, or has an error that further lines cannot fix."""
     if text.lstrip().startswith(":"):
         return True
-    _, found = parse(as_expression(Source(SHOWN, text)))
-    if not found:
+    _, errors = parse(as_expression(Source(SHOWN, text)))
+    if not errors:
         return True
-    first = found[0]
+    first = errors[0]
     at_end = first.span.start >= len(text.rstrip()) or not text[first.span.start :].strip()
-    return not (at_end or any(said in first.message for said in _OPEN))
+    return not (at_end or any(phrase in first.message for phrase in _OPEN))
 
 
 def is_continuation(text: str, line: str) -> bool:
@@ -45,8 +45,8 @@ def is_continuation(text: str, line: str) -> bool:
     """
     if text.lstrip().startswith(":") or line.lstrip().startswith(":"):
         return False
-    before, found = parse(Source(SHOWN, text))
-    if found or not before.items:
+    before, errors = parse(Source(SHOWN, text))
+    if errors or not before.items:
         return False
     if scan(line, SyntaxErrors(Source(SHOWN, line))).kinds[0] in NO_NL_BEFORE:
         return True
@@ -82,11 +82,11 @@ def parts_of(source: Source) -> tuple[list[tuple[tree.Statement, ...]], list[Dia
 
     Consecutive definitions form one part. Every other statement is a separate part.
     """
-    module, found = parse(source)
+    module, errors = parse(source)
     parts: list[tuple[tree.Statement, ...]] = []
     for item in module.items:
         if isinstance(item, DEFINITIONS) and parts and isinstance(parts[-1][0], DEFINITIONS):
             parts[-1] = (*parts[-1], item)
         else:
             parts.append((item,))
-    return parts, found
+    return parts, errors

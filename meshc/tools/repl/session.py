@@ -112,19 +112,19 @@ class Session:
 
     def project(self, files: Sequence[InputFile]) -> tuple[str, ...]:
         """Replace the project's modules, and return the Python names of those that changed."""
-        known = {file.relative: file for file in getattr(self, "_project", ())}
-        kept = [
-            known[file.relative]
-            if file.relative in known and known[file.relative].data == file.data
+        old_files = {file.relative: file for file in getattr(self, "_project", ())}
+        new_files = [
+            old_files[file.relative]
+            if file.relative in old_files and old_files[file.relative].data == file.data
             else file
             for file in files
         ]
-        self._project = kept
-        self.modules = {module_name(file.relative): file for file in kept}
+        self._project = new_files
+        self.modules = {module_name(file.relative): file for file in new_files}
         return tuple(
             python_name(module_name(file.relative))
-            for file in kept
-            if file.relative in known and known[file.relative] is not file
+            for file in new_files
+            if file.relative in old_files and old_files[file.relative] is not file
         )
 
     def forget(self) -> None:
@@ -138,9 +138,9 @@ class Session:
 
         Raises CompilationFailed for syntax errors.
         """
-        parts, found = parts_of(source)
-        if found:
-            raise CompilationFailed(found)
+        parts, errors = parts_of(source)
+        if errors:
+            raise CompilationFailed(errors)
         return parts
 
     def prepare(self, source: Source, part: tuple[tree.Statement, ...]) -> Prepared:
@@ -185,7 +185,7 @@ class Session:
 
     def _drop_unused(self) -> None:
         """Drop inputs that are shadowed and unused, so that they are no longer compiled."""
-        needed = {known.module for known in self.names.values()} | set(self._everywhere)
+        needed = {binding.module for binding in self.names.values()} | set(self._everywhere)
         for file in reversed(self._files):
             module, _ = self._shared.parsed[file]
             if module.name in needed:
@@ -207,28 +207,28 @@ class Session:
             if not at or not is_next_clause(items[at - 1], item)
         ]
         public = [_public(item) if item in first else item for item in items]
-        own = {str(item.name) for item in items if isinstance(item, NAMED)}
-        used = self._used(source.text, own)
+        defined_names = {str(item.name) for item in items if isinstance(item, NAMED)}
+        used = self._used(source.text, defined_names)
         if is_file:
             # Loading a file evaluates its `let`s, which would also re-evaluate session values.
-            used = {name: known for name, known in used.items() if not known.size}
-        made = self._analyse(source, self._imports(source.text, used), public)
+            used = {name: binding for name, binding in used.items() if not binding.size}
+        checked = self._analyse(source, self._imports(source.text, used), public)
         defines: dict[str, Known] = {}
         for item in first:
             if isinstance(item, NAMED):
                 defines[item.name] = Known(
-                    made.name,
+                    checked.name,
                     item.name,
-                    _type_of(made.typed, item),
+                    _type_of(checked.typed, item),
                     doc=getattr(item, "doc", "") or "",
                     members=_members(item),
                     is_function=isinstance(item, tree.FunctionDef),
                 )
             if isinstance(item, tree.SumDef):
                 for variant in item.variants:
-                    known = Known(made.name, item.name, is_defined=False)
-                    defines.setdefault(variant.name, known)
-        prepared = self._compiled(made, defines, used)
+                    binding = Known(checked.name, item.name, is_defined=False)
+                    defines.setdefault(variant.name, binding)
+        prepared = self._compiled(checked, defines, used)
         prepared.everywhere = any(
             isinstance(item, tree.ImplDef | tree.InterfaceDef) for item in items
         )
@@ -252,27 +252,27 @@ class Session:
                 body = (statement, values[0] if len(values) == 1 else tree.Tuple(end, values))
         used = self._used(source.text, set())
         function = _function(statement.span, body)
-        made = self._analyse(source, self._imports(source.text, used), (function,))
-        scheme = next(f.scheme for f in made.typed.functions if f.name == INPUT)
-        whole = prune(scheme.type if isinstance(scheme, Scheme) else scheme)
-        assert isinstance(whole, TFun)
-        result = prune(whole.result)
+        checked = self._analyse(source, self._imports(source.text, used), (function,))
+        scheme = next(f.scheme for f in checked.typed.functions if f.name == INPUT)
+        function_type = prune(scheme.type if isinstance(scheme, Scheme) else scheme)
+        assert isinstance(function_type, TFun)
+        result = prune(function_type.result)
         types = result.items if isinstance(result, TTuple) and len(bound) > 1 else (result,)
         is_unit = _shown_type(result) == "()"
         defines: dict[str, Known] = {}
         if isinstance(statement, tree.Let) or not is_unit:
-            for at, (own, type_) in enumerate(zip(bound, types, strict=False)):
-                defines[own] = Known(
-                    made.name,
+            for at, (bound_name, type_) in enumerate(zip(bound, types, strict=False)):
+                defines[bound_name] = Known(
+                    checked.name,
                     INPUT,
                     _shown_type(type_),
                     at,
                     len(bound),
                     is_defined=isinstance(statement, tree.Let),
                 )
-        prepared = self._compiled(made, defines, used)
-        prepared.job.module = python_name(made.name)
-        prepared.job.function = plan(made.typed).names["fn", INPUT, 0]
+        prepared = self._compiled(checked, defines, used)
+        prepared.job.module = python_name(checked.name)
+        prepared.job.function = plan(checked.typed).names["fn", INPUT, 0]
         prepared.type = _shown_type(result)
         prepared.shown = not isinstance(statement, tree.Let) and not is_unit
         prepared.arity = len(result.params) if isinstance(result, TFun) else None
@@ -280,32 +280,32 @@ class Session:
 
     # ------------------------------------------------------------------- modules
 
-    def _used(self, text: str, own: set[str]) -> dict[str, Known]:
-        """Return the session's names that occur in `text`, except those in `own`."""
-        words = set(re.findall(r"\w+", text)) - own
-        return {name: known for name, known in sorted(self.names.items()) if name in words}
+    def _used(self, text: str, defined_names: set[str]) -> dict[str, Known]:
+        """Return the session's names that occur in `text`, except those in `defined_names`."""
+        words = set(re.findall(r"\w+", text)) - defined_names
+        return {name: binding for name, binding in sorted(self.names.items()) if name in words}
 
     def _imports(self, text: str, used: dict[str, Known]) -> list[tree.Statement]:
         """Return the imports that an input needs, and a `let` for each session value it uses."""
         words = set(re.findall(r"\w+", text))
-        found = [
+        imports = [
             _import(tuple(name.split(".")))
             for name, file in self.modules.items()
             if PACKAGE_SEPARATOR not in file.relative
             and name.rpartition(".")[2] in words
             and not _is_module(used.get(name.rpartition(".")[2]))
         ]
-        found += [_import((name,)) for name in self._everywhere]
+        imports += [_import((name,)) for name in self._everywhere]
         lets: list[tree.Statement] = []
-        for name, known in used.items():
-            path = tuple(known.module.split("."))
-            if known.size:
-                lets.append(_let(name, known))
-            item = _import(path, known.name if known.name and not known.size else None)
-            found.append(
-                replace(item, alias=name) if _is_module(known) and name != path[-1] else item
+        for name, binding in used.items():
+            path = tuple(binding.module.split("."))
+            if binding.size:
+                lets.append(_let(name, binding))
+            item = _import(path, binding.name if binding.name and not binding.size else None)
+            imports.append(
+                replace(item, alias=name) if _is_module(binding) and name != path[-1] else item
             )
-        return [*found, *lets]
+        return [*imports, *lets]
 
     def _analyse(
         self, source: Source, needed: Sequence[tree.Statement], items: Iterable[tree.Statement]
@@ -321,9 +321,11 @@ class Session:
             self._count += 1
         name = f"Repl{self._count}"
         file = InputFile(f"repl{self._count}.mpl", source.path, b"")
-        written = tree.Module(tree.Span(0, len(source.text)), (*needed, *items), None)
-        lifted, found = lift_definitions(source, written)
-        module = ProjectModule(name, name, file.relative, source, lifted, False, found, written)
+        source_tree = tree.Module(tree.Span(0, len(source.text)), (*needed, *items), None)
+        lifted, diagnostics = lift_definitions(source, source_tree)
+        module = ProjectModule(
+            name, name, file.relative, source, lifted, False, diagnostics, source_tree
+        )
         module.is_repl_input = True
         self._shared.parsed[file] = module, []
         start = InputFile(_ENTRY, _ENTRY, f"import {name}\n".encode())
@@ -339,9 +341,11 @@ class Session:
         try:
             analysis = analysis or self._analysed([*self._project, *files])
         except (CompilationFailed, ProjectError) as failure:
-            found = failure.diagnostics if isinstance(failure, CompilationFailed) else []
-            own = bool(found) and all(each.source is source for each in found)
-            if own or len(used) == len(self._project):
+            diagnostics = failure.diagnostics if isinstance(failure, CompilationFailed) else []
+            is_input_error = bool(diagnostics) and all(
+                diagnostic.source is source for diagnostic in diagnostics
+            )
+            if is_input_error or len(used) == len(self._project):
                 raise
             # Errors in unrelated project modules must not block this input.
             analysis = self._analysed([*used, *files])
@@ -359,7 +363,7 @@ class Session:
     def _used_modules(self, module: ProjectModule) -> list[InputFile]:
         """Return the project modules that `module` and the session import, transitively."""
         session = [module, *(self._shared.parsed[file][0] for file in self._files)]
-        pending = [".".join(item.path) for each in session for item in each.imports()]
+        pending = [".".join(item.path) for importer in session for item in importer.imports()]
         used: set[InputFile] = set()
         while pending:
             path = pending.pop()
@@ -372,25 +376,30 @@ class Session:
         return [file for file in self._project if file in used]
 
     def _compiled(
-        self, made: _CheckedInput, defines: dict[str, Known], used: dict[str, Known] | None = None
+        self,
+        checked: _CheckedInput,
+        defines: dict[str, Known],
+        used: dict[str, Known] | None = None,
     ) -> Prepared:
-        codes = program_of(made.analysis, shared=self._shared).codes
-        self._uses_project |= any(each.name in self.modules for each in made.analysis.modules)
+        codes = program_of(checked.analysis, shared=self._shared).codes
+        self._uses_project |= any(
+            module.name in self.modules for module in checked.analysis.modules
+        )
         # The running program already has an entry module.
         codes = {name: code for name, code in codes.items() if name != ENTRY_MODULE}
-        names = plan(made.typed).names
+        names = plan(checked.typed).names
         lets = [
             (
-                python_name(made.name),
+                python_name(checked.name),
                 names["let", name],
-                python_name(known.module),
-                known.which if known.size > 1 else -1,
+                python_name(binding.module),
+                binding.which if binding.size > 1 else -1,
             )
-            for name, known in (used or {}).items()
-            if known.size
+            for name, binding in (used or {}).items()
+            if binding.size
         ]
-        warnings = [d for d in made.analysis.warnings if d.source is made.typed.source]
-        return Prepared(Job(codes, lets=lets), defines, warnings, made.file)
+        warnings = [d for d in checked.analysis.warnings if d.source is checked.typed.source]
+        return Prepared(Job(codes, lets=lets), defines, warnings, checked.file)
 
 
 @dataclass(slots=True)
@@ -423,7 +432,7 @@ def _reject_entities(typed: TypedModule) -> None:
     """
     for service in typed.services:
         if service.entity is not None:
-            found = Diagnostic(
+            diagnostic = Diagnostic(
                 "E0056",
                 "an entity cannot be defined in the REPL",
                 typed.source,
@@ -431,7 +440,7 @@ def _reject_entities(typed: TypedModule) -> None:
                 "its states would outlive this definition",
                 helps=["define it in a module of the project, and import that module"],
             )
-            raise CompilationFailed([found])
+            raise CompilationFailed([diagnostic])
 
 
 def _members(item: tree.Statement) -> tuple[str, ...]:
@@ -461,19 +470,19 @@ def _import(path: tuple[str, ...], name: str | None = None) -> tree.Import:
     return tree.Import(_NO_SPAN, path, _NO_SPAN, None if name is None else ((name, _NO_SPAN),))
 
 
-def _is_module(known: Known | None) -> bool:
+def _is_module(binding: Known | None) -> bool:
     """Return whether a name of the session was bound by `import`."""
-    return known is not None and not known.name
+    return binding is not None and not binding.name
 
 
-def _let(name: str, known: Known) -> tree.Let:
+def _let(name: str, binding: Known) -> tree.Let:
     """Build `let name = Repl1.repl_input()`, with a pattern like `(_, name, _)` for a tuple."""
     pattern: tree.Pattern = tree.PName(_NO_SPAN, name)
-    if known.size > 1:
-        parts: list[tree.Pattern] = [tree.PWildcard(_NO_SPAN) for _ in range(known.size)]
-        parts[known.which] = pattern
+    if binding.size > 1:
+        parts: list[tree.Pattern] = [tree.PWildcard(_NO_SPAN) for _ in range(binding.size)]
+        parts[binding.which] = pattern
         pattern = tree.PTuple(_NO_SPAN, tuple(parts))
-    function = tree.Field(_NO_SPAN, tree.Name(_NO_SPAN, known.module), INPUT, _NO_SPAN)
+    function = tree.Field(_NO_SPAN, tree.Name(_NO_SPAN, binding.module), INPUT, _NO_SPAN)
     return tree.Let(_NO_SPAN, pattern, None, tree.Call(_NO_SPAN, function, (), (), False))
 
 

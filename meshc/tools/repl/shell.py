@@ -178,11 +178,11 @@ class Shell:
         outcome = await self.machine.run(prepared.job, text)
         if outcome.kind != "value":
             self.failed = True
-            said = {"exit": f"exit({outcome.text})", "signal": outcome.text or "stopped"}
-            if outcome.kind in said:
-                self.error(said[outcome.kind])
+            messages = {"exit": f"exit({outcome.text})", "signal": outcome.text or "stopped"}
+            if outcome.kind in messages:
+                self.error(messages[outcome.kind])
             return False
-        replaced = {n for n, known in self.session.names.items() if known.is_function}
+        replaced = {n for n, binding in self.session.names.items() if binding.is_function}
         self.session.accept(prepared)
         if prepared.shown:
             value = outcome.text
@@ -192,10 +192,10 @@ class Shell:
                 value = f"<{prepared.type}>"
             write_out(escape_lines(f"{value} :: {prepared.type}\n"))
         elif not quiet:
-            for name, known in prepared.defines.items():
-                if known.is_defined:
-                    write_out(f"Defined: {name}{' :: ' + known.type if known.type else ''}\n")
-                    if known.is_function and name in replaced:
+            for name, binding in prepared.defines.items():
+                if binding.is_defined:
+                    write_out(f"Defined: {name}{' :: ' + binding.type if binding.type else ''}\n")
+                    if binding.is_function and name in replaced:
                         write_out(_REPLACED.format(name))
         return True
 

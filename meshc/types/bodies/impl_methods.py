@@ -56,23 +56,23 @@ class MethodChecking(FunctionState):
 def method_bodies(cx: Context) -> list[MethodChecking]:
     """Return the module's default methods and impl methods, with their declared types."""
     cx.level = 1
-    found: list[MethodChecking] = []
+    bodies: list[MethodChecking] = []
     for trait in cx.world.own.traits.values():
         for name in trait.defaults:
-            found.append(_default(cx, trait, name))
+            bodies.append(_default(cx, trait, name))
     for impl in cx.world.own.impls:
         for name, functions in impl.methods.items():
             for overload in functions.overloads.values():
-                found.append(_method(cx, impl, name, overload))
+                bodies.append(_method(cx, impl, name, overload))
     cx.level = 0
-    return found
+    return bodies
 
 
 def _default(cx: Context, trait: TraitInfo, name: str) -> MethodChecking:
     overload, method = trait.defaults[name], trait.methods[name]
-    own = overload.of = TVar(1)
+    self_type = overload.of = TVar(1)
     bound = TraitBound(trait.key, method.span)
-    mapping: dict[TVar, Type] = {trait.self_type: own}
+    mapping: dict[TVar, Type] = {trait.self_type: self_type}
     for parameter in trait.params:
         mapping[parameter] = TVar(1)
     overload.trait_args = bound.args = tuple(mapping[parameter] for parameter in trait.params)
@@ -86,8 +86,8 @@ def _default(cx: Context, trait: TraitInfo, name: str) -> MethodChecking:
         mapping[variable] = TVar(1)
     signature = substitute(method.type, mapping)
     assert isinstance(signature, TFun)
-    if method.has_self or own in free_variables([signature]):
-        bound.attach(cx, own, method.span)
+    if method.has_self or self_type in free_variables([signature]):
+        bound.attach(cx, self_type, method.span)
     names = {key: substitute(type_, mapping) for key, type_ in trait_params(trait).items()}
     letters = zip(method.variable_names, method.variables, strict=True)
     names.update((letter, mapping[variable]) for letter, variable in letters)

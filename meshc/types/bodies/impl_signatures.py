@@ -92,7 +92,7 @@ class ExpectedSignature:
         cx: Context,
         at: int | None,
         annotation: tree.TypeExpr,
-        written: Type,
+        annotated: Type,
         names: Mapping[str, Type],
     ) -> None:
         """Unify the annotation of parameter `at`, or of the result, with the interface's type.
@@ -101,16 +101,16 @@ class ExpectedSignature:
         """
         expected = self.type.result if at is None else self.type.params[at]
         rigid = free_variables(type_ for name, type_ in names.items() if "Self" not in name)
-        used = [variable for variable in free_variables([written]) if variable in rigid]
-        if at is None and written is UNINHABITED:
+        used = [variable for variable in free_variables([annotated]) if variable in rigid]
+        if at is None and annotated is UNINHABITED:
             return
-        shown = show(expected)
+        expected_text = show(expected)
         # Generic code never calls `iter` directly, and `ItemBound` checks its result.
         if self.impl.trait.key == "Iterable" and at is None:
-            is_valid = fits(expected, written)
+            is_valid = fits(expected, annotated)
         else:
             # A method may return a subtype and accept a supertype, because neither needs code.
-            target, source = (expected, written) if at is None else (written, expected)
+            target, source = (expected, annotated) if at is None else (annotated, expected)
             is_valid = coerce(cx, target, source, annotation.span) is None
         after = [prune(variable) for variable in rigid]
         if is_valid and all(
@@ -123,9 +123,9 @@ class ExpectedSignature:
         self._report(
             cx,
             annotation.span,
-            f"expected {shown}, found {text if used else show(written)}",
-            f"the interface declares {shown}",
-            f"change the {place} to {shown}",
+            f"expected {expected_text}, found {text if used else show(annotated)}",
+            f"the interface declares {expected_text}",
+            f"change the {place} to {expected_text}",
         )
 
     def check_variables(self, cx: Context, overload: Overload, declared: list[Type]) -> None:

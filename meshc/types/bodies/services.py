@@ -134,9 +134,9 @@ class ServiceChecking:
         types = client.type.params[client.ref.arity - len(handler.params) :]
         for param, type_ in zip(handler.params, types, strict=True):
             check_pattern(cx, env, param.pattern, type_)
-        found = infer_block(cx, env, handler.body, prune(frame.result))
+        actual = infer_block(cx, env, handler.body, prune(frame.result))
         span = tail_span(handler.body)
-        failure = coerce(cx, frame.result, found, handler.body.span, handler.body)
+        failure = coerce(cx, frame.result, actual, handler.body.span, handler.body)
         if failure is None:
             frame.returned = span
         settle_exits(cx, frame)
@@ -150,7 +150,7 @@ class ServiceChecking:
             helps = ["a `call` handler must return the new state and the reply: `(state, reply)`"]
         if handler.state is None:
             helps.append("to access the state, name it between bars: `do |state|`")
-        cx.mismatch(failure, frame.result, found, span, "this has type {found}", labels, helps)
+        cx.mismatch(failure, frame.result, actual, span, "this has type {found}", labels, helps)
 
     def _messages(self, cx: Context, messages: tree.Messages) -> None:
         assert self.message is not None
@@ -161,15 +161,15 @@ class ServiceChecking:
         inputs = [self.state, *self._init_params, *self._results.values(), *self._params]
         note_typed_receive(cx, messages, self.message, inputs)
         for inner, arm in scopes_of_arms(cx, env, messages.arms, self.message):
-            found = infer_block(cx, inner, arm.body, prune(self.state))
+            actual = infer_block(cx, inner, arm.body, prune(self.state))
             span = tail_span(arm.body)
-            failure = coerce(cx, self.state, found, arm.body.span, arm.body)
+            failure = coerce(cx, self.state, actual, arm.body.span, arm.body)
             if failure is None:
                 frame.returned = span
                 continue
             helps = ["each arm of a service's `receive` must return the new state"]
             label = "this has type {found}"
-            cx.mismatch(failure, self.state, found, span, label, self._state_label(), helps)
+            cx.mismatch(failure, self.state, actual, span, label, self._state_label(), helps)
         settle_exits(cx, frame)
 
     def _terminate(self, cx: Context, terminate: tree.Terminate) -> None:
@@ -196,14 +196,14 @@ class ServiceChecking:
             check_state_pattern(cx, pattern, self.state)
 
     def _state_label(self) -> list[Label]:
-        known = prune(self.state)
-        if isinstance(known, TVar) or (isinstance(known, TCon) and known is ERROR):
+        state_type = prune(self.state)
+        if isinstance(state_type, TVar) or (isinstance(state_type, TCon) and state_type is ERROR):
             return []
         span: Span = self.service.definition.name_span
         if self.service.init:
             span = self.service.init[0].name_span
-            return [labelled(span, "the initial state has type {}", known)]
-        return [labelled(span, "without `init` the state has type {}", known)]
+            return [labelled(span, "the initial state has type {}", state_type)]
+        return [labelled(span, "without `init` the state has type {}", state_type)]
 
     def _choose_process(self, cx: Context) -> None:
         """Decide which process runs `init`. The state type must be known."""

@@ -130,20 +130,20 @@ def _check_child(cx: Context, env: Env, child: tree.ChildSpec, *, is_template: b
 
 def _check_start(cx: Context, env: Env, name: str, start: tree.Expr) -> None:
     errors = cx.errors
-    wanted = TFun((), cx.fresh())
-    found = infer(cx, env, start, wanted)
+    expected = TFun((), cx.fresh())
+    actual = infer(cx, env, start, expected)
     cx.settle_open()
-    failure = cx.unify(wanted, found, start.span)
-    result = prune(wanted.result)
+    failure = cx.unify(expected, actual, start.span)
+    result = prune(expected.result)
     if cx.errors > errors:
         return
     if failure is not None or not _is_pid(cx, result, start.span):
-        shown = show(found if failure is not None else result)
+        type_text = show(actual if failure is not None else result)
         cx.error(
             "E0018",
-            f"start function of child `{name}` must return Pid, found {shown}",
+            f"start function of child `{name}` must return Pid, found {type_text}",
             start.span,
-            label=f"this {'has type' if failure is not None else 'returns'} {shown}",
+            label=f"this {'has type' if failure is not None else 'returns'} {type_text}",
             helps=[
                 (
                     "spawn the child in the start function: `start: fn -> spawn(actor, arguments…) "

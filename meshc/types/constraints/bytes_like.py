@@ -57,6 +57,6 @@ def _prefer_text(cx: Context, type_: Type, span: Span) -> None:
     def default() -> None:
         cx.unify(type_, STRING, span)
 
-    waiting = Deferred(type_, (), lambda known: None, default)
+    waiting = Deferred(type_, (), lambda resolved: None, default)
     cx.open.append(waiting)
     cx.bound(type_, waiting, span)

@@ -66,28 +66,28 @@ _MAX_DECLARATIONS = 100
 
 
 def coerce(
-    cx: Context, expected: Type, found: Type, span: Span, node: tree.Node | None = None
+    cx: Context, expected: Type, actual: Type, span: Span, node: tree.Node | None = None
 ) -> Failure | None:
-    """Convert a value of type `found` to the type `expected`. Return None or the failure.
+    """Convert a value of type `actual` to the type `expected`. Return None or the failure.
 
     `node` is the expression or block that produces the value. Without it, no code can be inserted,
     so only the conversions that cost nothing apply.
     """
     if node is not None and is_declared_json(expected):
-        if _is_determined_elsewhere(cx, node, found):
-            infer_as_text(cx, found, span)
-        if is_json_or_text(found):
-            found = STRING
-    elif _keeps_open(cx, expected, found, span, node):
+        if _is_determined_elsewhere(cx, node, actual):
+            infer_as_text(cx, actual, span)
+        if is_json_or_text(actual):
+            actual = STRING
+    elif _keeps_open(cx, expected, actual, span, node):
         return None
-    failure = cx.unify(expected, found, span)
+    failure = cx.unify(expected, actual, span)
     if failure is None:
         return None
-    is_body = prune(expected) == STRING and prune(found) == _RESPONSE
+    is_body = prune(expected) == STRING and prune(actual) == _RESPONSE
     if not (is_body or are_related(failure.left, failure.right)):
         return failure
     try:
-        if _Planner(cx, span).plan_value(found, expected) is None:
+        if _Planner(cx, span).plan_value(actual, expected) is None:
             return None
         if node is None:
             return failure
@@ -95,7 +95,7 @@ def coerce(
         for last in final_statements(node):
             if isinstance(last, tree.Return):
                 continue
-            source = found if last is node else cx.types.get(last, found)
+            source = actual if last is node else cx.types.get(last, actual)
             planner = _Planner(cx, span, is_strict=not has_only_valid_json(cx, last))
             plan = planner.plan_value(source, expected)
             if plan is None or (plan == ("json",) and is_valid_json(cx, last)):
@@ -109,14 +109,14 @@ def coerce(
 
 
 def _keeps_open(
-    cx: Context, expected: Type, found: Type, span: Span, node: tree.Node | None
+    cx: Context, expected: Type, actual: Type, span: Span, node: tree.Node | None
 ) -> bool:
     """Return whether a value converts without deciding a type that may be Json or String."""
-    if is_json_or_text(found):
+    if is_json_or_text(actual):
         return prune(expected) == STRING
     if not is_json_or_text(expected):
         return False
-    if prune(found) == JSON or (prune(found) == STRING and has_only_valid_json(cx, node)):
+    if prune(actual) == JSON or (prune(actual) == STRING and has_only_valid_json(cx, node)):
         if _is_parameter(cx, expected):
             return True
         cx.unify(expected, JSON, span)
@@ -195,20 +195,20 @@ def _stays_json(cx: Context, failure: Failure, node: tree.Node | None) -> bool:
 
 
 def widen_variable(
-    cx: Context, variable: TVar, found: Type, span: Span, node: tree.Node | None
+    cx: Context, variable: TVar, actual: Type, span: Span, node: tree.Node | None
 ) -> None:
-    """Rebind `variable` to a supertype that covers `found`, if `found` would need a check.
+    """Rebind `variable` to a supertype that covers `actual`, if `actual` would need a check.
 
-    `node` produces the value of type `found`. The caller guarantees that no code has consumed a
+    `node` produces the value of type `actual`. The caller guarantees that no code has consumed a
     value of the variable's current type.
     """
     if variable.ref is None:
         return
-    if _keep_parameter_open(cx, variable.ref, found, span):
+    if _keep_parameter_open(cx, variable.ref, actual, span):
         if prune(variable) == JSON:
-            variable.ref = found
+            variable.ref = actual
         return
-    common = _common_type(cx, variable.ref, found, reason(variable), span)
+    common = _common_type(cx, variable.ref, actual, reason(variable), span)
     if common is variable.ref or (_has_json(variable) and has_only_valid_json(cx, node)):
         return
     if coerce(cx, common, variable.ref, span) is None:
@@ -252,8 +252,8 @@ def _common_type(
     """
     done: dict[tuple[int, int, bool], Type] = {}
 
-    def visit(written: Type, other: Type, is_upper: bool) -> Type:
-        part, other = prune(written), prune(other)
+    def visit(original: Type, other: Type, is_upper: bool) -> Type:
+        part, other = prune(original), prune(other)
         key = (id(part), id(other), is_upper)
         if key not in done:
             common = part
@@ -267,7 +267,7 @@ def _common_type(
                 parts = (visit(*pair, is_upper != (at < inputs)) for at, pair in pairs)
                 common = rebuilt(part, tuple(parts))
             done[key] = common
-        return written if done[key] is part else done[key]
+        return original if done[key] is part else done[key]
 
     return visit(first, second, True)
 

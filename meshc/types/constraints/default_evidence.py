@@ -129,15 +129,15 @@ def note_method_instance(
 
 def restrict_open_types(cx: Context) -> None:
     """Restrict the types that only later modules can determine for this module's processes."""
-    own = cx.world.own
+    interface = cx.world.own
     types = [
         (f"service `{name}`", client.type)
-        for name, service in own.services.items()
+        for name, service in interface.services.items()
         for client in service.clients.values()
     ]
-    types += [(f"supervisor `{name}`", info.type) for name, info in own.supervisors.items()]
+    types += [(f"supervisor `{name}`", info.type) for name, info in interface.supervisors.items()]
     for name, type_ in types:
-        code = _GenericCode(name, f"annotate its parameters in the module {own.name}")
+        code = _GenericCode(name, f"annotate its parameters in the module {interface.name}")
         for variable in deeper(type_.type if isinstance(type_, Scheme) else type_, -1):
             if variable.level != GENERIC:
                 _require(cx, code, variable, variable, None)
@@ -182,8 +182,10 @@ class DefaultEvidence(Obligation):
         return DefaultEvidence(self.code, self.evidence, None)
 
     def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
-        known = (bound for bound in variable.bounds or () if isinstance(bound, DefaultEvidence))
-        if all(bound.subject() != self.subject() for bound in known):
+        evidence_bounds = (
+            bound for bound in variable.bounds or () if isinstance(bound, DefaultEvidence)
+        )
+        if all(bound.subject() != self.subject() for bound in evidence_bounds):
             super().attach(cx, variable, span)
 
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:

@@ -163,8 +163,8 @@ def _function(owner: str, name: str, arity: int) -> LibraryInfo | None:
         return None
     first = prune(_signature(info).params[0])
     # `Iter` functions accept any iterable, but as methods they apply only to iterators.
-    own = owner == "Iter" if isinstance(first, TVar) else getattr(first, "name", "") == owner
-    return info if own else None
+    is_method = owner == "Iter" if isinstance(first, TVar) else getattr(first, "name", "") == owner
+    return info if is_method else None
 
 
 class MethodBound(Obligation):
@@ -207,9 +207,9 @@ class MethodBound(Obligation):
             cx.unify(self.result, ERROR, at)
             return
         name = self.ref.name
-        found = self._method_of(cx, type_, at)
-        if found is None:
-            traits = [trait_name(each.trait) for each in self.ref.traits[:1]]
+        method_type = self._method_of(cx, type_, at)
+        if method_type is None:
+            traits = [trait_name(candidate.trait) for candidate in self.ref.traits[:1]]
             head = type_.name if isinstance(type_, TCon) else show(type_)
             helps = [
                 f"`{name}` is a method of {trait}: add `impl {trait} for {head}`"
@@ -231,11 +231,11 @@ class MethodBound(Obligation):
             )
             cx.unify(self.result, ERROR, at)
             return
-        wanted = TFun(self.arguments, self.result)
-        failure = coerce(cx, wanted, found, at)
+        expected = TFun(self.arguments, self.result)
+        failure = coerce(cx, expected, method_type, at)
         if failure is not None:
             label = f"method `{name}` has type {{expected}}, but is used as {{found}}"
-            cx.mismatch(failure, found, wanted, at, label, self.labels(), [])
+            cx.mismatch(failure, method_type, expected, at, label, self.labels(), [])
 
     def _method_of(self, cx: Context, type_: Type, at: Span) -> Type | None:
         """Return the type of the method on `type_` without its receiver parameter, or None."""
@@ -243,7 +243,9 @@ class MethodBound(Obligation):
         field = field_type(cx, type_, name)
         if field is not None:
             return field
-        impls = [impl for each in self.ref.traits for impl in impls_for(cx, each.trait, type_)]
+        impls = [
+            impl for trait_ref in self.ref.traits for impl in impls_for(cx, trait_ref.trait, type_)
+        ]
         if len(impls) > 1:
             traits = " and ".join(sorted({trait_name(impl.trait.key) for impl in impls}))
             cx.error(
@@ -302,8 +304,8 @@ class MethodBound(Obligation):
 
     def _without_receiver(self, cx: Context, method: Scheme | Type, type_: Type, at: Span) -> Type:
         """Instantiate `method` for the receiver `type_`, and drop the receiver parameter."""
-        known = prune(cx.instance(method))
-        if not isinstance(known, TFun) or not known.params:
+        signature = prune(cx.instance(method))
+        if not isinstance(signature, TFun) or not signature.params:
             return ERROR
-        cx.unify(known.params[0], type_, at)
-        return TFun(known.params[1:], known.result)
+        cx.unify(signature.params[0], type_, at)
+        return TFun(signature.params[1:], signature.result)

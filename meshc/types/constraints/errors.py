@@ -66,18 +66,18 @@ def mismatch_notes(failure: Failure) -> list[str]:
     return [note for type_ in types for note in hiding_notes(type_, *names)]
 
 
-def arity_help(source: Source, expected: TFun, found: tree.Node | None) -> str | None:
+def arity_help(source: Source, expected: TFun, argument: tree.Node | None) -> str | None:
     """Return help for a function that takes separate parameters instead of a tuple, or vice
     versa.
     """
     tuple_ = prune(expected.params[0]) if len(expected.params) == 1 else None
     parts = len(tuple_.items) if isinstance(tuple_, TTuple) else 0
-    if isinstance(found, tree.Name) and parts:
+    if isinstance(argument, tree.Name) and parts:
         names = ", ".join("abcdefgh"[:parts])
-        return f"destructure the tuple: `fn (({names})) -> {found.name}({names}) end`"
-    if not isinstance(found, tree.Closure):
+        return f"destructure the tuple: `fn (({names})) -> {argument.name}({names}) end`"
+    if not isinstance(argument, tree.Closure):
         return None
-    patterns: Sequence[tree.Node] = [param.pattern for param in found.clauses[0].params]
+    patterns: Sequence[tree.Node] = [param.pattern for param in argument.clauses[0].params]
     if len(patterns) == parts:
         names = _listed(source, patterns)
         return f"the function receives a single tuple: write `fn (({names})) -> …`"
@@ -93,13 +93,15 @@ def _listed(source: Source, nodes: Sequence[tree.Node]) -> str:
     return ", ".join(source.text[node.span.start : node.span.end] for node in nodes)
 
 
-def service_help(failure: Failure, found: Type, written: str, annotation: str | None) -> list[str]:
+def service_help(
+    failure: Failure, actual: Type, source_text: str, annotation: str | None
+) -> list[str]:
     """Return help if unification failed for pids of different services.
 
     Args:
         failure: The unification failure.
-        found: The type of the rejected expression.
-        written: The source text of that expression.
+        actual: The type of the rejected expression.
+        source_text: The source text of that expression.
         annotation: Advice on annotating the declaration that receives the value. The default is to
             annotate the value itself.
     """
@@ -109,8 +111,8 @@ def service_help(failure: Failure, found: Type, written: str, annotation: str | 
     ):
         return []
     if annotation is None:
-        value = "…" if "\n" in written else written
-        annotation = f"bind the value first: `let value :: {pid_annotation(found)} = {value}`"
+        value = "…" if "\n" in source_text else source_text
+        annotation = f"bind the value first: `let value :: {pid_annotation(actual)} = {value}`"
     return [
         (
             "these pids belong to different services; pass the pid of the expected service, or, "
@@ -127,9 +129,9 @@ def pid_annotation(type_: Type) -> str:
 
 def number_help(expected: Type, text: str) -> list[str]:
     """Return help on rewriting the number literal `text` as a literal of the `expected` type."""
-    whole, dot, fraction = text.removeprefix("-").replace("_", "").partition(".")
+    integer_part, dot, fraction = text.removeprefix("-").replace("_", "").partition(".")
     type_ = prune(expected)
-    if not whole.isdecimal() or not isinstance(type_, TCon):
+    if not integer_part.isdecimal() or not isinstance(type_, TCon):
         return []
     if type_.built_in == "Float" and not dot:
         return [change(f"write `{text}.0`", f"{text}.0")]
@@ -145,23 +147,23 @@ UNWRAP = change("unwrap the value with `case`, `?` or `unwrap_or(…)`", "{}?")
 """Help for an Option or Result that is used without being unwrapped."""
 
 
-def conversion_help(expected: Type, found: Type) -> list[str]:
-    """Return help on converting a value of type `found` to type `expected`."""
-    expected, found = prune(expected), prune(found)
+def conversion_help(expected: Type, actual: Type) -> list[str]:
+    """Return help on converting a value of type `actual` to type `expected`."""
+    expected, actual = prune(expected), prune(actual)
     if isinstance(expected, TTuple) and not expected.items:
         return ["to discard the value, add `()` on the next line"]
     if not isinstance(expected, TCon):
         return []
-    if isinstance(found, TTuple) and not found.items:
+    if isinstance(actual, TTuple) and not actual.items:
         return ["this evaluates to `()`, as do `println`, loops, and `if` without `else`"]
-    if expected.built_in == "Option" and expected.args and _alike(expected.args[0], found):
+    if expected.built_in == "Option" and expected.args and _alike(expected.args[0], actual):
         return [change("wrap the value in `Some(...)`", "Some({})")]
-    if expected.built_in == "Result" and expected.args and _alike(expected.args[0], found):
+    if expected.built_in == "Result" and expected.args and _alike(expected.args[0], actual):
         return [change("wrap the value in `Ok(...)`", "Ok({})")]
-    if not isinstance(found, TCon):
+    if not isinstance(actual, TCon):
         return []
-    match expected.built_in, found.built_in:
-        case _, "Option" | "Result" if found.args and _alike(expected, found.args[0]):
+    match expected.built_in, actual.built_in:
+        case _, "Option" | "Result" if actual.args and _alike(expected, actual.args[0]):
             return [UNWRAP]
         case "Float", "Int":
             return [change("use Float conversion: `Int.to_float(n)`", "Int.to_float({})")]

@@ -89,8 +89,8 @@ class FieldBound(Obligation):
                 failure = cx.unify(bound.type, self.type, at)
                 if failure is not None:
                     label = f"field `{self.name}` has type {{expected}}, but {{found}} is needed"
-                    shown = [self.origin, bound.shown(cx.source)]
-                    labels = [label for label in shown if label is not None]
+                    origins = [self.origin, bound.shown(cx.source)]
+                    labels = [label for label in origins if label is not None]
                     cx.mismatch(failure, bound.type, self.type, at, label, labels, [])
                 bound.access |= self.access
                 return

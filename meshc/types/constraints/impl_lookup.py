@@ -38,9 +38,9 @@ def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
         module = cx.scope.module_of(path[-2], name)
         if module is not None and module in world.others:
             return world.others[module].traits.get(name)
-    own = world.own.traits.get(name)
-    if own is not None:
-        return own
+    local_trait = world.own.traits.get(name)
+    if local_trait is not None:
+        return local_trait
     imported = cx.scope.names.get(name)
     # A module that is not imported cannot hide a built-in trait.
     others = () if name in RESERVED_KEYS else cx.scope.reachable(world.others)
@@ -52,9 +52,9 @@ def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
         return find_trait(cx, name.rsplit(".", 1))
     for module in reversed(modules):
         interface = world.others.get(module)
-        found = interface.traits.get(name) if interface is not None else None
-        if found is not None:
-            return found
+        trait = interface.traits.get(name) if interface is not None else None
+        if trait is not None:
+            return trait
     return KNOWN.get(name) or world.traits.by_key.get(name)
 
 
@@ -113,8 +113,8 @@ def impls_for(cx: Context, key: str, type_: Type) -> list[ImplInfo]:
     head = head_of(type_)
     if head is None:
         return []
-    found = cx.world.traits.impls(key, head)
-    return [impl for impl in found if fits(impl.target, type_)]
+    candidates = cx.world.traits.impls(key, head)
+    return [impl for impl in candidates if fits(impl.target, type_)]
 
 
 def impl_with(cx: Context, key: str, type_: Type, args: Sequence[Type]) -> ImplInfo | None:
@@ -122,10 +122,10 @@ def impl_with(cx: Context, key: str, type_: Type, args: Sequence[Type]) -> ImplI
 
     Return None if no impl or more than one impl matches.
     """
-    found = impls_for(cx, key, type_)
+    impls = impls_for(cx, key, type_)
     if args:
-        found = [i for i in found if all(map(fits, i.args, args))]
-    return found[0] if len(found) == 1 else None
+        impls = [i for i in impls if all(map(fits, i.args, args))]
+    return impls[0] if len(impls) == 1 else None
 
 
 def has_other_output(cx: Context, key: str) -> bool:
@@ -228,39 +228,41 @@ def relate(
     """
     impl = impl_with(cx, key, type_, args)
     if impl is None:
-        for name, wanted in associated.items():
-            found = _built_in(key, prune(type_), name)
-            if found is not None:
-                _expect_type(cx, key, name, wanted, found, span)
+        for name, expected in associated.items():
+            actual = _built_in(key, prune(type_), name)
+            if actual is not None:
+                _expect_type(cx, key, name, expected, actual, span)
         return
     mapping = instance(cx, impl, type_, span)
-    for wanted, arg in zip(args, impl.args, strict=False):
-        cx.unify(wanted, substitute(arg, mapping), span)
-    for name, wanted in associated.items():
-        found = associated_type(cx, impl, mapping, name)
-        if found is not None:
-            _expect_type(cx, key, name, wanted, found, span)
+    for expected, arg in zip(args, impl.args, strict=False):
+        cx.unify(expected, substitute(arg, mapping), span)
+    for name, expected in associated.items():
+        actual = associated_type(cx, impl, mapping, name)
+        if actual is not None:
+            _expect_type(cx, key, name, expected, actual, span)
 
 
-def _expect_type(cx: Context, key: str, name: str, wanted: Type, found: Type, span: Span) -> None:
+def _expect_type(
+    cx: Context, key: str, name: str, expected: Type, actual: Type, span: Span
+) -> None:
     method, colon, place = name.partition(":")
     if not colon or place.startswith(OMITTED_ARGUMENT):
-        failure = cx.unify(wanted, found, span)
+        failure = cx.unify(expected, actual, span)
     elif place == "result":
-        failure = coerce(cx, wanted, found, span)
+        failure = coerce(cx, expected, actual, span)
     else:
-        failure = coerce(cx, found, wanted, span)
+        failure = coerce(cx, actual, expected, span)
     if failure is None:
         return
     if not colon:
-        what = f"`{name}` of {trait_name(key)} is {{found}} here, but {{expected}} is needed"
+        label = f"`{name}` of {trait_name(key)} is {{found}} here, but {{expected}} is needed"
     elif place.startswith(OMITTED_ARGUMENT):
-        what = f"the type of `{method}` contains {{found}} here, but {{expected}} is needed"
+        label = f"the type of `{method}` contains {{found}} here, but {{expected}} is needed"
     elif place == "result":
-        what = f"`{method}` returns {{found}} here, but {{expected}} is needed"
+        label = f"`{method}` returns {{found}} here, but {{expected}} is needed"
     else:
-        what = f"`{method}` takes {{found}} here, but the argument has type {{expected}}"
-    cx.mismatch(failure, wanted, found, span, what, helps=[])
+        label = f"`{method}` takes {{found}} here, but the argument has type {{expected}}"
+    cx.mismatch(failure, expected, actual, span, label, helps=[])
 
 
 def _built_in(key: str, type_: Type, name: str) -> Type | None:

@@ -44,18 +44,18 @@ class Origins:
         self._starts: list[int] | None = None
 
     def labels(
-        self, failure: Failure, found: Type, span: Span, given: Sequence[Label]
+        self, failure: Failure, actual: Type, span: Span, rule_labels: Sequence[Label]
     ) -> list[Label]:
-        """Return `given` plus provenance labels for a mismatch at `span`.
+        """Return `rule_labels` plus provenance labels for a mismatch at `span`.
 
-        `given` holds the labels that the typing rule supplied for the expected type.
+        `rule_labels` holds the labels that the typing rule supplied for the expected type.
         """
-        labels = list(given)
+        labels = list(rule_labels)
         if not labels and failure.expected_because is not None:
             text = f"expected {show(failure.left)} because of this"
             _add(labels, span, Label(failure.expected_because, text))
             _add(labels, span, self._definition(failure.expected_because))
-        for label in given:
+        for label in rule_labels:
             if label.source is None:
                 _add(labels, span, self._definition(label.span))
         definition = self._definition(span)
@@ -201,8 +201,8 @@ class Origins:
         return None
 
     def _of_field(self, node: tree.Field) -> Label | None:
-        known = prune(self._types.get(node.object) or TVar(0))
-        info = self._world.struct(known) if isinstance(known, TCon) else None
+        object_type = prune(self._types.get(node.object) or TVar(0))
+        info = self._world.struct(object_type) if isinstance(object_type, TCon) else None
         if info is None or node.name not in info.spans:
             return None
         return Label(info.spans[node.name], f"field `{node.name}` is declared here", info.source)
@@ -212,8 +212,10 @@ def overload_of(world: GlobalEnv, ref: object) -> Overload | None:
     """Return the declaration of the project function that `ref` refers to, or None."""
     if not isinstance(ref, FunctionRef):
         return None
-    own = world.own
-    interface: Interface | None = own if ref.module == own.name else world.others.get(ref.module)
+    own_interface = world.own
+    interface: Interface | None = (
+        own_interface if ref.module == own_interface.name else world.others.get(ref.module)
+    )
     functions = interface.functions.get(ref.name) if interface is not None else None
     return functions.overloads.get(ref.arity) if functions is not None else None
 

@@ -34,9 +34,9 @@ def column_type(cx: Context, declared: Type, span: Span) -> Type:
     """Return the type of a value read from a map whose value type is `declared`."""
     if prune(declared) != ANY:
         return declared
-    found = cx.fresh()
-    _decide(cx, found, span)
-    return found
+    value_type = cx.fresh()
+    _decide(cx, value_type, span)
+    return value_type
 
 
 def shape(type_: Type | None) -> tuple[str, ...] | None:
@@ -44,39 +44,39 @@ def shape(type_: Type | None) -> tuple[str, ...] | None:
 
     Return None if `type_` is not a valid column type.
     """
-    known = prune(type_) if type_ is not None else None
-    if known in (STRING, ANY):
-        return (known.name,)
-    if isinstance(known, TCon) and known.built_in in ("List", "Map"):
-        inner = shape(known.args[-1])
-        return None if inner is None else (known.name, *inner)
+    pruned = prune(type_) if type_ is not None else None
+    if pruned in (STRING, ANY):
+        return (pruned.name,)
+    if isinstance(pruned, TCon) and pruned.built_in in ("List", "Map"):
+        inner = shape(pruned.args[-1])
+        return None if inner is None else (pruned.name, *inner)
     return None
 
 
 def _decide(cx: Context, type_: Type, span: Span) -> None:
     """Require `type_` to be a valid column type, and schedule defaults for its unknown parts."""
-    known = prune(type_)
-    if isinstance(known, TVar):
+    pruned = prune(type_)
+    if isinstance(pruned, TVar):
         waiting = Deferred(
-            known,
+            pruned,
             (),
-            lambda found: _decide(cx, found, span),
-            lambda: _default(cx, known, span),
+            lambda resolved: _decide(cx, resolved, span),
+            lambda: _default(cx, pruned, span),
         )
         waiting.late = True
         cx.open.append(waiting)
-        cx.bound(known, waiting, span)
-    elif isinstance(known, TCon) and known.built_in == "List":
-        _decide(cx, known.args[0], span)
-    elif isinstance(known, TCon) and known.built_in == "Map":
-        cx.unify(known.args[0], STRING, span)
-        _decide(cx, known.args[1], span)
-    elif known not in (STRING, ANY) and not (isinstance(known, TCon) and fits_anything(known)):
+        cx.bound(pruned, waiting, span)
+    elif isinstance(pruned, TCon) and pruned.built_in == "List":
+        _decide(cx, pruned.args[0], span)
+    elif isinstance(pruned, TCon) and pruned.built_in == "Map":
+        cx.unify(pruned.args[0], STRING, span)
+        _decide(cx, pruned.args[1], span)
+    elif pruned not in (STRING, ANY) and not (isinstance(pruned, TCon) and fits_anything(pruned)):
         cx.error(
             "E0001",
-            f"expected String, Map or List, found {show(known)}",
+            f"expected String, Map or List, found {show(pruned)}",
             span,
-            label=f"{show(known)} is not a valid column type",
+            label=f"{show(pruned)} is not a valid column type",
             helps=[_COLUMN_HELP],
         )
 

@@ -204,7 +204,7 @@ class Context:
         self,
         failure: Failure,
         expected: Type,
-        found: Type,
+        actual: Type,
         span: Span,
         label: str = "",
         labels: Iterable[Label] = (),
@@ -217,14 +217,14 @@ class Context:
         In `label`, `{expected}` and `{found}` are replaced by the printed types. `helps` overrides
         the default conversion suggestions. `annotation` is passed to `service_help`.
         """
-        wanted, got = show_pair(expected, found)
+        expected_text, got = show_pair(expected, actual)
         if failure.kind != "infinite":
-            labels = self.origins.labels(failure, found, span, list(labels))
+            labels = self.origins.labels(failure, actual, span, list(labels))
         if failure.kind == "infinite":
-            part, whole = show_inside(failure.left, failure.right)
+            part, outer = show_inside(failure.left, failure.right)
             self.error(
                 "E0002",
-                f"infinite type: {part} occurs in {whole}",
+                f"infinite type: {part} occurs in {outer}",
                 span,
                 label="recursive type here",
                 labels=labels,
@@ -232,9 +232,9 @@ class Context:
                 fix="a value's type cannot contain itself",
             )
             return
-        text = label.format(expected=wanted, found=got) if label else f"this has type {got}"
+        text = label.format(expected=expected_text, found=got) if label else f"this has type {got}"
         if failure.kind == "undeclared":
-            message = f"expected {wanted}, found {got}"
+            message = f"expected {expected_text}, found {got}"
             note = "this Json is only inferred, so a String does not convert to it"
             self.error(
                 "E0068", message, span, label=text, labels=labels, notes=[note], helps=JSON_REMEDIES
@@ -244,7 +244,7 @@ class Context:
             left, right = prune(failure.left), prune(failure.right)
             assert isinstance(left, TFun) and isinstance(right, TFun)
             help_ = arity_help(self.source, left, self.origins.expression(span))
-            help_ = help_ or f"a function of type {wanted} is needed here"
+            help_ = help_ or f"a function of type {expected_text} is needed here"
             self.error(
                 "E0003",
                 f"expected {count(len(left.params), 'argument')}, found {len(right.params)}",
@@ -255,9 +255,9 @@ class Context:
                 fix=help_,
             )
             return
-        suggestions = list(helps) if helps is not None else self.suggestions(expected, found, span)
-        written = self.source.text[span.start : span.end]
-        suggestions = service_help(failure, found, written, annotation) or suggestions
+        suggestions = list(helps) if helps is not None else self.suggestions(expected, actual, span)
+        source_text = self.source.text[span.start : span.end]
+        suggestions = service_help(failure, actual, source_text, annotation) or suggestions
         if _LOADED in (prune(failure.left), prune(failure.right)):
             suggestions = [
                 "a row with preloaded associations has values of several types; declare such a "
@@ -268,7 +268,7 @@ class Context:
             suggestions = [_CONVERSION_HELP.format(*show_pair(failure.left, failure.right))]
         self.error(
             "E0066" if is_conversion else "E0001",
-            f"expected {wanted}, found {got}",
+            f"expected {expected_text}, found {got}",
             span,
             label=text,
             labels=labels,
@@ -277,20 +277,20 @@ class Context:
             fix=suggestions[0] if suggestions else None,
         )
 
-    def suggestions(self, expected: Type, found: Type, span: Span) -> list[str]:
+    def suggestions(self, expected: Type, actual: Type, span: Span) -> list[str]:
         """Return help on converting the value at `span` to the `expected` type."""
-        written = self.source.text[span.start : span.end]
+        source_text = self.source.text[span.start : span.end]
         return (
-            _to_string_help(self.world, expected, found, written)
-            or number_help(expected, written)
-            or conversion_help(expected, found)
+            _to_string_help(self.world, expected, actual, source_text)
+            or number_help(expected, source_text)
+            or conversion_help(expected, actual)
         )
 
-    def unavailable(self, what: str, span: Span, instead: str = "") -> None:
+    def unavailable(self, feature: str, span: Span, instead: str = "") -> None:
         """Report a construct that this version does not support (P0002)."""
         self.error(
             "P0002",
-            f"{what} are not supported by this version of meshc",
+            f"{feature} are not supported by this version of meshc",
             span,
             label="not supported",
             helps=[instead] if instead else [],
@@ -316,7 +316,7 @@ class Context:
         return generalise(type_, self.level, self.source)
 
     def unify(
-        self, expected: Type, found: Type, span: Span, *, mixes: bool = False
+        self, expected: Type, actual: Type, span: Span, *, mixes: bool = False
     ) -> Failure | None:
         """Unify two types, and solve the constraints on the variables that become bound.
 
@@ -324,7 +324,7 @@ class Context:
         pids of different services unify.
         """
         triggered: Triggered = []
-        failure = unification.unify(expected, found, triggered, span, mixes=mixes)
+        failure = unification.unify(expected, actual, triggered, span, mixes=mixes)
         if triggered:
             self._settle(triggered, span)
         return failure
@@ -363,14 +363,14 @@ class Context:
         """Apply the defaults of all pending constraints. Call this when inference can learn no
         more.
         """
-        late: list[Deferred] = []
+        postponed: list[Deferred] = []
         for waiting in self.open:
             if waiting.late:
-                late.append(waiting)
+                postponed.append(waiting)
             else:
                 waiting.settle_by_default(self)
         self.open = []
-        for waiting in late:
+        for waiting in postponed:
             waiting.settle_by_default(self)
         if self.open:
             self.settle_open()
@@ -387,7 +387,7 @@ class Context:
         This affects only constraints on variables deeper than `level` whose default is valid for
         every instantiation.
         """
-        kept: list[Deferred] = []
+        remaining: list[Deferred] = []
         waiting_now, self.open = self.open, []
         for waiting in waiting_now:
             receiver = prune(waiting.receiver)
@@ -400,8 +400,8 @@ class Context:
             ):
                 waiting.settle_by_default(self)
             else:
-                kept.append(waiting)
-        self.open = kept + self.open
+                remaining.append(waiting)
+        self.open = remaining + self.open
 
 
 class Constraint(Bound):
@@ -459,9 +459,9 @@ class Obligation(Constraint):
         return [self.origin] if self.origin is not None else []
 
     def general(self, source: Source | None) -> Obligation:
-        made = self.replaced(lambda type_: type_)
-        made.span, made.origin = None, self.shown(source)
-        return made
+        generalized = self.replaced(lambda type_: type_)
+        generalized.span, generalized.origin = None, self.shown(source)
+        return generalized
 
     def replaced(self, change: Callable[[Type], Type]) -> Obligation:
         raise AssertionError(type(self).__name__)
@@ -572,20 +572,20 @@ class Pin(Constraint):
             super().attach(cx, variable, span)
 
 
-def _to_string_help(world: GlobalEnv, expected: Type, found: Type, written: str) -> list[str]:
+def _to_string_help(world: GlobalEnv, expected: Type, actual: Type, source: str) -> list[str]:
     """Return help on converting a value to a String if its type lacks Display and Debug.
 
-    `written` is the source text of the value.
+    `source` is the source text of the value.
     """
     if prune(expected) != STRING:
         return []
-    declared = _declared(found)
+    declared = _declared(actual)
     unprintable = [con for con in declared if not _has_text(world, con)]
     if not unprintable:
         return []
     if all("Json" in (world.derives(con) or ()) for con in declared):
-        shown = written if len(written) <= _MAX_QUOTED_LENGTH and "\n" not in written else "…"
-        return [f"use `Json.encode({shown})` to convert it to JSON"]
+        quoted_source = source if len(source) <= _MAX_QUOTED_LENGTH and "\n" not in source else "…"
+        return [f"use `Json.encode({quoted_source})` to convert it to JSON"]
     names = " and ".join(f"`{name}`" for name in dict.fromkeys(con.name for con in unprintable))
     return [
         f'add `Display` to the `deriving(…)` clause of {names}, and use interpolation: `"${{…}}"`'
@@ -594,9 +594,9 @@ def _to_string_help(world: GlobalEnv, expected: Type, found: Type, written: str)
 
 def _declared(type_: Type) -> list[TCon]:
     """Return the user-defined types that occur in `type_`."""
-    known = prune(type_)
-    own = [known] if isinstance(known, TCon) and known.module is not None else []
-    return own + [con for part in children(known) for con in _declared(part)]
+    pruned = prune(type_)
+    outermost = [pruned] if isinstance(pruned, TCon) and pruned.module is not None else []
+    return outermost + [con for part in children(pruned) for con in _declared(part)]
 
 
 def _has_text(world: GlobalEnv, con: TCon) -> bool:

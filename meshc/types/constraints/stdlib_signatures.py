@@ -115,8 +115,8 @@ def flat_alias(name: str) -> LibraryInfo | None:
                 continue
             if module not in _TRAIT_MODULES and module not in _WITHOUT_FLAT_NAMES:
                 _flat.setdefault(f"{module.lower()}_{short}", function)
-    found = _flat.get(name)
-    return None if found is None else _info(found)
+    aliased = _flat.get(name)
+    return None if aliased is None else _info(aliased)
 
 
 def library_module(module: str) -> list[str]:
@@ -307,10 +307,10 @@ class CallbackBound(Obligation):
                 if failure is not None:
                     cx.mismatch(failure, option, type_, at)
                 return
-        shown = " or ".join(map(show, self.options))
+        expected_text = " or ".join(map(show, self.options))
         cx.error(
             "E0001",
-            f"expected {shown}, found {show(type_)}",
+            f"expected {expected_text}, found {show(type_)}",
             at,
             label="this is not one of the accepted function types",
         )

@@ -110,23 +110,23 @@ class TraitBound(Obligation):
         return self.trait, *self.associated
 
     def replaced(self, change: Callable[[Type], Type]) -> TraitBound:
-        made = TraitBound(self.trait, None, self.origin)
-        made.is_generic = True
+        bound = TraitBound(self.trait, None, self.origin)
+        bound.is_generic = True
         if self.args:
-            made.args = tuple(map(change, self.args))
+            bound.args = tuple(map(change, self.args))
         if self.associated:
-            made.associated = {name: change(type_) for name, type_ in self.associated.items()}
-        return made
+            bound.associated = {name: change(type_) for name, type_ in self.associated.items()}
+        return bound
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
         """Format the bound as in `A: Container<Item = B>`, omitting implied associated types."""
         if self.is_weak:
             return ""
-        given = [show(type_) for type_ in self.args]
-        given += [
+        argument_texts = [show(type_) for type_ in self.args]
+        argument_texts += [
             f"{name} = {show(type_)}" for name, type_ in self.associated.items() if ":" not in name
         ]
-        arguments = f"<{', '.join(given)}>" if given else ""
+        arguments = f"<{', '.join(argument_texts)}>" if argument_texts else ""
         return f"{subject}: {self.trait}{arguments}"
 
     def types(self) -> tuple[Type, ...]:
@@ -178,10 +178,10 @@ class TraitBound(Obligation):
         for mine, other in zip(self.args, bound.args, strict=False):
             cx.unify(other, mine, span)
         for name, type_ in self.associated.items():
-            known = bound.associated.setdefault(name, type_)
-            failure = cx.unify(known, type_, span)
+            earlier_type = bound.associated.setdefault(name, type_)
+            failure = cx.unify(earlier_type, type_, span)
             if failure is not None:
-                cx.mismatch(failure, known, type_, span)
+                cx.mismatch(failure, earlier_type, type_, span)
 
 
 def trait_bound(cx: Context, variable: TVar, trait: str, span: Span) -> TraitBound:
@@ -292,11 +292,11 @@ def note_zero(cx: Context, name: str, function: Type, span: Span) -> None:
     """Add the `ZERO` bound to the result type if library function `name` can return a zero
     value.
     """
-    known = prune(function)
-    if name in RETURNS_ZERO and isinstance(known, TFun):
-        require(cx, known.result, ZERO, span)
+    signature = prune(function)
+    if name in RETURNS_ZERO and isinstance(signature, TFun):
+        require(cx, signature.result, ZERO, span)
         if name != "Map.get":
-            require(cx, known.result, SUM, span)
+            require(cx, signature.result, SUM, span)
 
 
 def declare_bound(cx: Context, type_: Type, trait: str, span: Span) -> None:
@@ -576,18 +576,18 @@ def _find_missing_json(
     stack: list[tuple[Type, str, Type | None]] = [(type_, trait, None)]
     seen: set[tuple[int, str]] = set()
     while stack:
-        part, wanted, keyed = stack.pop()
+        part, required, keyed = stack.pop()
         part = prune(part)
-        if (id(part), wanted) in seen:
+        if (id(part), required) in seen:
             continue
-        seen.add((id(part), wanted))
+        seen.add((id(part), required))
         if isinstance(part, TVar):
             if span is not None:
-                TraitBound(wanted, span, origin).attach(cx, part, span)
-        elif isinstance(part, TFun) or (wanted == "ToJson" and is_mixed(part)):
+                TraitBound(required, span, origin).attach(cx, part, span)
+        elif isinstance(part, TFun) or (required == "ToJson" and is_mixed(part)):
             return part, trait
         elif not (isinstance(part, TCon) and fits_anything(part)):
-            parts = json_parts(cx, part, wanted)
+            parts = json_parts(cx, part, required)
             if parts is None:
                 return keyed or part, trait
             for inner, trait_of_inner in reversed(parts):
@@ -616,10 +616,11 @@ def has_builtin_impl(con: TCon, trait: str) -> bool:
 
 def _help_lines(cx: Context, type_: Type, trait: str) -> list[str]:
     type_ = prune(type_)
-    known = {info.name: info.undeclared for info in cx.world.traits.by_key.values()}
-    if known.get(trait, True) and trait not in BUILT_IN:
+    undeclared_by_name = {info.name: info.undeclared for info in cx.world.traits.by_key.values()}
+    if undeclared_by_name.get(trait, True) and trait not in BUILT_IN:
         near = suggest(
-            trait, [*(n for n, undeclared in known.items() if not undeclared), *BUILT_IN]
+            trait,
+            [*(n for n, undeclared in undeclared_by_name.items() if not undeclared), *BUILT_IN],
         )
         if near is not None:
             return [suggestion_for(near)]

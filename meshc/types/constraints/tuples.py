@@ -113,8 +113,8 @@ class ComponentBound(Obligation):
                 cx.mismatch(failure, component, items[self.at], at, text, self.labels(), [])
         else:
             size = f"{len(items)} component{'' if len(items) == 1 else 's'}"
-            wanted = f"expected a tuple of length {self.at + 1} or more, found {show(tuple_)}"
-            message = wanted if self.at >= 0 else f"tuple index {self.at} is negative"
+            too_short = f"expected a tuple of length {self.at + 1} or more, found {show(tuple_)}"
+            message = too_short if self.at >= 0 else f"tuple index {self.at} is negative"
             self._report(cx, message, f"this has {size}", at)
 
     def _report(self, cx: Context, message: str, label: str, at: Span) -> None:

@@ -31,18 +31,18 @@ class TypeArguments:
         self._hint = hint
         self._consumed: set[TVar] = set()
 
-    def accept(self, parameter: Type, found: Type, span: Span) -> Type:
-        """Widen the type arguments in `parameter` for a value of type `found`.
+    def accept(self, parameter: Type, actual: Type, span: Span) -> Type:
+        """Widen the type arguments in `parameter` for a value of type `actual`.
 
         Return the type of the value for the caller to unify with `parameter`.
         """
         if not self._variables:
-            return found
+            return actual
         self.note_consumers(parameter)
-        found = self._widen(parameter, found, span)
+        actual = self._widen(parameter, actual, span)
         if self._hint is not None:
             self._widen(self._result, self._hint, None)
-        return found
+        return actual
 
     def note_consumers(self, parameter: Type, *, consumes: bool = False) -> None:
         """Stop mixing services in the type arguments that a value of this type can consume."""
@@ -59,25 +59,25 @@ class TypeArguments:
         for at, part in enumerate(children(parameter)):
             self.note_consumers(part, consumes=consumes or at < inputs)
 
-    def _widen(self, declared: Type, found: Type, span: Span | None) -> Type:
+    def _widen(self, declared: Type, actual: Type, span: Span | None) -> Type:
         """Widen for the value at `span`, or for the expected result type if `span` is None."""
         if not isinstance(declared, TVar):
-            known = prune(found)
-            if not same_shape(declared, known):
-                return found
-            pairs = zip(children(declared), children(known), strict=True)
-            widened = rebuilt(known, tuple(self._widen(*pair, span) for pair in pairs))
-            return found if widened is known else widened
+            pruned = prune(actual)
+            if not same_shape(declared, pruned):
+                return actual
+            pairs = zip(children(declared), children(pruned), strict=True)
+            widened = rebuilt(pruned, tuple(self._widen(*pair, span) for pair in pairs))
+            return actual if widened is pruned else widened
         if declared not in self._variables:
-            return found
+            return actual
         if isinstance(prune(declared), TVar):
             # Bind it now, because it may occur again in the same parameter.
-            if span is not None and has_service_pid(found):
-                self._cx.unify(declared, found, span)
-            return found
+            if span is not None and has_service_pid(actual):
+                self._cx.unify(declared, actual, span)
+            return actual
         # A solved constraint may have copied the service into another type, such as a field's.
         is_copied = any(bound.types() for bound in declared.bounds or ())
         mixes = span is not None and declared not in self._consumed and not is_copied
         assert declared.ref is not None
-        declared.ref = widen(declared.ref, found, mixes=mixes)
-        return widen(found, declared) if mixes else found
+        declared.ref = widen(declared.ref, actual, mixes=mixes)
+        return widen(actual, declared) if mixes else actual

@@ -62,8 +62,8 @@ def mark_actor_state(
     """
     variables = deeper(message, cx.level)
     if variables and (is_only_printed(message) or not _receives_repeatedly(actor.body)):
-        kept = deeper(TTuple(params), cx.level)
-        variables = [variable for variable in variables if variable in kept]
+        param_variables = deeper(TTuple(params), cx.level)
+        variables = [variable for variable in variables if variable in param_variables]
     mark_stateful(cx, TTuple(tuple(variables)))
 
 

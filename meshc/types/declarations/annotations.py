@@ -150,7 +150,9 @@ def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]
         if module == cx.scope.name:
             definitions = [i for i in cx.scope.tree.items if isinstance(i, tree.ServiceDef)]
         else:
-            definitions = [each.definition for each in cx.world.others[module].services.values()]
+            definitions = [
+                service.definition for service in cx.world.others[module].services.values()
+            ]
         for definition in definitions:
             if definition.name == name and not definition.is_entity:
                 # The message type of a `receive` is not inferred yet.
@@ -161,12 +163,12 @@ def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]
 def _no_associated(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type:
     """Report `Self.X` outside an interface or impl that declares `X` (E0042)."""
     name = ".".join(expr.path)
-    known = [key for key in params if key.startswith("Self.")]
+    associated_names = [key for key in params if key.startswith("Self.")]
     if "Self" not in params:
         label, helps = "`Self` is valid only inside `interface` and `impl`", []
     else:
         label = "no such associated type here"
-        near = suggest(name, known)
+        near = suggest(name, associated_names)
         helps = [suggestion_for(near) if near else f"add `type {expr.path[-1]} = …`"]
     cx.error("E0042", f"cannot resolve {name}", expr.span, label=label, helps=helps)
     return ERROR
@@ -250,8 +252,8 @@ def alias_target(cx: Context, info: AliasInfo) -> Type:
         target = written_type(cx, definition.target, params)
     info.resolving = False
     info.target = target
-    own = set(info.variables)
-    info.inferred = tuple(v for v in free_variables([target]) if v not in own)
+    alias_params = set(info.variables)
+    info.inferred = tuple(v for v in free_variables([target]) if v not in alias_params)
     return target
 
 
@@ -284,10 +286,10 @@ def _built_in(cx: Context, name: str, args: tuple[Type, ...], expr: tree.TypeNam
     return TCon(name, tuple(cx.fresh() for _ in range(needed)))
 
 
-def _report_count(cx: Context, expr: tree.TypeName, needed: int, found: int) -> None:
+def _report_count(cx: Context, expr: tree.TypeName, needed: int, actual: int) -> None:
     cx.error(
         "E0003",
-        f"type `{'.'.join(expr.path)}` takes {count(needed, 'type argument')}, found {found}",
+        f"type `{'.'.join(expr.path)}` takes {count(needed, 'type argument')}, found {actual}",
         expr.span,
         label=f"expected {count(needed, 'type argument')}",
         notes=_hiding_note(cx, expr),
@@ -309,10 +311,10 @@ def _report_unknown(
     cx: Context, expr: tree.TypeName, params: Mapping[str, Type], alias: str | None = None
 ) -> None:
     name = ".".join(expr.path)
-    known: list[str] = [*params, *cx.world.own.types, *LIBRARY_TYPES, *BUILT_IN_SUMS, "Unit"]
+    candidates: list[str] = [*params, *cx.world.own.types, *LIBRARY_TYPES, *BUILT_IN_SUMS, "Unit"]
     for module in cx.scope.visible:
-        known += [known_name for known_name, _ in cx.world.others[module].public_types()]
-    near = suggest(name, (other for other in known if other != "Never"))
+        candidates += [known_name for known_name, _ in cx.world.others[module].public_types()]
+    near = suggest(name, (other for other in candidates if other != "Never"))
     private = private_owner(cx, expr.path[-1])
     if private is None and may_be_unresolved(cx, name):
         return
@@ -330,7 +332,7 @@ def _report_unknown(
     elif help_for_type(name):
         helps = help_for_type(name)
     elif name[:1].islower():
-        same = [other for other in known if other.lower() == name]
+        same = [other for other in candidates if other.lower() == name]
         helps = [
             f"did you mean `{same[0]}`?"
             if same
@@ -352,7 +354,7 @@ def _names_entity(cx: Context, name: str) -> bool:
     """Return whether this module or an earlier one defines an entity called `name`."""
     definitions = [item for item in cx.scope.tree.items if isinstance(item, tree.ServiceDef)]
     definitions += [s.definition for m in cx.world.others.values() for s in m.services.values()]
-    return any(each.is_entity and each.name == name for each in definitions)
+    return any(service.is_entity and service.name == name for service in definitions)
 
 
 def may_be_unresolved(cx: Context, name: str) -> bool:

@@ -136,12 +136,12 @@ class Definitions:
 
         A call refers to the overload with the matching arity, or to all overloads if none matches.
         """
-        found: set[int] = set()
+        numbers: set[int] = set()
         for name, count in names:
             named = self._by_name.get(name, ())
             fitting = [at for at, arity in named if arity is None or arity == count]
-            found.update(fitting or (at for at, _ in named))
-        return found
+            numbers.update(fitting or (at for at, _ in named))
+        return numbers
 
 
 def strongly_connected_components(
@@ -156,7 +156,7 @@ def strongly_connected_components(
     lowest = [0] * len(graph)
     done = [False] * len(graph)
     stack: list[int] = []
-    found: list[list[int]] = []
+    components: list[list[int]] = []
     time = 0
     for root in (*first, *range(len(graph))):
         if order[root]:
@@ -186,5 +186,5 @@ def strongly_connected_components(
                     while not group or group[-1] != node:
                         group.append(stack.pop())
                         done[group[-1]] = True
-                    found.append(sorted(group))
-    return found
+                    components.append(sorted(group))
+    return components

@@ -61,16 +61,16 @@ def declare(cx: Context) -> None:
 
 
 def _declare_types(cx: Context) -> None:
-    own = cx.world.own
+    interface = cx.world.own
     structs: list[StructInfo] = []
     sums: list[SumInfo] = []
     for item in cx.scope.tree.items:
         if isinstance(item, tree.StructDef):
             variables = type_variables(parameter_names(item))
-            ref = StructRef(own.name, item.name, tuple(field.name for field in item.fields))
+            ref = StructRef(interface.name, item.name, tuple(field.name for field in item.fields))
             derives = _derived(cx, item, _STRUCT_DEFAULTS)
             struct = StructInfo(ref, variables, {}, {}, cx.source, derives, item.public, item)
-            own.types[item.name] = struct
+            interface.types[item.name] = struct
             structs.append(struct)
             cx.typed.structs.append(Struct(item, ref, derives))
         elif isinstance(item, tree.SumDef):
@@ -81,16 +81,16 @@ def _declare_types(cx: Context) -> None:
             variables = type_variables(item.type_params)
             derives = _derived(cx, item, _SUM_DEFAULTS)
             sum_ = SumInfo(
-                item.name, own.name, variables, {}, derives, item.public, item, cx.source
+                item.name, interface.name, variables, {}, derives, item.public, item, cx.source
             )
-            own.types[item.name] = sum_
+            interface.types[item.name] = sum_
             sums.append(sum_)
             if item.python is not None:
                 check_class(cx, item.python)
         elif isinstance(item, tree.AliasDef):
             variables = type_variables(item.type_params)
-            own.types[item.name] = AliasInfo(item.name, variables, item, item.public)
-    for info in list(own.types.values()):
+            interface.types[item.name] = AliasInfo(item.name, variables, item, item.public)
+    for info in list(interface.types.values()):
         if isinstance(info, AliasInfo):
             alias_target(cx, info)
     for struct in structs:
@@ -198,8 +198,8 @@ def _derived_span(cx: Context, item: tree.StructDef | tree.SumDef, trait: str) -
     """Return the span of `trait` in the definition's `deriving` clause."""
     start, end = item.span
     clause = cx.source.text.rfind("deriving", start, end)
-    found = re.compile(rf"\b{trait}\b").search(cx.source.text, clause, end)
-    return Span(*found.span()) if clause >= 0 and found is not None else item.name_span
+    trait_match = re.compile(rf"\b{trait}\b").search(cx.source.text, clause, end)
+    return Span(*trait_match.span()) if clause >= 0 and trait_match is not None else item.name_span
 
 
 def _is_built_in(definition: tree.SumDef) -> bool:
@@ -226,7 +226,10 @@ def _is_built_in(definition: tree.SumDef) -> bool:
         for name, variant in built_in.variants.items()
     ]
     declared_variants = [
-        (variant.name, tuple(_parameter(definition, written) for _, written in variant.fields))
+        (
+            variant.name,
+            tuple(_parameter(definition, field_type) for _, field_type in variant.fields),
+        )
         for variant in definition.variants
     ]
     return sorted(built_in_variants) == sorted(declared_variants)
@@ -238,11 +241,11 @@ def _is_reordered(definition: tree.SumDef) -> bool:
     return names != list(BUILT_IN_SUMS[definition.name].variants)
 
 
-def _parameter(definition: tree.SumDef, written: tree.TypeExpr) -> int:
-    """Return the index of the type parameter that `written` names, or -1 for any other type."""
-    if not isinstance(written, tree.TypeName) or written.args or len(written.path) != 1:
+def _parameter(definition: tree.SumDef, annotation: tree.TypeExpr) -> int:
+    """Return the index of the type parameter that `annotation` names, or -1 for any other type."""
+    if not isinstance(annotation, tree.TypeName) or annotation.args or len(annotation.path) != 1:
         return -1
-    name = written.path[0]
+    name = annotation.path[0]
     return definition.type_params.index(name) if name in definition.type_params else -1
 
 
@@ -267,30 +270,33 @@ def _declare_values(cx: Context) -> None:
         imported = exported_value(cx, module, original)
         if imported is not None:
             values[name] = imported
-    own = cx.world.own
+    interface = cx.world.own
     values.update(dict.fromkeys(cx.scope.unresolved, Unresolved()))
     # Lifting has qualified the other variants of types in inline modules and blocks.
-    for name in (*cx.scope.tree.opened_sums, *(name for name in own.types if "." not in name)):
-        info = own.types.get(name)
+    for name in (
+        *cx.scope.tree.opened_sums,
+        *(name for name in interface.types if "." not in name),
+    ):
+        info = interface.types.get(name)
         if isinstance(info, SumInfo):
             _declare_constructors(cx, info.variants.values())
     for group in clause_groups(cx, cx.scope.tree.items):
         _declare_function(cx, group)
     for item in cx.scope.tree.items:
         if isinstance(item, tree.ActorDef):
-            ref = ActorRef(own.name, item.name, len(item.params))
+            ref = ActorRef(interface.name, item.name, len(item.params))
             actor = ActorInfo(ref, cx.fresh(), item, cx.source)
-            own.actors[item.name] = values[item.name] = actor
+            interface.actors[item.name] = values[item.name] = actor
         elif isinstance(item, tree.SupervisorDef):
-            started = SupervisorRef(own.name, item.name, len(item.params))
+            started = SupervisorRef(interface.name, item.name, len(item.params))
             supervisor = SupervisorInfo(started, cx.fresh(), item)
-            own.supervisors[item.name] = values[item.name] = supervisor
+            interface.supervisors[item.name] = values[item.name] = supervisor
             cx.typed.supervisors.append(item)
         elif isinstance(item, tree.Let):
             for name in pattern_names(item.pattern):
                 if isinstance(item.pattern, tree.PName) or not names_variant(cx, name):
-                    values[name] = GlobalInfo(GlobalRef(own.name, name), cx.fresh())
-    for name, functions in own.functions.items():
+                    values[name] = GlobalInfo(GlobalRef(interface.name, name), cx.fresh())
+    for name, functions in interface.functions.items():
         values[name] = functions
     declare_services(cx)
 
@@ -324,9 +330,9 @@ def expected_variant(info: VariantInfo, expected: Type | None) -> VariantInfo:
     The variants of `CallError` and `EntityError` have common names, and both have `Overloaded`. If
     one of these types is expected, its variant takes precedence.
     """
-    known = None if expected is None else prune(expected)
-    if isinstance(known, TCon) and known.built_in.endswith("Error"):
-        sum_ = BUILT_IN_SUMS.get(known.name)
+    pruned = None if expected is None else prune(expected)
+    if isinstance(pruned, TCon) and pruned.built_in.endswith("Error"):
+        sum_ = BUILT_IN_SUMS.get(pruned.name)
         return info if sum_ is None else sum_.variants.get(info.ref.name, info)
     return info
 
@@ -383,17 +389,17 @@ def clause_groups(
 
     Also report catch-all clauses that are not last (E0022) and ignored modifiers (W0002).
     """
-    found: list[tuple[tree.FunctionDef, ...]] = []
+    groups: list[tuple[tree.FunctionDef, ...]] = []
     run: list[tree.FunctionDef] = []
     for statement in (*statements, None):
         if run and not (isinstance(statement, tree.FunctionDef) and continues(run[0], statement)):
-            found.append(tuple(run))
+            groups.append(tuple(run))
             run = []
         if isinstance(statement, tree.FunctionDef):
             run.append(statement)
-    for clauses in found:
+    for clauses in groups:
         _check_clauses(cx, clauses)
-    return found
+    return groups
 
 
 def continues(first: tree.FunctionDef, other: tree.FunctionDef) -> bool:
@@ -411,7 +417,7 @@ def _check_clauses(cx: Context, clauses: tuple[tree.FunctionDef, ...]) -> None:
         f"`{first.name}/{len(first.clause.params)}`",
     )
     for definition in clauses[1:]:
-        for what, present in (
+        for modifier, present in (
             ("`pub`", definition.public),
             ("type parameters", bool(definition.type_params)),
             ("a return type", definition.result is not None),
@@ -420,7 +426,7 @@ def _check_clauses(cx: Context, clauses: tuple[tree.FunctionDef, ...]) -> None:
             if present:
                 cx.error(
                     "W0002",
-                    f"{what} on non-first clause of `{first.name}` will be ignored",
+                    f"{modifier} on non-first clause of `{first.name}` will be ignored",
                     definition.name_span,
                     label="only the first clause should have it",
                     warning=True,

@@ -16,41 +16,41 @@ _COLUMNS = frozenset({"Int", "Float", "Decimal", "Bool", "String", "Bytes", "Dat
 def check_conversions(cx: Context, info: StructInfo | SumInfo) -> None:
     """Check the fields of a type in this module if it derives Json or Row."""
     if "Json" in info.derives:
-        for what, type_, span in info.components():
+        for component, type_, span in info.components():
             if set(free_variables([type_])) <= set(info.variables):
-                _check_json(cx, info.name, what, type_, span)
+                _check_json(cx, info.name, component, type_, span)
             else:
                 cx.error(
                     "E0038",
-                    f"{what} of type {show(type_)} is not JSON-serializable",
+                    f"{component} of type {show(type_)} is not JSON-serializable",
                     span,
                     label=f"this type is incomplete, so `{info.name}` cannot derive `Json`",
                     helps=["write the type with all its arguments, as in `List<Int>`"],
                 )
     if "Row" in info.derives and isinstance(info, StructInfo):
-        for what, type_, span in info.components():
-            _check_column(cx, info.name, what, type_, span)
+        for component, type_, span in info.components():
+            _check_column(cx, info.name, component, type_, span)
 
 
-def _check_json(cx: Context, owner: str, what: str, type_: Type, span: Span) -> None:
+def _check_json(cx: Context, owner: str, component: str, type_: Type, span: Span) -> None:
     lacking = find_missing_trait(cx, type_, "FromJson")
     if lacking is None:
         return
     cx.error(
         "E0038",
-        f"{what} of type {show(type_)} is not JSON-serializable",
+        f"{component} of type {show(type_)} is not JSON-serializable",
         span,
         label=f"{show(lacking)} is not serializable, so `{owner}` cannot derive `Json`",
         helps=json_help(cx, lacking),
     )
 
 
-def _check_column(cx: Context, owner: str, what: str, type_: Type, span: Span) -> None:
+def _check_column(cx: Context, owner: str, component: str, type_: Type, span: Span) -> None:
     if column_type(type_) is not None:
         return
     cx.error(
         "E0039",
-        f"{what} has type {show(type_)} which cannot be mapped from a row",
+        f"{component} has type {show(type_)} which cannot be mapped from a row",
         span,
         label=f"this is not a column type, so `{owner}` cannot derive `Row`",
         helps=["use Int, Float, Decimal, Bool, String, Bytes, DateTime, or an Option of these"],
@@ -59,13 +59,13 @@ def _check_column(cx: Context, owner: str, what: str, type_: Type, span: Span) -
 
 def column_type(type_: Type) -> tuple[str, bool] | None:
     """Return (type name, is optional) for a valid column type, or None for any other type."""
-    known = prune(type_)
-    if isinstance(known, TCon) and known.module is None:
-        if known.built_in in _COLUMNS:
-            return known.name, False
-        if known == ERROR:
+    pruned = prune(type_)
+    if isinstance(pruned, TCon) and pruned.module is None:
+        if pruned.built_in in _COLUMNS:
+            return pruned.name, False
+        if pruned == ERROR:
             return "String", False
-        if known.built_in == "Option":
-            inner = column_type(known.args[0])
+        if pruned.built_in == "Option":
+            inner = column_type(pruned.args[0])
             return (inner[0], True) if inner is not None and not inner[1] else None
     return None

@@ -119,19 +119,19 @@ def _add(cx: Context, values: dict[str, Span], named: _Named) -> None:
         _report(cx, "`{}`", named, first)
 
 
-def _check(cx: Context, names: Iterable[_Named], what: str) -> None:
+def _check(cx: Context, names: Iterable[_Named], template: str) -> None:
     first: dict[str, Span] = {}
     for name, span in names:
         earlier = first.setdefault(name, span)
         if earlier is not span:
-            _report(cx, what, (name, span), earlier)
+            _report(cx, template, (name, span), earlier)
 
 
-def _report(cx: Context, what: str, named: _Named, first: Span) -> None:
+def _report(cx: Context, template: str, named: _Named, first: Span) -> None:
     name, span = named
     cx.error(
         "E0023",
-        what.replace("{}", name, 1) + " already defined",
+        template.replace("{}", name, 1) + " already defined",
         span,
         label="defined again here",
         labels=[Label(first, "first definition")],

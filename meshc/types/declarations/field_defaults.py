@@ -43,12 +43,12 @@ def _check_default(cx: Context, info: StructInfo, name: str) -> None:
     errors = cx.errors
     cx.level = 1
     mapping: dict[TVar, Type] = {variable: cx.fresh() for variable in info.variables}
-    wanted = substitute(info.fields[name], mapping)
-    found = infer(cx, Env(None, Frame("module", UNIT, level=cx.level)), value, wanted)
-    failure = coerce(cx, wanted, found, value.span, value)
+    expected = substitute(info.fields[name], mapping)
+    actual = infer(cx, Env(None, Frame("module", UNIT, level=cx.level)), value, expected)
+    failure = coerce(cx, expected, actual, value.span, value)
     if failure is not None:
         label = f"field `{name}` has type {{expected}}, this has type {{found}}"
-        cx.mismatch(failure, wanted, found, value.span, label)
+        cx.mismatch(failure, expected, actual, value.span, label)
     cx.settle_open()
     uses = settle_group(cx, frozenset())
     cx.level = 0
@@ -70,9 +70,9 @@ def _check_default(cx: Context, info: StructInfo, name: str) -> None:
         return
     first: dict[TVar, str] = {}
     for parameter, type_ in zip(parameter_names(info.definition), mapping.values(), strict=True):
-        known = prune(type_)
-        required = first.setdefault(known, parameter) if isinstance(known, TVar) else show(known)
-        if known is not ERROR and (required != parameter or not isinstance(known, TVar)):
+        pruned = prune(type_)
+        required = first.setdefault(pruned, parameter) if isinstance(pruned, TVar) else show(pruned)
+        if pruned is not ERROR and (required != parameter or not isinstance(pruned, TVar)):
             cx.error(
                 "E0055",
                 f"the default of field `{name}` does not fit every `{parameter}`",
@@ -139,5 +139,5 @@ def _omitted(cx: Context, value: tree.Expr) -> Iterator[tuple[StructRef, str]]:
     for node in descendants(value):
         ref = cx.refs.get(node)
         if isinstance(node, tree.StructLiteral) and isinstance(ref, StructRef):
-            written = {field.name for field in node.fields}
-            yield from ((ref, name) for name in ref.fields if name not in written)
+            provided_names = {field.name for field in node.fields}
+            yield from ((ref, name) for name in ref.fields if name not in provided_names)

@@ -37,13 +37,13 @@ from meshrt.library.types import LIBRARY_TYPES
 
 def declare_impls(cx: Context) -> None:
     """Declare every impl of the module and check it against its trait."""
-    made: list[ImplInfo] = []
+    impls: list[ImplInfo] = []
     for item in cx.scope.tree.items:
         if isinstance(item, tree.ImplDef):
             impl = _declare(cx, item)
             if impl is not None:
-                made.append(impl)
-    for impl in made:
+                impls.append(impl)
+    for impl in impls:
         _check_methods(cx, impl)
         _check_associated(cx, impl)
 
@@ -75,8 +75,8 @@ def _declare(cx: Context, item: tree.ImplDef) -> ImplInfo | None:
     unique = _is_unique(cx, impl)
     for bound in item.bounds:
         _declare_bound(cx, bound, params)
-    for name, written in item.associated:
-        params[f"Self.{name}"] = impl.associated[name] = written_type(cx, written, params)
+    for name, annotation in item.associated:
+        params[f"Self.{name}"] = impl.associated[name] = written_type(cx, annotation, params)
     _declare_methods(cx, impl)
     if trait.undeclared:
         _infer_trait(cx, impl)
@@ -111,8 +111,8 @@ def _identify(cx: Context, impl: ImplInfo, target: TCon) -> None:
 def header_span(cx: Context, item: tree.ImplDef) -> Span:
     """Return the span of the `impl Trait for Type` header."""
     start, end = item.span
-    found = re.compile(r"\bfor\s+[\w.]+").search(cx.source.text, start, end)
-    return Span(start, found.end() if found is not None else end)
+    for_match = re.compile(r"\bfor\s+[\w.]+").search(cx.source.text, start, end)
+    return Span(start, for_match.end() if for_match is not None else end)
 
 
 def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Type]) -> TCon | None:
@@ -204,12 +204,12 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
     """
     trait, target = impl.trait, impl.target
     assert isinstance(target, TCon)
-    shown = described(impl)
+    trait_text = described(impl)
     for other in cx.world.traits.impls(trait.key, impl.head):
         if fits(other.target, target) and all(map(fits, other.args, impl.args)):
             cx.error(
                 "E0026",
-                f"duplicate impl: {shown} is already implemented for {impl.target_name}",
+                f"duplicate impl: {trait_text} is already implemented for {impl.target_name}",
                 impl.header,
                 label="implemented again here",
                 labels=[Label(other.header, "first implementation", other.source)],
@@ -219,7 +219,7 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
         if impl.is_registered:
             cx.error(
                 "E0067",
-                f"{shown} can be implemented only once for `{target.name}`",
+                f"{trait_text} can be implemented only once for `{target.name}`",
                 impl.header,
                 label="implemented again here, for other type arguments",
                 labels=[Label(other.header, "first implementation", other.source)],
@@ -234,15 +234,15 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
     is_foreign = isinstance(info, SumInfo) and info.python is not None
     if derives is not None and trait.key in derives and not is_foreign:
         assert isinstance(info, StructInfo | SumInfo) and info.definition is not None
-        written = info.definition.deriving is not None
+        has_deriving = info.definition.deriving is not None
         how = (
             "already derived by the type's `deriving` clause"
-            if written
+            if has_deriving
             else "already derived by default"
         )
         cx.error(
             "E0026",
-            f"duplicate impl: {shown} is already implemented for {impl.target_name}",
+            f"duplicate impl: {trait_text} is already implemented for {impl.target_name}",
             impl.header,
             label=how,
             labels=[Label(info.definition.name_span, "the type is defined here", info.source)]
@@ -255,7 +255,7 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
     if is_known and (is_foreign or has_builtin_impl(target, trait.key)):
         cx.error(
             "E0026",
-            f"duplicate impl: {shown} is already implemented for {impl.target_name}",
+            f"duplicate impl: {trait_text} is already implemented for {impl.target_name}",
             impl.header,
             label="already implemented by the Python class"
             if is_foreign
@@ -269,14 +269,14 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
 def _deriving_help(cx: Context, info: StructInfo | SumInfo, trait: str) -> list[str]:
     """Suggest the `deriving` clause that allows `trait` and the module's other impls."""
     implemented = {trait} | {
-        written.key
+        impl_trait.key
         for item in cx.scope.tree.items
         if isinstance(item, tree.ImplDef) and declared(cx, *item.target) is info
-        if (written := find_trait(cx, item.trait)) is not None and written.key in info.derives
+        if (impl_trait := find_trait(cx, item.trait)) is not None and impl_trait.key in info.derives
     }
-    kept = info.derives - implemented
-    loses_order = "Eq" in implemented and "Ord" in kept
-    clause = ", ".join(sorted(kept - {"Ord"} if loses_order else kept))
+    remaining = info.derives - implemented
+    loses_order = "Eq" in implemented and "Ord" in remaining
+    clause = ", ".join(sorted(remaining - {"Ord"} if loses_order else remaining))
     removed = ", ".join(sorted(implemented))
     helps = [f"declare the type with `deriving({clause})`, without {removed}"]
     if loses_order:
@@ -288,8 +288,8 @@ def described(impl: ImplInfo) -> str:
     """Return the impl's trait name and type arguments in source syntax."""
     if not impl.definition.trait_args:
         return impl.trait.name
-    written = impl.definition.trait_args
-    text = impl.source.text[written[0].span.start : written[-1].span.end]
+    trait_args = impl.definition.trait_args
+    text = impl.source.text[trait_args[0].span.start : trait_args[-1].span.end]
     return f"{impl.trait.name}<{' '.join(text.split())}>"
 
 
@@ -395,12 +395,12 @@ def _check_associated(cx: Context, impl: ImplInfo) -> None:
     trait = impl.trait
     if trait.undeclared:
         return
-    shown = f"impl {described(impl)} for {impl.target_name}"
+    impl_text = f"impl {described(impl)} for {impl.target_name}"
     for name in trait.associated:
         if name not in impl.associated and name not in trait.optional:
             cx.error(
                 "E0040",
-                f"{shown} is missing associated type `{name}`",
+                f"{impl_text} is missing associated type `{name}`",
                 impl.header,
                 label=f"`{name}` is not defined",
                 helps=[f"add `type {name} = …`"],
@@ -408,7 +408,7 @@ def _check_associated(cx: Context, impl: ImplInfo) -> None:
     for name in impl.associated:
         if name not in trait.associated:
             near = suggest(name, trait.associated)
-            known = ", ".join(f"`{other}`" for other in trait.associated)
+            listing = ", ".join(f"`{other}`" for other in trait.associated)
             cx.error(
                 "E0041",
                 f"associated type `{name}` is not declared by the trait `{trait.name}`",
@@ -417,8 +417,8 @@ def _check_associated(cx: Context, impl: ImplInfo) -> None:
                 helps=[
                     suggestion_for(near)
                     if near
-                    else f"the trait has {known}"
-                    if known
+                    else f"the trait has {listing}"
+                    if listing
                     else "remove it"
                 ],
             )
@@ -426,5 +426,5 @@ def _check_associated(cx: Context, impl: ImplInfo) -> None:
 
 def _associated_span(cx: Context, impl: ImplInfo, name: str) -> Span:
     start, end = impl.definition.span
-    found = re.compile(rf"\btype\s+({re.escape(name)})\b").search(cx.source.text, start, end)
-    return Span(*found.span(1)) if found is not None else impl.header
+    name_match = re.compile(rf"\btype\s+({re.escape(name)})\b").search(cx.source.text, start, end)
+    return Span(*name_match.span(1)) if name_match is not None else impl.header

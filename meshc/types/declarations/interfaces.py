@@ -33,7 +33,7 @@ from meshrt.library.types import LIBRARY_TYPES
 
 def declare_traits(cx: Context) -> None:
     """Declare every interface in the module, registering all names before any method types."""
-    made: list[tuple[TraitInfo, tree.InterfaceDef]] = []
+    traits: list[tuple[TraitInfo, tree.InterfaceDef]] = []
     for item in cx.scope.tree.items:
         if not isinstance(item, tree.InterfaceDef):
             continue
@@ -59,8 +59,8 @@ def declare_traits(cx: Context) -> None:
             source=cx.source,
         )
         cx.world.own.traits[item.name] = trait
-        made.append((trait, item))
-    for trait, item in made:
+        traits.append((trait, item))
+    for trait, item in traits:
         _declare_methods(cx, trait, item)
         _merge_with_built_in(cx, trait)
         cx.world.traits.add_trait(trait)
@@ -160,9 +160,9 @@ def trait_params(trait: TraitInfo) -> dict[str, Type]:
 def _method(
     cx: Context, trait: TraitInfo, signature: tree.MethodSignature, params: dict[str, Type]
 ) -> TraitMethod:
-    written = [param.annotation for param in signature.params] + [signature.result]
-    own = _letters(cx, [annotation for annotation in written if annotation], params)
-    params = {**params, **own}
+    type_exprs = [param.annotation for param in signature.params] + [signature.result]
+    method_variables = _letters(cx, [annotation for annotation in type_exprs if annotation], params)
+    params = {**params, **method_variables}
     has_self = takes_self(signature.params)
     types: list[Type] = []
     for at, param in enumerate(signature.params):
@@ -187,10 +187,10 @@ def _method(
         type_,
         has_self,
         signature.body is None,
-        tuple(own.values()),
+        tuple(method_variables.values()),
         signature.result is not None,
         signature.name_span,
-        tuple(own),
+        tuple(method_variables),
     )
 
 
@@ -210,7 +210,7 @@ def _letters(
 
     Interfaces have no syntax for declaring a method's type parameters.
     """
-    found: dict[str, TVar] = {}
+    variables: dict[str, TVar] = {}
     stack: list[tree.Node] = list(annotations)
     while stack:
         node = stack.pop()
@@ -223,9 +223,9 @@ def _letters(
                 and name not in LIBRARY_TYPES
                 and find_type(cx, node.path) is None
             ):
-                found.setdefault(name, TVar(GENERIC))
+                variables.setdefault(name, TVar(GENERIC))
         stack.extend(walk.children(node))
-    return found
+    return variables
 
 
 def as_function(signature: tree.MethodSignature) -> tree.FunctionDef:

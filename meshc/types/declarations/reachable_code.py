@@ -78,8 +78,8 @@ class Modules:
     interface of that module.
     """
 
-    def __init__(self, own: TypedModule, others: Mapping[str, TypedModule]) -> None:
-        self.own = own
+    def __init__(self, own_module: TypedModule, others: Mapping[str, TypedModule]) -> None:
+        self.own = own_module
         self.inspected: set[str] = set()
         self._others = others
 

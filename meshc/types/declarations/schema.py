@@ -19,7 +19,7 @@ def schema_constants(info: StructInfo) -> dict[str, Constant]:
     """Return the value of each schema function of a struct, keyed by function name."""
     definition = info.definition
     # Strip the prefix of an enclosing inline module or block.
-    own = info.name.rpartition(".")[2].lower()
+    table_stem = info.name.rpartition(".")[2].lower()
     values = {option.word: option.value for option in definition.options}
     columns = {name: column_type(type_) for name, type_ in info.fields.items()}
     if values.get("timestamps") is True:
@@ -29,11 +29,11 @@ def schema_constants(info: StructInfo) -> dict[str, Constant]:
     for option in definition.options:
         if option.word in _RELATIONS:
             relation = f"{option.word}:{option.value}:{option.target}"
-            owner = option.value if option.word == "belongs_to" else own
+            owner = option.value if option.word == "belongs_to" else table_stem
             relations.append(relation)
             details.append(f"{relation}:{owner}_id:{str(option.target).lower()}s")
     constants: dict[str, Constant] = {
-        "__table__": str(values.get("table", f"{own}s")),
+        "__table__": str(values.get("table", f"{table_stem}s")),
         "__fields__": tuple(columns),
         "__primary_key__": str(values.get("primary_key", "id")),
         "__relationships__": tuple(relations),

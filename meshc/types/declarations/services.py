@@ -41,11 +41,11 @@ def declare_services(cx: Context) -> None:
         service = cx.world.others[module].services.get(original)
         if service is not None:
             cx.services[name] = service
-    own = cx.world.own
+    interface = cx.world.own
     for item in cx.scope.tree.items:
         if isinstance(item, tree.ServiceDef):
             service = _declare(cx, item)
-            own.services[item.name] = cx.services[item.name] = service
+            interface.services[item.name] = cx.services[item.name] = service
 
 
 def _declare(cx: Context, item: tree.ServiceDef) -> ServiceInfo:
@@ -135,14 +135,14 @@ def _upgrades(cx: Context, item: tree.ServiceDef) -> list[Upgrade]:
     A clause with an annotated parameter starts a new function, unless it repeats the annotation of
     the preceding function.
     """
-    found: list[Upgrade] = []
+    upgrades: list[Upgrade] = []
     previous = None
     for function in item.functions:
         if function.name != "upgrade":
             continue
         params = function.clause.params
         annotation = params[0].annotation if params else None
-        if len(params) != 1 or (annotation is None and not found):
+        if len(params) != 1 or (annotation is None and not upgrades):
             cx.error(
                 "E0056",
                 "`upgrade` must have one parameter, with a type annotation",
@@ -151,13 +151,15 @@ def _upgrades(cx: Context, item: tree.ServiceDef) -> list[Upgrade]:
                 helps=["write `fn upgrade(old :: OldState) = …`"],
             )
             continue
-        written = previous if annotation is None else cx.source.text[slice(*annotation.span)]
-        if written == previous:
-            found[-1].clauses += (function,)
+        annotation_text = (
+            previous if annotation is None else cx.source.text[slice(*annotation.span)]
+        )
+        if annotation_text == previous:
+            upgrades[-1].clauses += (function,)
         else:
-            found.append(Upgrade((function,), ERROR))
-        previous = written
-    return found
+            upgrades.append(Upgrade((function,), ERROR))
+        previous = annotation_text
+    return upgrades
 
 
 def _report_function(cx: Context, item: tree.ServiceDef, function: tree.FunctionDef) -> None:

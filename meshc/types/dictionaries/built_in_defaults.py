@@ -26,13 +26,13 @@ _FUNCTIONS = {
 }
 
 
-def built_in_default(known: Type) -> LibraryRef | None:
+def built_in_default(type_: Type) -> LibraryRef | None:
     """Return the `default()` function for a built-in type, or None. Collections use `new`."""
-    known = prune(known)
-    if not isinstance(known, TCon):
+    type_ = prune(type_)
+    if not isinstance(type_, TCon):
         return None
-    function = _FUNCTIONS.get(known.built_in)
+    function = _FUNCTIONS.get(type_.built_in)
     if function is None:
-        library = library_function(f"{known.name}.new")
+        library = library_function(f"{type_.name}.new")
         function = library.function if library is not None else None
     return LibraryRef(function) if function is not None else None

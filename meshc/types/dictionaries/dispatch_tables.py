@@ -33,13 +33,13 @@ from meshc.types.terms.term import TVar, Type, prune, substitute
 
 def passed_by_class(cx: Context, impl: ImplInfo) -> dict[str, list[Passed | None]]:
     """Return the dictionary arguments for each method of `impl` in a dispatch table."""
-    found: dict[str, list[Passed | None]] = {}
+    passed_by_method: dict[str, list[Passed | None]] = {}
     for name in impl.names():
         overload = impl.method(name)
         if overload is not None and overload.dictionaries:
             passed = _passed(cx, overload, impl.target, impl.args)
-            found[name] = list(passed) if passed is not None else []
-    return found
+            passed_by_method[name] = list(passed) if passed is not None else []
+    return passed_by_method
 
 
 def _passed(
@@ -49,25 +49,29 @@ def _passed(
     them.
     """
     mapping = receiver_mapping(overload, target, args)
-    found: list[Passed] = []
-    for wanted in overload.dictionaries:
-        variable = prune(wanted.variable)
+    arguments: list[Passed] = []
+    for dictionary in overload.dictionaries:
+        variable = prune(dictionary.variable)
         type_ = mapping.get(variable) if isinstance(variable, TVar) else variable
-        trait_args = [substitute(arg, mapping) for arg in wanted.args]
-        function = _function(cx, wanted, prune(type_), trait_args) if type_ is not None else None
+        trait_args = [substitute(arg, mapping) for arg in dictionary.args]
+        function = (
+            _function(cx, dictionary, prune(type_), trait_args) if type_ is not None else None
+        )
         if function is None:
             return None
-        found.append(function)
-    return found
+        arguments.append(function)
+    return arguments
 
 
-def _function(cx: Context, wanted: Dictionary, type_: Type, args: Sequence[Type]) -> Passed | None:
+def _function(
+    cx: Context, dictionary: Dictionary, type_: Type, args: Sequence[Type]
+) -> Passed | None:
     if isinstance(type_, TVar):
         return None
-    impl = impl_with(cx, wanted.trait, type_, args)
-    overload = impl.method(wanted.method) if impl is not None else None
+    impl = impl_with(cx, dictionary.trait, type_, args)
+    overload = impl.method(dictionary.method) if impl is not None else None
     if overload is None:
-        return built_in_default(type_) if wanted.trait == "Default" else None
+        return built_in_default(type_) if dictionary.trait == "Default" else None
     if not overload.dictionaries:
         return overload.ref
     passed = _passed(cx, overload, type_, args)
@@ -79,8 +83,8 @@ def settle_tables(cx: Context) -> None:
 
     All functions must have been inferred.
     """
-    own = cx.world.own
-    for impl in own.impls:
+    interface = cx.world.own
+    for impl in interface.impls:
         for name in impl.names():
             overload = impl.method(name)
             if overload is None or not overload.dictionaries:
@@ -100,7 +104,7 @@ def settle_tables(cx: Context) -> None:
     for node, passed in cx.typed.dictionaries.items():
         for trait in _dispatching(passed):
             uses.setdefault((trait.trait, trait.method), node.span)
-    own.dispatched = set(uses)
+    interface.dispatched = set(uses)
     for (key, name), span in sorted(uses.items(), key=lambda use: use[1]):
         for impl in cx.world.traits.impls_of(key):
             overload = impl.method(name)
@@ -108,7 +112,7 @@ def settle_tables(cx: Context) -> None:
                 _report(cx, impl, name, overload, span)
                 break
     earlier = {use for other in cx.world.others.values() for use in other.dispatched}
-    for impl in own.impls:
+    for impl in interface.impls:
         for name in sorted(impl.undecided):
             overload = impl.method(name)
             if (impl.trait.key, name) in earlier and overload is not None:
@@ -137,15 +141,15 @@ def _report(
     *,
     by_library: bool = False,
 ) -> None:
-    wanted = overload.dictionaries[0]
-    needs = f"`{wanted.method}` of {trait_name(wanted.trait)} for a type"
+    dictionary = overload.dictionaries[0]
+    needs = f"`{dictionary.method}` of {trait_name(dictionary.trait)} for a type"
     if by_library:
-        why = f"the standard library calls `{name}` of {impl.trait.name} without type arguments"
+        reason = f"the standard library calls `{name}` of {impl.trait.name} without type arguments"
         advice = "store the required value in a field instead"
     else:
-        why = f"`{name}` of {impl.target_name} needs {needs} that is known only at the call site"
+        reason = f"`{name}` of {impl.target_name} needs {needs} that is known only at the call site"
         advice = "call it where the type of the receiver is known"
-    impls = cx.world.traits.impls_of(wanted.trait)
+    impls = cx.world.traits.impls_of(dictionary.trait)
     rivals = [] if by_library else _first_with_one_class(impls)
     notes = []
     if rivals:
@@ -159,7 +163,7 @@ def _report(
         "E0030",
         f"method `{name}` of {impl.target_name} cannot be dispatched dynamically",
         span,
-        label=why,
+        label=reason,
         labels=[
             Label(rival.header, "this impl shares its class", rival.source) for rival in rivals
         ],

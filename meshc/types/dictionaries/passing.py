@@ -78,9 +78,9 @@ def dictionary_parameter(
         return _parameter_of(decider, needed)
     around: Overload | None = owner
     while around is not None:
-        found = _existing(around, needed)
-        if found is not None:
-            return found
+        parameter = _existing(around, needed)
+        if parameter is not None:
+            return parameter
         around = around.outer
     return None
 
@@ -126,8 +126,8 @@ def _decider(owner: Overload | None, variable: TVar) -> Overload | None:
     while owner is not None:
         type_ = owner.type
         if not isinstance(type_, Scheme) and isinstance(prune(type_), TFun):
-            own = owner.local is None or variable.level > owner.level
-            if own and variable in free_variables([type_]):
+            is_in_scope = owner.local is None or variable.level > owner.level
+            if is_in_scope and variable in free_variables([type_]):
                 return owner
         owner = owner.outer
     return None
@@ -141,9 +141,9 @@ def local_function(cx: Context, of: LocalFunction, type_: Type, level: int) -> O
     name, arity = of.name, 0
     clauses = (of,) if isinstance(of, tree.FunctionDef) else ()
     ref = FunctionRef(cx.scope.name, name, arity)
-    found = Overload(ref, type_, clauses, cx.source, False)
-    found.local, found.outer, found.level = of, cx.owner, level
-    return found
+    overload = Overload(ref, type_, clauses, cx.source, False)
+    overload.local, overload.outer, overload.level = of, cx.owner, level
+    return overload
 
 
 def bind_local(cx: Context, function: Overload, type_: Scheme | Type) -> None:
@@ -187,8 +187,8 @@ def needs_type(cx: Context, trait: TraitInfo, name: str) -> bool:
     if any(overload is not None and overload.dictionaries for overload in (default, *overloads)):
         return True
     return any(
-        traits.impls(trait.key, (None, one)) and traits.impls(trait.key, (None, other))
-        for one, other in SHARED_CLASSES.items()
+        traits.impls(trait.key, (None, type_name)) and traits.impls(trait.key, (None, other))
+        for type_name, other in SHARED_CLASSES.items()
     )
 
 
@@ -236,9 +236,9 @@ def use_library(cx: Context, node: Node, info: LibraryInfo, span: Span) -> Type:
     return type_
 
 
-def receiver_evidence(overload: Overload, known: Type) -> list[Passed | None]:
-    """Return the type evidence for an already inferred method with the receiver type `known`."""
-    return _of_types(evidence_parameters(overload.type), receiver_mapping(overload, known))
+def receiver_evidence(overload: Overload, receiver: Type) -> list[Passed | None]:
+    """Return the type evidence for an already inferred method with the receiver type `receiver`."""
+    return _of_types(evidence_parameters(overload.type), receiver_mapping(overload, receiver))
 
 
 def _note_use(
@@ -272,14 +272,15 @@ def _note_use(
 
 def _of_types(evidence: list[Dictionary], mapping: dict[TVar, Type]) -> list[Passed | None]:
     return [
-        TypeEvidence(each.trait, mapping.get(each.variable, each.variable)) for each in evidence
+        TypeEvidence(parameter.trait, mapping.get(parameter.variable, parameter.variable))
+        for parameter in evidence
     ]
 
 
 def _require_all_known(cx: Context, node: tree.Node, passed: Iterable[Passed | None]) -> None:
-    for each in passed:
-        if isinstance(each, TypeEvidence) and each.trait in WITHOUT_DEFAULT:
-            require_known(cx, node, each.type, each.trait)
+    for argument in passed:
+        if isinstance(argument, TypeEvidence) and argument.trait in WITHOUT_DEFAULT:
+            require_known(cx, node, argument.type, argument.trait)
 
 
 def require_known(cx: Context, node: tree.Node, type_: Type, trait: str = "FromJson") -> None:
@@ -292,8 +293,8 @@ def require_known(cx: Context, node: tree.Node, type_: Type, trait: str = "FromJ
         subject, example = "of the messages for this name or group", "let news :: Group<Int> = …"
     for variable in free_variables([type_]):
 
-        def resume(known: Type) -> None:
-            require_known(cx, node, known, trait)
+        def resume(resolved: Type) -> None:
+            require_known(cx, node, resolved, trait)
 
         def default(open_: Type = variable) -> None:
             unknown = prune(open_)
@@ -320,12 +321,14 @@ def _pass_all(
 ) -> None:
     """Append the method dictionaries for a use of `overload` to `passed`."""
     passed += [None] * len(overload.dictionaries)
-    for at, wanted in enumerate(overload.dictionaries):
-        variable = prune(wanted.variable)
+    for at, dictionary in enumerate(overload.dictionaries):
+        variable = prune(dictionary.variable)
         type_ = mapping.get(variable) if isinstance(variable, TVar) else variable
-        if wanted.args:
-            wanted = replace(wanted, args=tuple(substitute(arg, mapping) for arg in wanted.args))
-        _pass(cx, node, passed, at, wanted, type_ if type_ is not None else cx.fresh())
+        if dictionary.args:
+            dictionary = replace(
+                dictionary, args=tuple(substitute(arg, mapping) for arg in dictionary.args)
+            )
+        _pass(cx, node, passed, at, dictionary, type_ if type_ is not None else cx.fresh())
 
 
 def _pass(
@@ -333,69 +336,71 @@ def _pass(
     node: Node,
     passed: list[Passed | None],
     at: int,
-    wanted: Dictionary,
+    dictionary: Dictionary,
     type_: Type,
 ) -> None:
     """Set `passed[at]` to the dictionary for one method, once its type is known."""
 
-    def resume(known: Type) -> None:
+    def resume(resolved: Type) -> None:
         def decided(_: object) -> None:
-            passed[at] = function_for(cx, node, wanted, known)
+            passed[at] = function_for(cx, node, dictionary, resolved)
 
-        impls = partial(matching_impls, cx, wanted.trait, known, wanted.args)
-        when_decided(cx, (known, *wanted.args), impls, decided, node.span)
+        impls = partial(matching_impls, cx, dictionary.trait, resolved, dictionary.args)
+        when_decided(cx, (resolved, *dictionary.args), impls, decided, node.span)
 
     def default() -> None:
-        passed[at] = dictionary_parameter(cx.owner, type_, wanted.trait, wanted.method, wanted.args)
+        passed[at] = dictionary_parameter(
+            cx.owner, type_, dictionary.trait, dictionary.method, dictionary.args
+        )
         if passed[at] is None:
-            passed[at] = _by_class(cx, wanted)
+            passed[at] = _by_class(cx, dictionary)
         if passed[at] is None:
-            label = f"it needs `{wanted.method}` for a type that is unknown here"
+            label = f"it needs `{dictionary.method}` for a type that is unknown here"
             _report(cx, node, label, "annotate the result: `let value :: Int = …`")
 
-    when_type_known(cx, node, type_, wanted.trait, resume, default)
+    when_type_known(cx, node, type_, dictionary.trait, resume, default)
 
 
-def _by_class(cx: Context, wanted: Dictionary) -> TraitRef | None:
+def _by_class(cx: Context, dictionary: Dictionary) -> TraitRef | None:
     """Return a dictionary argument that dispatches on the receiver's class, or None.
 
     It serves callers that cannot take a dictionary themselves, such as actors.
     """
-    trait = cx.world.traits.by_key.get(wanted.trait)
-    method = trait.methods.get(wanted.method) if trait is not None else None
+    trait = cx.world.traits.by_key.get(dictionary.trait)
+    method = trait.methods.get(dictionary.method) if trait is not None else None
     if trait is None or trait.module is None or method is None or not method.has_self:
         return None
     return TraitRef(trait.key, method.name, len(method.type.params))
 
 
-def function_for(cx: Context, node: Node, wanted: Dictionary, known: Type) -> Passed | None:
+def function_for(cx: Context, node: Node, dictionary: Dictionary, type_: Type) -> Passed | None:
     """Return the implementation of a method for a known type.
 
     The trait bound is checked separately. Report E0027 if several impls match.
     """
-    impls = matching_impls(cx, wanted.trait, known, wanted.args)
+    impls = matching_impls(cx, dictionary.trait, type_, dictionary.args)
     if len(impls) > 1 and not cx.errors:
         cx.error(
             "E0027",
-            f"ambiguous method `{wanted.method}`: {show(known)} has more than one impl of "
-            f"{trait_name(wanted.trait)}",
+            f"ambiguous method `{dictionary.method}`: {show(type_)} has more than one impl of "
+            f"{trait_name(dictionary.trait)}",
             node.span,
-            label=f"`{node.name}` uses `{wanted.method}`, which is ambiguous for this type",
+            label=f"`{node.name}` uses `{dictionary.method}`, which is ambiguous for this type",
             helps=["call the method where the types are known, and pass its result"],
         )
-    overload = impls[0].method(wanted.method) if len(impls) == 1 else None
+    overload = impls[0].method(dictionary.method) if len(impls) == 1 else None
     if overload is None:
-        return built_in_default(known) if wanted.trait == "Default" else None
-    found = PartialRef(overload.ref, [])
-    mapping = partial(receiver_mapping, overload, known, wanted.args)
+        return built_in_default(type_) if dictionary.trait == "Default" else None
+    partial_ref = PartialRef(overload.ref, [])
+    mapping = partial(receiver_mapping, overload, type_, dictionary.args)
     if not isinstance(overload.type, Scheme) and free_variables([overload.type]):
         # The method has not been inferred yet.
-        cx.deferred.append(partial(_complete, cx, found, node, overload, mapping, cx.owner))
-        return found
+        cx.deferred.append(partial(_complete, cx, partial_ref, node, overload, mapping, cx.owner))
+        return partial_ref
     if not parameters(overload.type, overload):
         return overload.ref
-    _pass_to_method(cx, node, overload, mapping(), found.passed)
-    return found
+    _pass_to_method(cx, node, overload, mapping(), partial_ref.passed)
+    return partial_ref
 
 
 def _pass_to_method(
@@ -423,7 +428,7 @@ def receiver_mapping(
 
 def _complete(
     cx: Context,
-    found: PartialRef,
+    partial_ref: PartialRef,
     node: Node,
     overload: Overload,
     mapping: Callable[[], dict[TVar, Type]],
@@ -431,7 +436,7 @@ def _complete(
 ) -> None:
     """Run `_pass_to_method` for a method that was passed before it had been inferred."""
     cx.owner = owner
-    _pass_to_method(cx, node, overload, mapping(), found.passed)
+    _pass_to_method(cx, node, overload, mapping(), partial_ref.passed)
     cx.owner = None
     cx.settle_open()
 
@@ -454,14 +459,14 @@ def settle_group(cx: Context, group: frozenset[Generic]) -> list[Use]:
             if not isinstance(subject, Overload) or not isinstance(node, Node):
                 continue
             passed = cx.typed.dictionaries.setdefault(node, [])
-            for wanted in subject.dictionaries[len(passed) :]:
+            for dictionary in subject.dictionaries[len(passed) :]:
                 changed = True
-                variable = prune(wanted.variable)
+                variable = prune(dictionary.variable)
                 if not isinstance(variable, TVar):
-                    passed.append(function_for(cx, node, wanted, variable))
+                    passed.append(function_for(cx, node, dictionary, variable))
                 elif (decider := _decider(owner, variable)) is not None:
-                    passed.append(_parameter_of(decider, replace(wanted, variable=variable)))
-                elif (dispatching := _by_class(cx, wanted)) is not None:
+                    passed.append(_parameter_of(decider, replace(dictionary, variable=variable)))
+                elif (dispatching := _by_class(cx, dictionary)) is not None:
                     passed.append(dispatching)
                 else:
                     of = f"{show(variable)}, but only a function can be generic over that type"
@@ -469,7 +474,7 @@ def settle_group(cx: Context, group: frozenset[Generic]) -> list[Use]:
                         "annotate the result, or call it from a function that is not mutually "
                         "recursive"
                     )
-                    _report(cx, node, f"it needs the `{wanted.method}` of {of}", advice)
+                    _report(cx, node, f"it needs the `{dictionary.method}` of {of}", advice)
                     passed.append(None)
     return uses
 
@@ -484,11 +489,11 @@ def settle_types(cx: Context, uses: list[Use]) -> None:
 
 def resolve_types(passed: Iterable[Passed | None]) -> None:
     """Replace the bound type variables in dictionary arguments with their types."""
-    for each in passed:
-        if isinstance(each, TypeEvidence):
-            each.type = resolve(each.type)
-        elif isinstance(each, PartialRef):
-            resolve_types(each.passed)
+    for argument in passed:
+        if isinstance(argument, TypeEvidence):
+            argument.type = resolve(argument.type)
+        elif isinstance(argument, PartialRef):
+            resolve_types(argument.passed)
 
 
 def _report(cx: Context, node: Node, label: str, advice: str) -> None:

@@ -39,10 +39,13 @@ def evidence_parameters(type_: Scheme | Type) -> list[Dictionary]:
     if not isinstance(type_, Scheme) or not type_.bounds:
         return []
     required = [(bound.trait, on) for on, bound in type_.bounds if isinstance(bound, TraitBound)]
-    found = dict.fromkeys(
-        (trait, on) for wanted in _TRAITS for trait, on in required if trait == wanted
+    unique_bounds = dict.fromkeys(
+        (trait, on)
+        for evidence_trait in _TRAITS
+        for trait, on in required
+        if trait == evidence_trait
     )
-    return [Dictionary(variable, trait) for trait, variable in found]
+    return [Dictionary(variable, trait) for trait, variable in unique_bounds]
 
 
 def decides(type_: Type, trait: str, matters: Callable[[TVar], bool]) -> bool:

@@ -53,11 +53,11 @@ def _method(
     returns: Type,
     static: bool = False,
     required: bool = True,
-    own: tuple[TVar, ...] = (),
+    variables: tuple[TVar, ...] = (),
 ) -> TraitMethod:
-    """Create a trait method. `own` lists the method's own type variables."""
+    """Create a trait method. `variables` lists the method's own type variables."""
     type_ = TFun(params if static else (_SELF, *params), returns)
-    return TraitMethod(name, type_, not static, required, own)
+    return TraitMethod(name, type_, not static, required, variables)
 
 
 _TRAITS = (
@@ -81,12 +81,14 @@ _TRAITS = (
     _trait("Into", _method("into", returns=_PARAM), params=(_PARAM,)),
     _trait(
         "TryFrom",
-        _method("try_from", _PARAM, returns=result_of(_SELF, _ERROR), static=True, own=(_ERROR,)),
+        _method(
+            "try_from", _PARAM, returns=result_of(_SELF, _ERROR), static=True, variables=(_ERROR,)
+        ),
         params=(_PARAM,),
     ),
     _trait(
         "TryInto",
-        _method("try_into", returns=result_of(_PARAM, _ERROR), own=(_ERROR,)),
+        _method("try_into", returns=result_of(_PARAM, _ERROR), variables=(_ERROR,)),
         params=(_PARAM,),
     ),
     _trait("Iterator", _method("next", returns=option_of(_ITEM)), associated={"Item": _ITEM}),

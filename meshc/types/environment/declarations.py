@@ -68,7 +68,11 @@ class StructInfo:
     def defaults(self) -> dict[str, tree.Expr]:
         """The declared default values, by field name. A literal may omit these fields."""
         fields = self.definition.fields
-        return {each.name: each.default for each in fields if each.default is not None}
+        return {
+            field_def.name: field_def.default
+            for field_def in fields
+            if field_def.default is not None
+        }
 
     def components(self) -> list[tuple[str, Type, Span]]:
         """Return the description, the type and the span of each field."""
@@ -149,9 +153,9 @@ class SumInfo:
 
     def add(self, name: str, payload: tuple[Type, ...]) -> None:
         """Declare the next variant."""
-        own = TCon(self.name, self.variables, self.module)
+        sum_type = TCon(self.name, self.variables, self.module)
         ref = VariantRef(self.module, self.name, name, len(self.variants), len(payload))
-        scheme = Scheme(self.variables, TFun(payload, own) if payload else own)
+        scheme = Scheme(self.variables, TFun(payload, sum_type) if payload else sum_type)
         self.variants[name] = VariantInfo(ref, payload, self, scheme)
 
 
@@ -334,8 +338,10 @@ class Interface:
     @property
     def is_closed(self) -> bool:
         """Whether all types are free of unquantified variables, so importers cannot refine them."""
-        functions = [each for has in self.functions.values() for each in has.overloads.values()]
-        clients = [each for service in self.services.values() for each in service.clients.values()]
+        functions = [member for has in self.functions.values() for member in has.overloads.values()]
+        clients = [
+            member for service in self.services.values() for member in service.clients.values()
+        ]
         types = [function.type for function in (*functions, *self.methods.values())]
         types += [info.type for info in self.actors.values()] + [client.type for client in clients]
         types += [info.type for info in self.supervisors.values()]

@@ -27,10 +27,10 @@ class GlobalEnv:
     `modules` maps names to the interfaces of both the module itself and the `others`.
     """
 
-    def __init__(self, own: Interface, others: Mapping[str, Interface]) -> None:
-        self.own = own
+    def __init__(self, own_interface: Interface, others: Mapping[str, Interface]) -> None:
+        self.own = own_interface
         self.others = others
-        self.modules = {own.name: own, **others}
+        self.modules = {own_interface.name: own_interface, **others}
         self.traits = Traits()
         for trait in KNOWN.values():
             self.traits.add_trait(trait)

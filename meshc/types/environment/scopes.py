@@ -99,10 +99,10 @@ class Env:
             latest = env.names.get(name)
             if latest is not None:
                 others = env.overloads.get(name, {})
-                found = others.get(arity)
-                if found is latest or not any(latest is other for other in others.values()):
+                overload_type = others.get(arity)
+                if overload_type is latest or not any(latest is other for other in others.values()):
                     return None
-                return found
+                return overload_type
             env = env.parent
         return None
 
@@ -116,9 +116,9 @@ class Env:
     def lookup(self, name: str) -> Scheme | Type | None:
         env: Env | None = self
         while env is not None:
-            found = env.names.get(name)
-            if found is not None:
-                return found
+            type_ = env.names.get(name)
+            if type_ is not None:
+                return type_
             env = env.parent
         return None
 
@@ -129,10 +129,14 @@ class Env:
         """
         env: Env | None = self
         while env is not None:
-            found = env.later.get(name)
-            if found is not None:
-                count = arity if arity is not None and arity in found else next(iter(found))
-                return count, found[count]
+            types_by_arity = env.later.get(name)
+            if types_by_arity is not None:
+                count = (
+                    arity
+                    if arity is not None and arity in types_by_arity
+                    else next(iter(types_by_arity))
+                )
+                return count, types_by_arity[count]
             env = env.parent
         return None
 

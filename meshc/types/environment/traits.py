@@ -90,8 +90,8 @@ class TraitInfo:
 
     def variable(self, name: str) -> TVar | None:
         """Return the variable for a declared or implied associated type, or None."""
-        found = self.associated.get(name)
-        return found if found is not None else self.implied.get(name)
+        declared = self.associated.get(name)
+        return declared if declared is not None else self.implied.get(name)
 
 
 @dataclass(slots=True, eq=False)
@@ -177,7 +177,9 @@ class ImplInfo:
 
     def overloads(self) -> list[Overload]:
         """Return the impl's own methods, with each of their arities."""
-        return [one for methods in self.methods.values() for one in methods.overloads.values()]
+        return [
+            overload for methods in self.methods.values() for overload in methods.overloads.values()
+        ]
 
     def has_self(self, name: str) -> bool:
         """Return whether an existing method takes `self`."""

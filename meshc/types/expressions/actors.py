@@ -113,11 +113,11 @@ def _link(cx: Context, env: Env, node: tree.Link, hint: Type | None) -> Type:
 
 
 def _report_count(
-    cx: Context, node: tree.Send | tree.Link, name: str, needed: int, found: int
+    cx: Context, node: tree.Send | tree.Link, name: str, needed: int, actual: int
 ) -> None:
     cx.error(
         "E0003",
-        f"expected {count(needed, 'argument')}, found {found}",
+        f"expected {count(needed, 'argument')}, found {actual}",
         node.span,
         label=f"`{name}` takes {count(needed, 'argument')}",
     )
@@ -125,19 +125,19 @@ def _report_count(
 
 def _expect_pid(cx: Context, node: tree.Expr, type_: Type) -> Type | None:
     """Require a pid and return its message type, or None if it is untyped or an error."""
-    known = prune(type_)
-    if isinstance(known, TCon) and known.built_in in {"Pid", *ANYTHING}:
-        known = expand_pid(known)
-        return known.args[0] if known.args else None
-    if isinstance(known, TVar):
+    pruned = prune(type_)
+    if isinstance(pruned, TCon) and pruned.built_in in {"Pid", *ANYTHING}:
+        pruned = expand_pid(pruned)
+        return pruned.args[0] if pruned.args else None
+    if isinstance(pruned, TVar):
         message = cx.fresh()
-        cx.unify(known, pid_of(message), node.span)
+        cx.unify(pruned, pid_of(message), node.span)
         return message
     cx.error(
         "E0001",
-        f"expected Pid, found {show(known)}",
+        f"expected Pid, found {show(pruned)}",
         node.span,
-        label=f"this has type {show(known)}, which is not a pid",
+        label=f"this has type {show(pruned)}, which is not a pid",
         helps=["`spawn(…)` and `self()` return pids"],
     )
     return None
@@ -152,25 +152,25 @@ def _send(cx: Context, env: Env, node: tree.Send, hint: Type | None) -> Type:
         return UNIT
     target, message = node.args
     accepted = _expect_pid(cx, target, infer(cx, env, target))
-    found = infer(cx, env, message, accepted)
-    note_sent(cx, message.span, found, node)
+    actual = infer(cx, env, message, accepted)
+    note_sent(cx, message.span, actual, node)
     note_captured(cx, env, message)
     if accepted is None:
         return UNIT
-    failure = coerce(cx, accepted, found, message.span, message)
+    failure = coerce(cx, accepted, actual, message.span, message)
     if failure is not None:
         labels = [Label(target.span, f"this Pid accepts {show(accepted)}")]
         if failure.kind == "undeclared":
-            cx.mismatch(failure, accepted, found, message.span, labels=labels)
+            cx.mismatch(failure, accepted, actual, message.span, labels=labels)
             return UNIT
-        written = cx.source.text[message.span.start : message.span.end]
+        source_text = cx.source.text[message.span.start : message.span.end]
         cx.error(
             "E0014",
-            f"message type mismatch: expected {show(accepted)}, found {show(found)}",
+            f"message type mismatch: expected {show(accepted)}, found {show(actual)}",
             message.span,
-            label=f"this message has type {show(found)}",
-            labels=cx.origins.labels(failure, found, message.span, labels),
-            helps=service_help(failure, found, written, None),
+            label=f"this message has type {show(actual)}",
+            labels=cx.origins.labels(failure, actual, message.span, labels),
+            helps=service_help(failure, actual, source_text, None),
         )
     return UNIT
 
@@ -191,11 +191,11 @@ def _spawn(cx: Context, env: Env, node: tree.Spawn, hint: Type | None) -> Type:
         return result
     type_ = _target_type(cx, env, node.target, len(arguments))
     note_captured(cx, env, node.target)
-    known = prune(type_)
-    if not isinstance(known, TFun | TVar):
+    pruned = prune(type_)
+    if not isinstance(pruned, TFun | TVar):
         infer_all(cx, env, arguments)
-        if not (isinstance(known, TCon) and fits_anything(known)):
-            _report_no_function(cx, node.target, known)
+        if not (isinstance(pruned, TCon) and fits_anything(pruned)):
+            _report_no_function(cx, node.target, pruned)
         return PID
     result = prune(check_arguments(cx, env, node.target, type_, arguments))
     note_arguments(cx, env, arguments)
@@ -207,10 +207,10 @@ def _spawn(cx: Context, env: Env, node: tree.Spawn, hint: Type | None) -> Type:
     return result if may_be_actor else PID
 
 
-def _report_no_function(cx: Context, target: tree.Expr, known: Type) -> None:
+def _report_no_function(cx: Context, target: tree.Expr, actual: Type) -> None:
     cx.error(
         "E0016",
-        f"cannot spawn non-function: found {show(known)}",
+        f"cannot spawn non-function: found {show(actual)}",
         target.span,
         label="expected an actor or a function",
         helps=["write `spawn(name, arguments…)`, without calling `name`"],
@@ -286,16 +286,16 @@ def call_actor(
         _expect_same_messages(cx, env, callee, caller, type_)
         return NEVER
     infer_all(cx, env, arguments)
-    written = cx.source.text[slice(*callee.span)]
-    what, where = "actor", " outside its own body"
+    callee_text = cx.source.text[slice(*callee.span)]
+    kind, where = "actor", " outside its own body"
     if isinstance(actor, SupervisorInfo):
-        what, where = "supervisor", ""
+        kind, where = "supervisor", ""
     cx.error(
         "E0017",
-        f"{what} `{actor.ref.name}` called{where}",
+        f"{kind} `{actor.ref.name}` called{where}",
         callee.span,
-        label=f"{'an' if what == 'actor' else 'a'} {what} must run in its own process",
-        helps=[f"start it with `spawn({written}{', …' if arguments else ''})`"]
+        label=f"{'an' if kind == 'actor' else 'a'} {kind} must run in its own process",
+        helps=[f"start it with `spawn({callee_text}{', …' if arguments else ''})`"]
         + ["an actor can switch to another actor only with a tail call"] * (caller is not None),
     )
     return ERROR
@@ -348,10 +348,12 @@ def _expect_same_messages(
     called = prune(type_)
     if not isinstance(called, TFun):
         return
-    own = pid_of(env.frame.message)
-    failure = cx.unify(own, called.result, callee.span)
+    caller_pid = pid_of(env.frame.message)
+    failure = cx.unify(caller_pid, called.result, callee.span)
     if failure is not None:
-        labels = [labelled(caller.definition.name_span, f"`{caller.ref.name}` is a {{}}", own)]
+        labels = [
+            labelled(caller.definition.name_span, f"`{caller.ref.name}` is a {{}}", caller_pid)
+        ]
         label = f"`{callee.name}` is a {{found}}"
         helps = ["an actor can switch only to an actor with the same message type"]
-        cx.mismatch(failure, own, called.result, callee.span, label, labels, helps)
+        cx.mismatch(failure, caller_pid, called.result, callee.span, label, labels, helps)

@@ -81,9 +81,9 @@ def infer_statements(
                 cx.local_runs.update((run[0][0], run) for run in _runs(cx, statements))
             type_ = infer(cx, env, statement)  # type: ignore[arg-type]
         else:
-            wanted = hint if at == last else UNUSED
-            type_ = infer(cx, env, statement, wanted)  # type: ignore[arg-type]
-            if wanted is UNUSED:
+            statement_hint = hint if at == last else UNUSED
+            type_ = infer(cx, env, statement, statement_hint)  # type: ignore[arg-type]
+            if statement_hint is UNUSED:
                 check_use(cx, statement, type_)
             if at != last:
                 check_effect(cx, statement)
@@ -203,12 +203,12 @@ def infer_return(cx: Context, env: Env, node: tree.Return) -> Type:
             label="not inside a function",
         )
     if node.value is None:
-        found: Type = UNIT
+        actual: Type = UNIT
     else:
-        found = infer(cx, env, node.value, frame.result)
+        actual = infer(cx, env, node.value, frame.result)
     span = node.value.span if node.value is not None else node.span
     if frame.kind in ("function", "closure", "init", "entity", "handler"):
-        expect_result(cx, frame, ExitPoint(node, found, span))
+        expect_result(cx, frame, ExitPoint(node, actual, span))
     return NEVER
 
 
@@ -231,7 +231,7 @@ def unify_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
     If the result type is `()!E` or `()?`, a `()` is implicitly wrapped as `Ok(())` or `Some(())`.
     This is unambiguous, so it applies even if the function contains no `?`.
     """
-    _, found, span = end
+    _, actual, span = end
     result = prune(frame.result)
     if isinstance(result, TCon) and is_wrapped_unit(result) and is_unit(cx, end):
         cx.typed.endings[end.node] = SUCCESS[result.name]
@@ -241,31 +241,31 @@ def unify_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
         cx.typed.endings[end.node] = "Never"
         return
     if prune(frame.result) == UNIT and drop_lists(cx, end.node):
-        found = UNIT
+        actual = UNIT
     value = end.node.value if isinstance(end.node, tree.Return) else end.node
-    widen_result(cx, frame, found, span, value)
-    failure = coerce(cx, frame.result, found, span, value)
+    widen_result(cx, frame, actual, span, value)
+    failure = coerce(cx, frame.result, actual, span, value)
     if failure is None:
-        if frame.returned is None and not is_never(found):
+        if frame.returned is None and not is_never(actual):
             frame.returned = span
         return
     labels = result_origin(frame)
     annotation = None
     if frame.kind == "function" and frame.declared is None:
-        annotation = f"declare the result type: `-> {pid_annotation(found)}`"
+        annotation = f"declare the result type: `-> {pid_annotation(actual)}`"
     label = "this has type {found}"
-    cx.mismatch(failure, frame.result, found, span, label, labels, annotation=annotation)
+    cx.mismatch(failure, frame.result, actual, span, label, labels, annotation=annotation)
 
 
 def widen_result(
-    cx: Context, frame: Frame, found: Type, span: Span, node: tree.Node | None = None
+    cx: Context, frame: Frame, actual: Type, span: Span, node: tree.Node | None = None
 ) -> None:
-    """Widen an inferred result type to cover `found`, unless a recursive call has relied on it."""
+    """Widen an inferred result type to cover `actual`, unless a recursive call has relied on it."""
     result = frame.result
     if not (frame.owns_result and isinstance(result, TVar) and result.ref is not None):
         return
     if frame.kind == "closure" or not cx.group_uses or _only_returns_recursion(cx, result):
-        widen_variable(cx, result, found, span, node)
+        widen_variable(cx, result, actual, span, node)
 
 
 def _only_returns_recursion(cx: Context, result: Type) -> bool:
@@ -279,8 +279,8 @@ def _only_returns_recursion(cx: Context, result: Type) -> bool:
 
 def is_wrapped_unit(result: Type) -> bool:
     """Return whether a type is `()!E` or `()?`."""
-    known = prune(result)
-    return isinstance(known, TCon) and known.built_in in SUCCESS and prune(known.args[0]) == UNIT
+    pruned = prune(result)
+    return isinstance(pruned, TCon) and pruned.built_in in SUCCESS and prune(pruned.args[0]) == UNIT
 
 
 def is_unit(cx: Context, end: ExitPoint) -> bool:
@@ -341,8 +341,8 @@ def _reads(node: tree.Node, name: str) -> bool:
     """Return whether `name` occurs in `node`, even where it refers to an inner rebinding."""
     pending = [node]
     while pending:
-        found = pending.pop()
-        if isinstance(found, tree.Name) and found.name == name:
+        descendant = pending.pop()
+        if isinstance(descendant, tree.Name) and descendant.name == name:
             return True
-        pending.extend(children(found))
+        pending.extend(children(descendant))
     return False

@@ -97,10 +97,10 @@ def apply(
     elif isinstance(callee, tree.Field) and not callee.name:
         cx.types[callee] = type_ = _nameless(cx, env, callee)
     elif isinstance(callee, tree.Field):
-        own = parameter_method(cx, env, callee, len(arguments))
-        if own is not None:
-            cx.types[callee] = own
-            return check_arguments(cx, env, callee, own, arguments)
+        method_type = parameter_method(cx, env, callee, len(arguments))
+        if method_type is not None:
+            cx.types[callee] = method_type
+            return check_arguments(cx, env, callee, method_type, arguments)
         if not is_module_name(cx, env, callee.object):
             return call_method(cx, env, span, callee, arguments)
         type_ = member(cx, callee, None, len(arguments))
@@ -121,9 +121,9 @@ def _nameless(cx: Context, env: Env, node: tree.Field) -> Type:
 def _field(cx: Context, env: Env, node: tree.Field, hint: Type | None) -> Type:
     if not node.name:
         return _nameless(cx, env, node)
-    own = parameter_method(cx, env, node)
-    if own is not None:
-        return own
+    method_type = parameter_method(cx, env, node)
+    if method_type is not None:
+        return method_type
     if is_module_name(cx, env, node.object):
         return member(cx, node, hint)
     return access_field(cx, node, infer(cx, env, node.object))
@@ -166,15 +166,15 @@ def _pipe_into(cx: Context, env: Env, node: tree.Pipe, piped: Argument) -> Type:
             value = access_field(cx, right, object_type)
             cx.types[right] = value
             return check_arguments(cx, env, right, value, [piped])
-        found = len(cx.diagnostics)
+        first_diagnostic = len(cx.diagnostics)
         type_ = apply(cx, env, node.span, right, [piped])
         if isinstance(right, tree.Binary):
-            _explain_binding(cx, right, found)
+            _explain_binding(cx, right, first_diagnostic)
         return type_
     operation = remote_operation(cx, env, right.callee)
     if operation is not None:
-        what = f"pipes into `Node.{operation}`"
-        cx.unavailable(what, node.op_span, "pass the node as a regular argument")
+        feature = f"pipes into `Node.{operation}`"
+        cx.unavailable(feature, node.op_span, "pass the node as a regular argument")
         infer_all(cx, env, arguments_of(right))
         return unknown_result(cx, operation)
     arguments = arguments_of(right)
@@ -187,18 +187,21 @@ def _pipe_into(cx: Context, env: Env, node: tree.Pipe, piped: Argument) -> Type:
     return result
 
 
-def _explain_binding(cx: Context, right: tree.Binary, found: int) -> None:
+def _explain_binding(cx: Context, right: tree.Binary, first_diagnostic: int) -> None:
     """Explain that `x |> f == y` parses as `x |> (f == y)`, and drop the follow-on errors.
 
-    The diagnostics from index `found` onwards belong to this pipe.
+    The diagnostics from index `first_diagnostic` onwards belong to this pipe.
     """
-    if len(cx.diagnostics) == found or cx.diagnostics[found].code not in _BINDING_CODES:
+    if (
+        len(cx.diagnostics) == first_diagnostic
+        or cx.diagnostics[first_diagnostic].code not in _BINDING_CODES
+    ):
         return
     while isinstance(right.left, tree.Binary):
         right = right.left
     advice = f"`{right.op}` binds more tightly than `|>`: write `(… |> …) {right.op} …`"
-    cx.diagnostics[found].helps[:] = [advice]
-    del cx.diagnostics[found + 1 :]
+    cx.diagnostics[first_diagnostic].helps[:] = [advice]
+    del cx.diagnostics[first_diagnostic + 1 :]
 
 
 def _explain_chain(cx: Context, stage: tree.Expr, first_error: int) -> bool:
@@ -228,19 +231,23 @@ def _slot_out_of_range(
     cx: Context, env: Env, node: tree.Pipe, callee: tree.Expr, arity: int
 ) -> bool:
     """Report E0044 and return True if the pipe slot exceeds the callee's known arity."""
-    known = _parameter_count(cx, env, callee, arity)
-    if known is None or node.slot <= known:
+    param_count = _parameter_count(cx, env, callee, arity)
+    if param_count is None or node.slot <= param_count:
         return False
     span = node.op_span
-    if known > 2:
-        valid = f"the valid slots are 2 to {known}"
+    if param_count > 2:
+        valid = f"the valid slots are 2 to {param_count}"
     else:
-        valid = "the only valid slot is 2" if known == 2 else "the function has no second parameter"
+        valid = (
+            "the only valid slot is 2"
+            if param_count == 2
+            else "the function has no second parameter"
+        )
     cx.error(
         "E0044",
         f"slot position {node.slot} is out of range",
         span,
-        label=f"the function takes {known} argument{'' if known == 1 else 's'}",
+        label=f"the function takes {param_count} argument{'' if param_count == 1 else 's'}",
         labels=[Label(callee.span, "this function")],
         helps=[f"{valid}; `|>` passes the first argument"],
     )
@@ -274,5 +281,5 @@ def _parameter_count(cx: Context, env: Env, callee: tree.Expr, arity: int) -> in
 
 
 def _arity(type_: Type) -> int | None:
-    known = prune(type_)
-    return len(known.params) if isinstance(known, TFun) else None
+    pruned = prune(type_)
+    return len(pruned.params) if isinstance(pruned, TFun) else None

@@ -144,14 +144,14 @@ def _is(cx: Context, callee: tree.Expr, names: frozenset[str] | set[str]) -> boo
 
 
 def _check_counts(cx: Context) -> None:
-    known = {
+    routes_by_handler = {
         route.handler: route
         for other in cx.world.others.values()
         for route in other.clustered_routes
     }
-    own = sorted(cx.typed.clustered_routes.values(), key=lambda route: route.span)
-    for route in own:
-        first = known.setdefault(route.handler, route)
+    own_routes = sorted(cx.typed.clustered_routes.values(), key=lambda route: route.span)
+    for route in own_routes:
+        first = routes_by_handler.setdefault(route.handler, route)
         if first.count != route.count:
             name = route.handler.name
             cx.error(
@@ -162,4 +162,4 @@ def _check_counts(cx: Context) -> None:
                 labels=[Label(first.span, f"{first.count} here", first.source)],
                 helps=["use the same replication count in all routes of this handler"],
             )
-    cx.world.own.clustered_routes += own
+    cx.world.own.clustered_routes += own_routes

@@ -54,10 +54,10 @@ class _Join:
     wraps `()`, each branch is checked as a separate exit point.
     """
 
-    def __init__(self, cx: Context, frame: Frame, what: str, hint: Type | None) -> None:
+    def __init__(self, cx: Context, frame: Frame, branch_kind: str, hint: Type | None) -> None:
         self._cx = cx
         self._frame = frame
-        self._what = what
+        self._what = branch_kind
         self._hint = hint
         self._branches: list[ExitPoint] = []
         self.type: Type | None = None
@@ -188,11 +188,11 @@ def _receive(cx: Context, env: Env, node: tree.Receive, hint: Type | None) -> Ty
     for inner, arm in scopes_of_arms(cx, env, node.arms, message):
         branches.add(inner, arm.body)
     if node.timeout is not None:
-        found = infer(cx, env, node.timeout)
-        failure = cx.unify(INT, found, node.timeout.span)
+        timeout_type = infer(cx, env, node.timeout)
+        failure = cx.unify(INT, timeout_type, node.timeout.span)
         if failure is not None:
             label = "this timeout has type {found}"
-            cx.mismatch(failure, INT, found, node.timeout.span, label)
+            cx.mismatch(failure, INT, timeout_type, node.timeout.span, label)
     if node.after_body is not None:
         branches.add(env, node.after_body)
     if not node.arms and node.after_body is None:

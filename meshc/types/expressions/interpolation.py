@@ -45,16 +45,16 @@ class TextBound(Constraint):
         self.span = span
 
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
-        known = prune(type_)
-        if isinstance(known, TFun):
+        pruned = prune(type_)
+        if isinstance(pruned, TFun):
             helps = ["functions cannot be printed; did you mean to call it?"]
-        elif not any(has_implementation(cx, known, trait) for trait in ("Display", "Debug")):
+        elif not any(has_implementation(cx, pruned, trait) for trait in ("Display", "Debug")):
             helps = ["add `Display` or `Debug` to the `deriving(…)` clause"]
         else:
             return
         cx.error(
             "E0006",
-            f"{show(known)} does not implement Display",
+            f"{show(pruned)} does not implement Display",
             self.span,
             label="this cannot be converted to a string",
             helps=helps,
@@ -63,19 +63,19 @@ class TextBound(Constraint):
 
 def _resolve(cx: Context, node: tree.Expr) -> None:
     """Record the impl method that formats an interpolated value, if its type has one."""
-    known = prune(cx.types[node])
-    if not isinstance(known, TCon):
+    pruned = prune(cx.types[node])
+    if not isinstance(pruned, TCon):
         return
     for trait, method in (("Display", "to_string"), ("Debug", "inspect")):
-        impl = impl_with(cx, trait, known, ())
-        if impl is not None and impl.is_partial and free_variables([known]):
+        impl = impl_with(cx, trait, pruned, ())
+        if impl is not None and impl.is_partial and free_variables([pruned]):
             # Generic code can get a value that the impl does not cover.
             return
         overload = impl.method(method) if impl is not None else None
         if overload is not None:
             cx.typed.interpolated[node] = PartialRef(
-                overload.ref, receiver_evidence(overload, known)
+                overload.ref, receiver_evidence(overload, pruned)
             )
             return
-        if trait in (cx.world.derives(known) or ()) or known.module is None:
+        if trait in (cx.world.derives(pruned) or ()) or pruned.module is None:
             return

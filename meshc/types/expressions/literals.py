@@ -93,9 +93,9 @@ def _name(cx: Context, env: Env, node: tree.Name, hint: Type | None) -> Type:
 
 @rule(tree.SelfValue)
 def _self_value(cx: Context, env: Env, node: tree.SelfValue, hint: Type | None) -> Type:
-    own = env.lookup("self")
-    if own is not None:
-        return cx.instance(own)
+    self_type = env.lookup("self")
+    if self_type is not None:
+        return cx.instance(self_type)
     cx.error(
         "E0004",
         "undefined variable: self",
@@ -113,17 +113,19 @@ def _self_value(cx: Context, env: Env, node: tree.SelfValue, hint: Type | None) 
 def _tuple(cx: Context, env: Env, node: tree.Tuple, hint: Type | None) -> Type:
     hints: tuple[Type | None, ...] = (None,) * len(node.items)
     if hint is not None:
-        known = prune(hint)
-        if isinstance(known, TTuple) and len(known.items) == len(node.items):
-            hints = known.items
-    items = (infer(cx, env, item, wanted) for item, wanted in zip(node.items, hints, strict=True))
+        pruned = prune(hint)
+        if isinstance(pruned, TTuple) and len(pruned.items) == len(node.items):
+            hints = pruned.items
+    items = (
+        infer(cx, env, item, item_hint) for item, item_hint in zip(node.items, hints, strict=True)
+    )
     return TTuple(tuple(as_component(item, cx.level) for item in items))
 
 
 @rule(tree.List)
 def _list(cx: Context, env: Env, node: tree.List, hint: Type | None) -> Type:
-    wanted = _argument_hint(hint, "List", 0)
-    item = _common_type(cx, env, node.items, "element", wanted)
+    item_hint = _argument_hint(hint, "List", 0)
+    item = _common_type(cx, env, node.items, "element", item_hint)
     return list_of(item)
 
 
@@ -144,34 +146,34 @@ def _map(cx: Context, env: Env, node: tree.Map, hint: Type | None) -> Type:
 
 
 def _argument_hint(hint: Type | None, name: str, at: int) -> Type | None:
-    known = prune(hint) if hint is not None else None
-    if isinstance(known, TCon) and known.built_in == name and len(known.args) > at:
-        return known.args[at]
+    pruned = prune(hint) if hint is not None else None
+    if isinstance(pruned, TCon) and pruned.built_in == name and len(pruned.args) > at:
+        return pruned.args[at]
     return None
 
 
 def _common_type(
-    cx: Context, env: Env, items: tuple[tree.Expr, ...], what: str, hint: Type | None
+    cx: Context, env: Env, items: tuple[tree.Expr, ...], item_kind: str, hint: Type | None
 ) -> Type:
-    return _unify_items(cx, [(item, infer(cx, env, item, hint)) for item in items], what)
+    return _unify_items(cx, [(item, infer(cx, env, item, hint)) for item in items], item_kind)
 
 
-def _unify_items(cx: Context, items: list[tuple[tree.Expr, Type]], what: str) -> Type:
+def _unify_items(cx: Context, items: list[tuple[tree.Expr, Type]], item_kind: str) -> Type:
     """Return the common type of `items`, and report each item that differs from the first."""
     if not items:
         return cx.fresh()
     first, type_ = items[0]
     type_ = as_component(type_, cx.level)
-    for item, found in items[1:]:
-        failure, type_ = join(cx, type_, found, item.span, item, first.span)
+    for item, actual in items[1:]:
+        failure, type_ = join(cx, type_, actual, item.span, item, first.span)
         if failure is not None:
             cx.mismatch(
                 failure,
                 type_,
-                found,
+                actual,
                 item.span,
-                f"this {what} has type {{found}}",
-                [labelled(first.span, f"the first {what} has type {{}}", type_)],
+                f"this {item_kind} has type {{found}}",
+                [labelled(first.span, f"the first {item_kind} has type {{}}", type_)],
             )
     return type_
 
@@ -184,49 +186,51 @@ def _index(cx: Context, env: Env, node: tree.Index, hint: Type | None) -> Type:
     waiting = Deferred(
         object_type,
         (index_type, result),
-        lambda known: _resume_index(cx, node, known, index_type, result),
+        lambda resolved: _resume_index(cx, node, resolved, index_type, result),
         lambda: _default_index(cx, node, object_type, index_type),
     )
     cx.wait(waiting, result, node.object.span)
     return result
 
 
-def _resume_index(cx: Context, node: tree.Index, known: Type, index: Type, result: TVar) -> None:
-    if isinstance(known, TCon):
-        if known.built_in == "List" and known.args:
-            wanted: Type = INT
-            item = known.args[0]
-        elif known.built_in == "Map" and known.args:
-            wanted, item = known.args
+def _resume_index(
+    cx: Context, node: tree.Index, object_type: Type, index: Type, result: TVar
+) -> None:
+    if isinstance(object_type, TCon):
+        if object_type.built_in == "List" and object_type.args:
+            key_type: Type = INT
+            item = object_type.args[0]
+        elif object_type.built_in == "Map" and object_type.args:
+            key_type, item = object_type.args
             require(cx, item, ZERO, node.span)
-        elif known is ERROR or known.built_in == "Never":
+        elif object_type is ERROR or object_type.built_in == "Never":
             cx.unify(result, ERROR, node.span)
             return
         else:
-            _not_indexable(cx, node, known, result)
+            _not_indexable(cx, node, object_type, result)
             return
         item = column_type(cx, item, node.span)
         failure = coerce(cx, result, item, node.span, node)
         if failure is not None:
             cx.mismatch(failure, result, item, node.span)
         # Looking up a key does not store it, so any text will do.
-        key = STRING if (prune(wanted), prune(index)) == (JSON, STRING) else wanted
+        key = STRING if (prune(key_type), prune(index)) == (JSON, STRING) else key_type
         failure = coerce(cx, key, index, node.index.span, node.index)
         if failure is not None:
-            cx.mismatch(failure, wanted, index, node.index.span, "the index has type {found}")
+            cx.mismatch(failure, key_type, index, node.index.span, "the index has type {found}")
         return
-    _not_indexable(cx, node, known, result)
+    _not_indexable(cx, node, object_type, result)
 
 
-def _not_indexable(cx: Context, node: tree.Index, known: Type, result: TVar) -> None:
+def _not_indexable(cx: Context, node: tree.Index, object_type: Type, result: TVar) -> None:
     cx.error(
         "E0001",
-        f"expected List or Map, found {show(known)}",
+        f"expected List or Map, found {show(object_type)}",
         node.object.span,
-        label=f"this has type {show(known)} and cannot be indexed",
+        label=f"this has type {show(object_type)} and cannot be indexed",
         helps=(
             ["destructure the tuple with a pattern: `let (a, b) = …`"]
-            if isinstance(known, TTuple)
+            if isinstance(object_type, TTuple)
             else []
         ),
     )

@@ -50,8 +50,8 @@ def _for(cx: Context, env: Env, node: tree.For, hint: Type | None) -> Type:
     for name, item in zip(node.names, items, strict=False):
         inner.names[name] = item
     if node.braces and len(items) > 1 and not _is_iterable_but_map(iterable):
-        wanted = map_of(items[0], items[1])
-        failure = cx.unify(wanted, iterable, node.iterable.span)
+        expected = map_of(items[0], items[1])
+        failure = cx.unify(expected, iterable, node.iterable.span)
         if failure is not None:
             _not_iterable(cx, node, iterable, "a map")
             for item in items:
@@ -62,7 +62,7 @@ def _for(cx: Context, env: Env, node: tree.For, hint: Type | None) -> Type:
         waiting = Deferred(
             iterable,
             tuple(items),
-            lambda known: _iterate(cx, node, known, items),
+            lambda resolved: _iterate(cx, node, resolved, items),
             lambda: _iterate_by_default(cx, node, iterable),
         )
         cx.wait(waiting, items[0], node.iterable.span)
@@ -81,36 +81,41 @@ def _for(cx: Context, env: Env, node: tree.For, hint: Type | None) -> Type:
 
 
 def _is_iterable_but_map(iterable: Type) -> bool:
-    known = prune(iterable)
-    return isinstance(known, TCon) and known.built_in != "Map"
+    pruned = prune(iterable)
+    return isinstance(pruned, TCon) and pruned.built_in != "Map"
 
 
 def _has_iterable_bound(iterable: Type) -> bool:
     """Return whether a type is a variable with an Iterable or Iterator bound."""
-    known = prune(iterable)
-    return isinstance(known, TVar) and not {"Iterable", "Iterator"}.isdisjoint(bound_names(known))
+    pruned = prune(iterable)
+    return isinstance(pruned, TVar) and not {"Iterable", "Iterator"}.isdisjoint(bound_names(pruned))
 
 
 def _iterate_by_default(cx: Context, node: tree.For, iterable: Type) -> None:
     cx.unify(iterable, list_of(cx.fresh()), node.iterable.span)
 
 
-def _iterate(cx: Context, node: tree.For, known: Type, items: Sequence[Type]) -> None:
+def _iterate(cx: Context, node: tree.For, iterable: Type, items: Sequence[Type]) -> None:
     """Unify the types of the loop variables with the item type of the now known iterable."""
     span = node.iterable.span
     element: Type | None = None
-    if isinstance(known, TCon) and known.built_in == "Map" and known.args and node.pattern is None:
-        element = known.args[0]
+    if (
+        isinstance(iterable, TCon)
+        and iterable.built_in == "Map"
+        and iterable.args
+        and node.pattern is None
+    ):
+        element = iterable.args[0]
     else:
-        element = item_type(cx, known, span)
+        element = item_type(cx, iterable, span)
     pair = TTuple(tuple(items))
     if len(items) > 1 and element is not None and element is not ERROR:
         if fits(pair, element, converts=True) and coerce(cx, pair, element, span) is None:
             return
         element = None
     if element is None:
-        wanted = "a map or pairs" if len(items) > 1 else "a list, map, set or range"
-        _not_iterable(cx, node, known, wanted)
+        expected_text = "a map or pairs" if len(items) > 1 else "a list, map, set or range"
+        _not_iterable(cx, node, iterable, expected_text)
         element = ERROR
     for item in items:
         failure = coerce(cx, item, element, span)
@@ -119,14 +124,14 @@ def _iterate(cx: Context, node: tree.For, known: Type, items: Sequence[Type]) ->
             cx.mismatch(failure, item, element, span, label, helps=[])
 
 
-def _not_iterable(cx: Context, node: tree.For, known: Type, wanted: str) -> None:
+def _not_iterable(cx: Context, node: tree.For, iterable: Type, expected_text: str) -> None:
     cx.error(
         "E0001",
-        f"expected {wanted}, found {show(known)}",
+        f"expected {expected_text}, found {show(iterable)}",
         node.iterable.span,
-        label=f"`for` cannot iterate over a value of type {show(known)}",
-        helps=[f"add `impl Iterable for {known.name}`"]
-        if isinstance(known, TCon) and known.module is not None and len(node.names) == 1
+        label=f"`for` cannot iterate over a value of type {show(iterable)}",
+        helps=[f"add `impl Iterable for {iterable.name}`"]
+        if isinstance(iterable, TCon) and iterable.module is not None and len(node.names) == 1
         else [],
     )
 

@@ -93,8 +93,8 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
         return RANGE
     if op == "::":
         return _prepended(cx, node, left, right)
-    known = prune(left)
-    if isinstance(known, TCon) and known.built_in == "Never":
+    left_type = prune(left)
+    if isinstance(left_type, TCon) and left_type.built_in == "Never":
         left, right = right, left
     if op == "<>" and _concatenates_text(cx, node, left, right):
         return STRING
@@ -140,15 +140,15 @@ def _concatenates_text(cx: Context, node: tree.Binary, left: Type, right: Type) 
 def _prepended(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     """Return the type of `x :: xs`, which prepends `x` to a list."""
     head = list_of(as_component(left, cx.level))
-    failure, wanted = join(cx, head, right, node.right.span, node.right, node.left.span)
+    failure, list_type = join(cx, head, right, node.right.span, node.right, node.left.span)
     if failure is None:
-        return wanted
+        return list_type
     first, rest = (cx.source.text[n.span.start : n.span.end] for n in (node.left, node.right))
-    known = prune(right)
-    is_list = isinstance(known, TCon) and known.built_in == "List"
+    right_type = prune(right)
+    is_list = isinstance(right_type, TCon) and right_type.built_in == "List"
     cx.mismatch(
         failure,
-        wanted,
+        list_type,
         right,
         node.right.span,
         "this has type {found}, expected {expected}",
@@ -199,17 +199,17 @@ def _error_span(node: tree.Binary) -> tree.Span:
     return node.span
 
 
-def expect_bool(cx: Context, node: tree.Expr, found: Type, what: str) -> None:
+def expect_bool(cx: Context, node: tree.Expr, actual: Type, role: str) -> None:
     """Require the condition, guard or operand `node` to be a Bool."""
-    failure = cx.unify(BOOL, found, node.span)
+    failure = cx.unify(BOOL, actual, node.span)
     if failure is not None:
-        cx.mismatch(failure, BOOL, found, node.span, f"this {what} has type {{found}}")
+        cx.mismatch(failure, BOOL, actual, node.span, f"this {role} has type {{found}}")
 
 
-def _expect_int(cx: Context, node: tree.Expr, found: Type) -> None:
-    failure = cx.unify(INT, found, node.span)
+def _expect_int(cx: Context, node: tree.Expr, actual: Type) -> None:
+    failure = cx.unify(INT, actual, node.span)
     if failure is not None:
-        cx.mismatch(failure, INT, found, node.span, "this range bound has type {found}")
+        cx.mismatch(failure, INT, actual, node.span, "this range bound has type {found}")
 
 
 @rule(tree.Unary)

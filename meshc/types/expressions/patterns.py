@@ -71,13 +71,13 @@ def pattern_bindings(
     cx: Context, pattern: tree.Pattern, expected: Type, origin: Origin | None = None
 ) -> Binding:
     """Check `pattern` against `expected`, and return the names it binds with their types."""
-    found: Binding = {}
-    _check(cx, pattern, expected, found, origin)
-    return found
+    bindings: Binding = {}
+    _check(cx, pattern, expected, bindings, origin)
+    return bindings
 
 
 def _check(
-    cx: Context, pattern: tree.Pattern, expected: Type, found: Binding, origin: Origin | None
+    cx: Context, pattern: tree.Pattern, expected: Type, bindings: Binding, origin: Origin | None
 ) -> None:
     cx.types[pattern] = expected
     if isinstance(pattern, tree.PName):
@@ -86,11 +86,11 @@ def _check(
             assert isinstance(info, VariantInfo)
             variant = _unqualified(cx, pattern, info, expected)
             if variant is not None:
-                _check_variant(cx, pattern, variant, None, expected, found, origin)
+                _check_variant(cx, pattern, variant, None, expected, bindings, origin)
         else:
             # Bind a misspelled variant too, so that its uses cause no further errors.
             misspelt = _is_misspelt_variant(cx, pattern, expected)
-            found[pattern.name] = ERROR if misspelt else expected
+            bindings[pattern.name] = ERROR if misspelt else expected
     elif isinstance(pattern, tree.PWildcard):
         pass
     elif isinstance(pattern, tree.PLiteral):
@@ -98,25 +98,25 @@ def _check(
     elif isinstance(pattern, tree.PAtom):
         _expect_type(cx, pattern.span, expected, ATOM, origin)
     elif isinstance(pattern, tree.PTuple):
-        _check_tuple(cx, pattern, expected, found, origin)
+        _check_tuple(cx, pattern, expected, bindings, origin)
     elif isinstance(pattern, tree.PConstructor):
-        _check_constructor(cx, pattern, expected, found, origin)
+        _check_constructor(cx, pattern, expected, bindings, origin)
     elif isinstance(pattern, tree.PStruct):
-        _check_struct(cx, pattern, expected, found, origin)
+        _check_struct(cx, pattern, expected, bindings, origin)
     elif isinstance(pattern, tree.PCons):
         item = _item_type(cx, pattern.span, expected, origin)
-        _check(cx, pattern.head, item, found, _of_head(pattern.head, origin))
-        _check(cx, pattern.tail, expected, found, origin)
+        _check(cx, pattern.head, item, bindings, _of_head(pattern.head, origin))
+        _check(cx, pattern.tail, expected, bindings, origin)
     elif isinstance(pattern, tree.PList):
         item = _item_type(cx, pattern.span, expected, origin)
         for part in pattern.items:
-            _check(cx, part, item, found, origin)
+            _check(cx, part, item, bindings, origin)
     elif isinstance(pattern, tree.POr):
         alternatives = [(alternative, expected) for alternative in pattern.alternatives]
-        found.update(_check_or(cx, pattern, alternatives, origin))
+        bindings.update(_check_or(cx, pattern, alternatives, origin))
     else:
-        _check(cx, pattern.pattern, expected, found, origin)
-        found[pattern.name] = expected
+        _check(cx, pattern.pattern, expected, bindings, origin)
+        bindings[pattern.name] = expected
 
 
 def _of_head(head: tree.Pattern, origin: Origin | None) -> Origin | None:
@@ -146,8 +146,8 @@ def _is_misspelt_variant(cx: Context, pattern: tree.PName, expected: Type) -> bo
 
 
 def _sum_of(cx: Context, type_: Type) -> SumInfo | None:
-    known = prune(type_)
-    info = cx.world.type_of(known) if isinstance(known, TCon) else None
+    pruned = prune(type_)
+    info = cx.world.type_of(pruned) if isinstance(pruned, TCon) else None
     return info if isinstance(info, SumInfo) else None
 
 
@@ -157,15 +157,15 @@ def _variants_in_scope(cx: Context) -> list[str]:
     return [
         name
         for name, value in cx.values.items()
-        if isinstance(value, VariantInfo) and all(value.of is not each for each in ignored)
+        if isinstance(value, VariantInfo) and all(value.of is not sum_ for sum_ in ignored)
     ]
 
 
 def _report_unknown_variant(
-    cx: Context, pattern: tree.Pattern, written: str, of: SumInfo | None
+    cx: Context, pattern: tree.Pattern, spelling: str, of: SumInfo | None
 ) -> None:
     """Report an unknown variant (E0010). `of` is the expected sum type, if known."""
-    qualifier, _, name = written.rpartition(".")
+    qualifier, _, name = spelling.rpartition(".")
     if of is None and may_be_unresolved(cx, qualifier or name):
         return
     near = suggest(name, of.variants if of else _variants_in_scope(cx))
@@ -179,7 +179,7 @@ def _report_unknown_variant(
         helps = [f"`{of.name}` has the variants {', '.join(of.variants)}"] if of else []
     cx.error(
         "E0010",
-        f"unknown variant: {written}",
+        f"unknown variant: {spelling}",
         pattern.span,
         label="not a known variant",
         helps=helps,
@@ -217,9 +217,9 @@ def _expect_type(
     return False
 
 
-def _help_lines(expected: Type, found: Type) -> list[str]:
-    """Return help on changing a pattern of type `found` to match a value of type `expected`."""
-    value, pattern = prune(expected), prune(found)
+def _help_lines(expected: Type, actual: Type) -> list[str]:
+    """Return help on changing a pattern of type `actual` to match a value of type `expected`."""
+    value, pattern = prune(expected), prune(actual)
     if (value, pattern) == (TCon("CallError"), TCon("EntityError")):
         return ["if an earlier pattern is `Overloaded`, write it as `EntityError.Overloaded`"]
     if isinstance(value, TCon) and value.built_in in ("Option", "Result") and value.args:
@@ -233,36 +233,40 @@ def _help_lines(expected: Type, found: Type) -> list[str]:
 
 def _item_type(cx: Context, span: Span, expected: Type, origin: Origin | None) -> Type:
     """Require `expected` to be a list, and return its element type."""
-    known = prune(expected)
-    if isinstance(known, TCon) and known.built_in == "List" and known.args:
-        return known.args[0]
+    pruned = prune(expected)
+    if isinstance(pruned, TCon) and pruned.built_in == "List" and pruned.args:
+        return pruned.args[0]
     item = cx.fresh()
     return item if _expect_type(cx, span, expected, list_of(item), origin) else ERROR
 
 
 def _check_tuple(
-    cx: Context, pattern: tree.PTuple, expected: Type, found: Binding, origin: Origin | None
+    cx: Context, pattern: tree.PTuple, expected: Type, bindings: Binding, origin: Origin | None
 ) -> None:
-    known = prune(expected)
-    if isinstance(known, TTuple) and len(known.items) == len(pattern.items):
-        items = known.items
+    pruned = prune(expected)
+    if isinstance(pruned, TTuple) and len(pruned.items) == len(pattern.items):
+        items = pruned.items
     else:
         items = tuple(cx.fresh() for _ in pattern.items)
         if not _expect_type(cx, pattern.span, expected, TTuple(items), origin):
             items = (ERROR,) * len(items)
     for part, item in zip(pattern.items, items, strict=True):
-        _check(cx, part, item, found, origin)
+        _check(cx, part, item, bindings, origin)
 
 
 def _check_constructor(
-    cx: Context, pattern: tree.PConstructor, expected: Type, found: Binding, origin: Origin | None
+    cx: Context,
+    pattern: tree.PConstructor,
+    expected: Type,
+    bindings: Binding,
+    origin: Origin | None,
 ) -> None:
     info = _constructor(cx, pattern, expected)
     if info is not None:
-        _check_variant(cx, pattern, info, pattern.args, expected, found, origin)
+        _check_variant(cx, pattern, info, pattern.args, expected, bindings, origin)
         return
     for part in pattern.args or ():
-        _check(cx, part, ERROR, found, origin)
+        _check(cx, part, ERROR, bindings, origin)
 
 
 def _constructor(cx: Context, pattern: tree.PConstructor, expected: Type) -> VariantInfo | None:
@@ -300,7 +304,7 @@ def _check_variant(
     info: VariantInfo,
     args: tuple[tree.Pattern, ...] | None,
     expected: Type,
-    found: Binding,
+    bindings: Binding,
     origin: Origin | None,
 ) -> None:
     cx.refs[pattern] = info.ref
@@ -318,11 +322,11 @@ def _check_variant(
             helps=[f"write `{variant_shape(info)}`"],
         )
         for part in args:
-            _check(cx, part, ERROR, found, origin)
+            _check(cx, part, ERROR, bindings, origin)
         return
     for part, payload in zip(args, info.payload, strict=True):
         part_type = substitute(payload, dict(mapping)) if agreed else ERROR
-        _check(cx, part, part_type, found, origin)
+        _check(cx, part, part_type, bindings, origin)
 
 
 def variant_shape(info: VariantInfo) -> str:
@@ -333,7 +337,7 @@ def variant_shape(info: VariantInfo) -> str:
 
 
 def _check_struct(
-    cx: Context, pattern: tree.PStruct, expected: Type, found: Binding, origin: Origin | None
+    cx: Context, pattern: tree.PStruct, expected: Type, bindings: Binding, origin: Origin | None
 ) -> None:
     info = declared_struct(cx, *pattern.path)
     if info is None:
@@ -343,7 +347,7 @@ def _check_struct(
         elif name not in cx.scope.unresolved and not may_be_unresolved(cx, name):
             cx.error("E0010", f"unknown struct: {name}", pattern.span, label="not a known struct")
         for _, part in pattern.fields:
-            _check(cx, part, ERROR, found, origin)
+            _check(cx, part, ERROR, bindings, origin)
         return
     cx.refs[pattern] = info.ref
     mapping = {variable: cx.fresh() for variable in info.variables}
@@ -358,7 +362,7 @@ def _check_struct(
             report_no_field(cx, type_, name, Span(at, at + len(name)))
         usable = agreed and declared is not None
         part_type = substitute(declared, dict(mapping)) if usable and declared else ERROR
-        _check(cx, part, part_type, found, origin)
+        _check(cx, part, part_type, bindings, origin)
 
 
 def _check_or(
@@ -393,14 +397,14 @@ def _check_or(
 
 
 def _common_type(
-    cx: Context, pattern: tree.POr, alternative: tree.Pattern, name: str, first: Type, found: Type
+    cx: Context, pattern: tree.POr, alternative: tree.Pattern, name: str, first: Type, actual: Type
 ) -> Type:
     """Return the type that `name` has in all alternatives of an or-pattern."""
-    failure, common = join(cx, first, found, alternative.span)
+    failure, common = join(cx, first, actual, alternative.span)
     if failure is not None:
         origin = labelled(pattern.alternatives[0].span, f"here `{name}` has type {{}}", first)
         label = f"here `{name}` has type {{found}}"
-        cx.mismatch(failure, first, found, alternative.span, label, [origin], [])
+        cx.mismatch(failure, first, actual, alternative.span, label, [origin], [])
     return common
 
 

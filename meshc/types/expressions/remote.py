@@ -101,9 +101,9 @@ def check_remote_start(cx: Context, env: Env, node: tree.Call, operation: Remote
     ref = _target(cx, env, target, operation, arguments)
     if ref is None:
         return unknown_result(cx, operation)
-    known = prune(cx.types[target])
+    target_type = prune(cx.types[target])
     cx.deferred.append(lambda: _finish(cx, node, ref, operation))
-    result = check_arguments(cx, env, target, known, arguments)
+    result = check_arguments(cx, env, target, target_type, arguments)
     note_arguments(cx, env, arguments)
     if operation in _CALLS:
         note_sent(cx, target.span, result)
@@ -115,13 +115,13 @@ def _report_too_few(cx: Context, env: Env, node: tree.Call, operation: RemoteOpe
     for arg in node.args:
         infer(cx, env, arg)
     name, needed = f"Node.{operation}", 3 if operation == "call_within" else 2
-    what = {
+    usages = {
         "spawn": ("a node name and an actor", "actor"),
         "spawn_link": ("a node name and an actor", "actor"),
         "call": ("a node name and a function", "function"),
         "call_within": ("milliseconds, a node name and a function", "function"),
     }
-    label, word = what[operation]
+    label, word = usages[operation]
     milliseconds = "ms, " if operation == "call_within" else ""
     cx.error(
         "E0003",
@@ -146,12 +146,12 @@ def _target(
         return None
     if operation in _CALLS and not isinstance(value, Functions):
         infer_all(cx, env, arguments)
-        what = "an actor" if isinstance(value, ActorInfo) else "a supervisor"
+        kind = "an actor" if isinstance(value, ActorInfo) else "a supervisor"
         cx.error(
             "E0016",
             f"`Node.{operation}` needs the name of a top-level function",
             target.span,
-            label=f"{what} does not return a result",
+            label=f"{kind} does not return a result",
             helps=[f"start it with `Node.spawn(…, {target.name})`"],
         )
         return None
@@ -174,10 +174,10 @@ def _report_target(cx: Context, env: Env, target: tree.Expr, operation: RemoteOp
     type_ = infer(cx, env, target)
     if cx.errors != errors:
         return
-    what = "function" if operation in _CALLS else "actor or function"
+    expected_kind = "function" if operation in _CALLS else "actor or function"
     cx.error(
         "E0016",
-        f"`Node.{operation}` needs the name of a top-level {what}",
+        f"`Node.{operation}` needs the name of a top-level {expected_kind}",
         target.span,
         label=f"this is a value of type {show(type_)}",
         helps=["code is not sent to other nodes; they look up the name in their own program"],
@@ -209,19 +209,21 @@ def _finish(
         )
     _check_types(cx, node.args[skipped - 1])
     for arg in node.args[skipped:]:
-        found = find_unsendable(cx.world, cx.types.get(arg, ERROR))
-        if found is not None:
-            _report_unsendable(cx, arg, found, f"this has type {show(cx.types[arg])}")
+        unsendable = find_unsendable(cx.world, cx.types.get(arg, ERROR))
+        if unsendable is not None:
+            _report_unsendable(cx, arg, unsendable, f"this has type {show(cx.types[arg])}")
             return
     if operation in _CALLS:
-        found = find_unsendable(cx.world, prune(cx.types.get(node, ERROR)))
-        if found is not None:
-            _report_unsendable(cx, node.args[skipped - 1], found, f"its result is {found}")
+        unsendable = find_unsendable(cx.world, prune(cx.types.get(node, ERROR)))
+        if unsendable is not None:
+            _report_unsendable(
+                cx, node.args[skipped - 1], unsendable, f"its result is {unsendable}"
+            )
 
 
 def _type_of(cx: Context, ref: ActorRef | SupervisorRef | FunctionRef) -> Scheme | Type:
-    own = cx.world.own
-    interface = own if ref.module == own.name else cx.world.others[ref.module]
+    own_interface = cx.world.own
+    interface = own_interface if ref.module == own_interface.name else cx.world.others[ref.module]
     if isinstance(ref, SupervisorRef):
         return interface.supervisors[ref.name].type
     if isinstance(ref, ActorRef):
@@ -257,10 +259,10 @@ def _report_dependent(cx: Context, target: tree.Expr, label: str) -> None:
     )
 
 
-def _report_unsendable(cx: Context, at: tree.Expr, found: str, label: str) -> None:
+def _report_unsendable(cx: Context, at: tree.Expr, unsendable: str, label: str) -> None:
     cx.error(
         "E0014",
-        f"{found} cannot be sent to another node",
+        f"{unsendable} cannot be sent to another node",
         at.span,
         label=label,
         helps=["send the underlying data instead, and rebuild the value on the other node"],

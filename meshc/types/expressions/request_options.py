@@ -60,8 +60,8 @@ def entity_options(handler: tree.Handler) -> tuple[str, ...]:
 
 
 def _ends_with_map(client: Type) -> bool:
-    known = prune(client)
-    last = prune(known.params[-1]) if isinstance(known, TFun) else None
+    signature = prune(client)
+    last = prune(signature.params[-1]) if isinstance(signature, TFun) else None
     return isinstance(last, TCon) and last.built_in == "Map"
 
 
@@ -92,12 +92,12 @@ def _check_names(
 def _check_value(cx: Context, env: Env, keyword: tree.FieldInit) -> None:
     value = keyword.value
     expected, help_ = _OPTIONS.get(keyword.name) or (cx.fresh(), "")
-    found = infer(cx, env, value, expected)
+    actual = infer(cx, env, value, expected)
     if not (keyword.name == "timeout" and is_infinity(value)):
-        failure = cx.unify(expected, found, value.span)
+        failure = cx.unify(expected, actual, value.span)
         if failure is not None:
             label = "this has type {found}"
-            cx.mismatch(failure, expected, found, value.span, label, helps=[help_])
+            cx.mismatch(failure, expected, actual, value.span, label, helps=[help_])
 
 
 def is_infinity(limit: tree.Expr) -> bool:

@@ -21,12 +21,12 @@ def binds_constant(cx: Context, env: Env, pattern: tree.Pattern, type_: Type) ->
 
     Return whether there is one. The word is then bound in `env`, so its uses are not reported.
     """
-    known = prune(type_)
-    if isinstance(pattern, tree.PTuple) and isinstance(known, TTuple):
-        parts = zip(pattern.items, known.items, strict=False)
+    pruned = prune(type_)
+    if isinstance(pattern, tree.PTuple) and isinstance(pruned, TTuple):
+        parts = zip(pattern.items, pruned.items, strict=False)
         return sum(binds_constant(cx, env, *part) for part in parts) > 0
     word = _text(cx, pattern) if isinstance(pattern, tree.PLiteral) else ""
-    if word not in _CONSTANTS or fits(_CONSTANTS[word], known):
+    if word not in _CONSTANTS or fits(_CONSTANTS[word], pruned):
         return False
     _report(cx, word, pattern.span, "this is a pattern that cannot match the value")
     env.names[word] = ERROR

@@ -40,31 +40,31 @@ def _struct_literal(cx: Context, env: Env, node: tree.StructLiteral, hint: Type 
     cx.refs[node.name] = info.ref
     if hint is not None and mapping:
         # Propagate the hint to the fields. The caller reports any mismatch, with the full types.
-        known = prune(hint)
-        if isinstance(known, TCon) and known.name == info.name and known.module == info.module:
-            cx.unify(known, type_, node.span)
+        pruned = prune(hint)
+        if isinstance(pruned, TCon) and pruned.name == info.name and pruned.module == info.module:
+            cx.unify(pruned, type_, node.span)
     type_arguments = TypeArguments(cx, mapping.values(), type_, hint)
-    given: set[str] = set()
+    provided_names: set[str] = set()
     for field in node.fields:
         declared = info.fields.get(field.name)
         if declared is None:
             _unknown_field(cx, info, field)
             infer(cx, env, field.value)
             continue
-        if field.name in given:
+        if field.name in provided_names:
             cx.error(
                 "E0009",
                 f"field `{field.name}` given twice in struct {info.name}",
                 field.name_span,
                 label="duplicate field",
             )
-        given.add(field.name)
-        wanted = substitute(declared, mapping) if mapping else declared
-        _check_field(cx, env, info, field, wanted, type_arguments)
-    given.update(info.defaults)
+        provided_names.add(field.name)
+        expected = substitute(declared, mapping) if mapping else declared
+        _check_field(cx, env, info, field, expected, type_arguments)
+    provided_names.update(info.defaults)
     # Skip fields that come from an already reported missing `::`, as in `age Int`.
     for name, declared in info.fields.items():
-        if name in given or declared is ERROR:
+        if name in provided_names or declared is ERROR:
             continue
         cx.error(
             "E0009",
@@ -84,13 +84,13 @@ def _check_field(
     env: Env,
     info: StructInfo | None,
     field: tree.FieldInit,
-    wanted: Type,
+    expected: Type,
     type_arguments: TypeArguments | None = None,
 ) -> None:
-    found = infer(cx, env, field.value, wanted)
+    actual = infer(cx, env, field.value, expected)
     if type_arguments is not None:
-        found = type_arguments.accept(wanted, found, field.value.span)
-    failure = coerce(cx, wanted, found, field.value.span, field.value)
+        actual = type_arguments.accept(expected, actual, field.value.span)
+    failure = coerce(cx, expected, actual, field.value.span, field.value)
     if failure is None:
         return
     labels = []
@@ -99,8 +99,8 @@ def _check_field(
         labels = [Label(info.spans[field.name], text, info.source)]
     cx.mismatch(
         failure,
-        wanted,
-        found,
+        expected,
+        actual,
         field.value.span,
         f"field `{field.name}` has type {{expected}}, this has type {{found}}",
         labels,
@@ -124,52 +124,52 @@ def _unknown_field(cx: Context, info: StructInfo, field: tree.FieldInit) -> None
 @rule(tree.StructUpdate)
 def _struct_update(cx: Context, env: Env, node: tree.StructUpdate, hint: Type | None) -> Type:
     base = infer(cx, env, node.base, hint)
-    known = prune(base)
-    if isinstance(known, TVar):
+    pruned = prune(base)
+    if isinstance(pruned, TVar):
         for field in node.fields:
-            found = infer(cx, env, field.value)
-            bound = FieldBound(field.name, found, field.name_span, access=WRITE)
+            actual = infer(cx, env, field.value)
+            bound = FieldBound(field.name, actual, field.name_span, access=WRITE)
             cx.bound(base, bound, field.value.span)
         return base
-    if known is ERROR:
+    if pruned is ERROR:
         for field in node.fields:
             infer(cx, env, field.value)
         return ERROR
-    info = cx.world.struct(known) if isinstance(known, TCon) else None
+    info = cx.world.struct(pruned) if isinstance(pruned, TCon) else None
     if info is None:
         cx.error(
             "E0001",
-            f"expected a struct, found {show(known)}",
+            f"expected a struct, found {show(pruned)}",
             node.base.span,
-            label=f"this has type {show(known)} and has no fields to update",
+            label=f"this has type {show(pruned)} and has no fields to update",
         )
     for field in node.fields:
-        wanted = field_type(cx, known, field.name) if info is not None else ERROR
-        if wanted is None:
+        expected = field_type(cx, pruned, field.name) if info is not None else ERROR
+        if expected is None:
             assert info is not None
             _unknown_field(cx, info, field)
-            wanted = ERROR
-        _check_field(cx, env, info, field, wanted)
+            expected = ERROR
+        _check_field(cx, env, info, field, expected)
     return base if info is not None else ERROR
 
 
 def access_field(cx: Context, node: tree.Field, object_type: Type) -> Type:
     """Return the type of a field access that is not a call."""
-    known = prune(object_type)
-    if isinstance(known, TVar):
+    pruned = prune(object_type)
+    if isinstance(pruned, TVar):
         result = cx.fresh()
-        cx.bound(known, FieldBound(node.name, result, node.name_span), node.name_span)
+        cx.bound(pruned, FieldBound(node.name, result, node.name_span), node.name_span)
         return result
-    type_ = readable_field_type(cx, known, node.name)
+    type_ = readable_field_type(cx, pruned, node.name)
     if type_ is None:
-        report_no_field(cx, known, node.name, node.name_span, helps=_method_help(cx, known, node))
+        report_no_field(cx, pruned, node.name, node.name_span, helps=_method_help(cx, pruned, node))
         return ERROR
     return type_
 
 
-def _method_help(cx: Context, known: Type, node: tree.Field) -> list[str]:
+def _method_help(cx: Context, object_type: Type, node: tree.Field) -> list[str]:
     """Return help for a method that is accessed as a field."""
     name = node.name
-    if methods_of(cx, known, name) or library_trait(cx, known, name) is not None:
+    if methods_of(cx, object_type, name) or library_trait(cx, object_type, name) is not None:
         return [f"`{name}` is a method: call it, `.{name}(…)`"]
     return []

@@ -61,12 +61,12 @@ def _try(cx: Context, env: Env, node: tree.Try, hint: Type | None) -> Type:
         if isinstance(prune(operand), TVar):
             # Use the function's level, so that an inner `let` does not generalize the variable.
             return TVar(frame.level)
-    known = _operand(cx, node, operand, _kind_of(frame.result) or "Result")
-    if known is None:
+    operand_type = _operand(cx, node, operand, _kind_of(frame.result) or "Result")
+    if operand_type is None:
         return ERROR
     if frame.declared is not None:
-        _check_early_return(cx, frame, node, known)
-    return known.args[0]
+        _check_early_return(cx, frame, node, operand_type)
+    return operand_type.args[0]
 
 
 def _operand(cx: Context, node: tree.Try, operand: Type, kind: _Kind) -> TCon | None:
@@ -74,32 +74,32 @@ def _operand(cx: Context, node: tree.Try, operand: Type, kind: _Kind) -> TCon | 
 
     Return None if the operand is not an Option or a Result.
     """
-    known = prune(operand)
-    if isinstance(known, TVar):
-        known = _wrap(cx, kind, cx.fresh())
-        cx.unify(operand, known, node.operand.span)
-    if isinstance(known, TCon) and fits_anything(known):
+    pruned = prune(operand)
+    if isinstance(pruned, TVar):
+        pruned = _wrap(cx, kind, cx.fresh())
+        cx.unify(operand, pruned, node.operand.span)
+    if isinstance(pruned, TCon) and fits_anything(pruned):
         return None
-    if _kind_of(known) is None or not isinstance(known, TCon) or not known.args:
-        notes = hiding_notes(known, "Option", "Result")
+    if _kind_of(pruned) is None or not isinstance(pruned, TCon) or not pruned.args:
+        notes = hiding_notes(pruned, "Option", "Result")
         cx.error(
             "E0037",
             "`?` requires a Result or an Option",
             node.operand.span,
-            label=f"this has type {show(known)}",
+            label=f"this has type {show(pruned)}",
             helps=["handle the value with `case`" if notes else "remove the `?`"],
             notes=notes,
         )
         return None
-    return known
+    return pruned
 
 
 def _kind_of(type_: Type) -> _Kind | None:
-    known = prune(type_)
-    if isinstance(known, TCon):
-        if known.built_in == "Option":
+    pruned = prune(type_)
+    if isinstance(pruned, TCon):
+        if pruned.built_in == "Option":
             return "Option"
-        if known.built_in == "Result":
+        if pruned.built_in == "Result":
             return "Result"
     return None
 
@@ -156,24 +156,24 @@ def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon
             error = children(prune(frame.result))[1]
         failure = coerce(cx, result_of(operand.args[0], error), operand, node.span, node.operand)
         if failure is not None:
-            found, wanted = show(operand.args[1]), show(result.args[1])
+            actual, expected = show(operand.args[1]), show(result.args[1])
             cx.error(
                 "E0036",
-                f"`?` requires function to return Result with error type {found}, not {wanted}",
+                f"`?` requires function to return Result with error type {actual}, not {expected}",
                 _mark(node),
-                label=f"the error is of type {found}",
+                label=f"the error is of type {actual}",
                 labels=labels,
                 notes=[f"the function returns {show(result)}"],
                 helps=[
-                    f"convert the error to {wanted} with `case`, or add `impl From<{found}> for "
-                    f"{wanted}`"
+                    f"convert the error to {expected} with `case`, or add `impl From<{actual}> for "
+                    f"{expected}`"
                 ],
             )
 
 
 def _is_response(type_: Type) -> bool:
-    known = prune(type_)
-    return isinstance(known, TCon) and known.built_in == "Response"
+    pruned = prune(type_)
+    return isinstance(pruned, TCon) and pruned.built_in == "Response"
 
 
 def _response_help(kind: str) -> str:
@@ -214,13 +214,13 @@ def settle_exits(cx: Context, frame: Frame) -> None:
     kind = _decided(cx, frame)
     operands: list[tuple[tree.Try, TCon]] = []
     for node, operand in frame.early:
-        known = _operand(cx, node, operand, kind)
-        if known is not None:
+        operand_type = _operand(cx, node, operand, kind)
+        if operand_type is not None:
             used_as = cx.types[node]
-            failure = coerce(cx, used_as, known.args[0], node.span, node)
+            failure = coerce(cx, used_as, operand_type.args[0], node.span, node)
             if failure is not None:
-                cx.mismatch(failure, used_as, known.args[0], node.span)
-            operands.append((node, known))
+                cx.mismatch(failure, used_as, operand_type.args[0], node.span)
+            operands.append((node, operand_type))
     if frame.kind == "actor" or not operands:
         return
     if isinstance(prune(frame.result), TVar) or _kind_of(frame.result) is not None:
@@ -233,8 +233,8 @@ def settle_exits(cx: Context, frame: Frame) -> None:
             cx.unify(frame.result, ERROR, first.span)
             return
         cx.unify(frame.result, _wrap(cx, kind, cx.fresh()), first.span)
-    for node, known in operands:
-        _check_early_return(cx, frame, node, known)
+    for node, operand_type in operands:
+        _check_early_return(cx, frame, node, operand_type)
 
 
 def _decided(cx: Context, frame: Frame) -> _Kind:
@@ -248,14 +248,14 @@ def _decided(cx: Context, frame: Frame) -> _Kind:
 
 def _ends_as(cx: Context, frame: Frame, end: ExitPoint, kind: _Kind) -> bool:
     """Check an exit point against `kind`, and return whether it matches or can be wrapped."""
-    found = prune(end.type)
-    unused = not frame.used and isinstance(found, TCon | TTuple) and _kind_of(found) is None
+    actual = prune(end.type)
+    unused = not frame.used and isinstance(actual, TCon | TTuple) and _kind_of(actual) is None
     if is_unit(cx, end) or unused:
         cx.typed.endings[end.node] = SUCCESS[kind]
         return cx.unify(frame.result, _wrap(cx, kind, UNIT), end.span) is None
-    if isinstance(found, TVar) or (isinstance(found, TCon) and fits_anything(found)):
-        found = _wrap(cx, kind, cx.fresh())
-    if _kind_of(found) != kind:
+    if isinstance(actual, TVar) or (isinstance(actual, TCon) and fits_anything(actual)):
+        actual = _wrap(cx, kind, cx.fresh())
+    if _kind_of(actual) != kind:
         return False
     unify_result(cx, frame, end)
     return True

@@ -20,19 +20,19 @@ def check_type_parameters(cx: Context, frame: Frame, first: tree.FunctionDef) ->
     params = frame.type_params
     earlier = [name for name in params if name not in frame.rigid]
     for name in dict.fromkeys(frame.rigid):
-        known = prune(params[name])
-        same = next((other for other in earlier if prune(params[other]) is known), None)
+        pruned = prune(params[name])
+        same = next((other for other in earlier if prune(params[other]) is pruned), None)
         earlier.append(name)
-        if known is ERROR or (isinstance(known, TVar) and same is None):
+        if pruned is ERROR or (isinstance(pruned, TVar) and same is None):
             continue
-        found, span = show(known), reason(params[name])
-        if isinstance(known, TVar) and same is not None:
-            found, span = same, span or reason(params[same])
+        actual, span = show(pruned), reason(params[name])
+        if isinstance(pruned, TVar) and same is not None:
+            actual, span = same, span or reason(params[same])
         cx.error(
             "E0001",
-            f"expected {name}, found {found}",
+            f"expected {name}, found {actual}",
             span or first.name_span,
-            label=f"this requires `{name}` to be {found}",
+            label=f"this requires `{name}` to be {actual}",
             labels=[Label(first.name_span, f"the caller of `{first.name}` chooses `{name}`")],
-            helps=[f"make the body work for every `{name}`, or replace `{name}` with {found}"],
+            helps=[f"make the body work for every `{name}`, or replace `{name}` with {actual}"],
         )

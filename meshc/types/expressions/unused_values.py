@@ -38,16 +38,16 @@ _LITERALS = (
 
 def check_use(cx: Context, node: tree.Node, type_: Type) -> None:
     """Report W0005 for an unused statement that only builds a library value or a collection."""
-    known = prune(type_)
-    if not isinstance(known, TCon) or known.module is not None:
+    pruned = prune(type_)
+    if not isinstance(pruned, TCon) or pruned.module is not None:
         return
-    if known.built_in in _MUST_USE:
+    if pruned.built_in in _MUST_USE:
         advice = "return the value or pass it on; functions that update it return a new value"
-    elif (changing := _changing_function(cx, node, known.built_in)) is not None:
+    elif (changing := _changing_function(cx, node, pruned.built_in)) is not None:
         advice = f"values are immutable: `{changing}` returns a new value, so bind it with `let`"
     else:
         return
-    _warn(cx, node, known.name, advice)
+    _warn(cx, node, pruned.name, advice)
 
 
 def check_discarded(cx: Context) -> None:
@@ -58,8 +58,8 @@ def check_discarded(cx: Context) -> None:
     """
     for discarded in cx.discarded:
         for node in final_statements(discarded):
-            known = prune(cx.types.get(node, UNIT))
-            if not isinstance(known, TCon) or isinstance(node, tree.Let):
+            type_ = prune(cx.types.get(node, UNIT))
+            if not isinstance(type_, TCon) or isinstance(node, tree.Let):
                 continue
             ref = _called(cx, node)
             if isinstance(ref, VariantRef):
@@ -67,11 +67,11 @@ def check_discarded(cx: Context) -> None:
                 fix = Fix(
                     "Add `return`", [(tree.Span(node.span.start, node.span.start), "return ")]
                 )
-                _warn(cx, node, "Result" if _is_result(known) else "value", advice, fixes=[fix])
-            elif _is_result(known):
+                _warn(cx, node, "Result" if _is_result(type_) else "value", advice, fixes=[fix])
+            elif _is_result(type_):
                 advice = "add `?` to return an error, or write `let _ = …` to ignore it"
                 _warn(cx, node, "Result", advice, label="an `Err` here would be ignored")
-            elif known.built_in == "List" and known.args and _is_result(known.args[0]):
+            elif type_.built_in == "List" and type_.args and _is_result(type_.args[0]):
                 advice = "use `?` in a `for` loop to return the first error"
                 _warn(
                     cx,
@@ -84,20 +84,20 @@ def check_discarded(cx: Context) -> None:
 
 
 def _is_result(type_: Type) -> bool:
-    known = prune(type_)
-    return isinstance(known, TCon) and known.built_in == "Result"
+    pruned = prune(type_)
+    return isinstance(pruned, TCon) and pruned.built_in == "Result"
 
 
 def _warn(
     cx: Context,
     node: tree.Node,
-    what: str,
+    description: str,
     advice: str,
     *,
     label: str = "the value is discarded",
     fixes: Sequence[Fix] = (),
 ) -> None:
-    message = f"this {what} is not used"
+    message = f"this {description} is not used"
     cx.error("W0005", message, node.span, label=label, helps=[advice], fixes=fixes, warning=True)
 
 
@@ -143,12 +143,12 @@ def drop_lists(cx: Context, end: tree.Node) -> bool:
 
     Return False, and change nothing, if it can have another value.
     """
-    found = _ending_in_loops(end)
-    for node in found:
+    nodes = _ending_in_loops(end)
+    for node in nodes:
         cx.types[node] = UNIT
         if isinstance(node, tree.For):
             cx.discarded.append(node.body)
-    return bool(found)
+    return bool(nodes)
 
 
 def ends_in_loops(end: tree.Node) -> bool:
@@ -162,7 +162,7 @@ def _ending_in_loops(end: tree.Node) -> list[tree.Expr]:
 
     Return an empty list if any other expression can produce the value.
     """
-    found: list[tree.Expr] = []
+    nodes: list[tree.Expr] = []
     waiting: list[tree.Node | None] = [end]
     while waiting:
         node = waiting.pop()
@@ -181,5 +181,5 @@ def _ending_in_loops(end: tree.Node) -> list[tree.Expr]:
                 continue
             case _:
                 return []
-        found.append(node)
-    return found
+        nodes.append(node)
+    return nodes

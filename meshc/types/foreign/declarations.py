@@ -80,15 +80,17 @@ def _parameter(env: Env, name: str) -> Type:
     return type_ if isinstance(type_, TCon | TFun | TTuple | TVar) else TVar(env.frame.level)
 
 
-def check_options(cx: Context, node: tree.PythonCode, known: tuple[str, ...]) -> None:
+def check_options(cx: Context, node: tree.PythonCode, valid_options: tuple[str, ...]) -> None:
     """Report unknown options and mutually exclusive options."""
     for option in node.options:
-        if option not in known:
+        if option not in valid_options:
             cx.error(
                 "E0052",
                 f"unknown option `:{option}` of `@python`",
                 node.span,
-                helps=[f"the valid options are {', '.join(f'`:{each}`' for each in known)}"],
+                helps=[
+                    f"the valid options are {', '.join(f'`:{name}`' for name in valid_options)}"
+                ],
             )
     places = [option for option in dict.fromkeys(node.options) if option in PLACES]
     others = places[1:] or (places if "with" in node.options and places != ["here"] else [])
@@ -167,11 +169,13 @@ def _check_types(
     cx: Context, env: Env, node: tree.PythonCode, params: list[Type], result: Type
 ) -> None:
     declared = set(free_variables(env.frame.type_params.values()))
-    given = {variable for type_ in params for variable in given_variables(type_)}
-    crossing = Marshalling(declared, not {"trio", "asyncio"}.isdisjoint(node.options), given)
-    wanted = prune(result)
-    if isinstance(wanted, TCon) and wanted.built_in == "Result":
-        wanted, error = wanted.args
+    input_variables = {variable for type_ in params for variable in given_variables(type_)}
+    crossing = Marshalling(
+        declared, not {"trio", "asyncio"}.isdisjoint(node.options), input_variables
+    )
+    value_type = prune(result)
+    if isinstance(value_type, TCon) and value_type.built_in == "Result":
+        value_type, error = value_type.args
         if not _is_caught(cx, error):
             _report(cx, node, Unmarshallable(error, ERROR_TYPE))
     names: dict[TVar, Type] = {
@@ -179,10 +183,10 @@ def _check_types(
         for name, type_ in env.frame.type_params.items()
         if isinstance(variable := prune(type_), TVar)
     }
-    for type_, to_python in (*((param, True) for param in params), (wanted, False)):
-        found = crossing.find_unmarshallable(type_, to_python=to_python)
-        if found is not None:
-            _report(cx, node, Unmarshallable(substitute(found.type, names), found.reason))
+    for type_, to_python in (*((param, True) for param in params), (value_type, False)):
+        problem = crossing.find_unmarshallable(type_, to_python=to_python)
+        if problem is not None:
+            _report(cx, node, Unmarshallable(substitute(problem.type, names), problem.reason))
 
 
 def _is_caught(cx: Context, error: Type) -> bool:

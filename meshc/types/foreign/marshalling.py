@@ -64,8 +64,8 @@ class Marshalling:
                 return Unmarshallable(type_, FUNCTION_RESULT)
             if to_python and self.is_async:
                 return Unmarshallable(type_, ASYNC_FUNCTION)
-            found = self.first(type_.params, to_python=not to_python)
-            return found or self.find_unmarshallable(type_.result, to_python=to_python)
+            problem = self.first(type_.params, to_python=not to_python)
+            return problem or self.find_unmarshallable(type_.result, to_python=to_python)
         if isinstance(type_, TTuple):
             return self.first(type_.items, to_python=to_python)
         if type_.module is not None or type_.built_in == "Result":
@@ -116,4 +116,4 @@ def given_variables(type_: Type, *, to_python: bool = True) -> set[TVar]:
         parts = [(part, to_python) for part in type_.items]
     else:
         parts = [(part, to_python) for part in type_.args]
-    return {found for part, way in parts for found in given_variables(part, to_python=way)}
+    return {variable for part, way in parts for variable in given_variables(part, to_python=way)}

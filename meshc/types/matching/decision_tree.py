@@ -251,7 +251,7 @@ class _Builder:
 
     def _alternatives(self, row: _Row, place: Place, facts: Facts) -> list[_Row]:
         """Expand the or-pattern at `place` into one row per alternative that `facts` allow."""
-        found: list[_Row] = []
+        rows: list[_Row] = []
         pending = [row.tests[place]]
         while pending:
             shape = pending.pop()
@@ -260,12 +260,12 @@ class _Builder:
             else:
                 tests = dict(row.tests)
                 del tests[place]
-                one = _Row(row.number, row.guarded, tests, row.bindings)
-                self._need(one, place, shape)
-                settled = self._settled(one, facts)
+                alternative = _Row(row.number, row.guarded, tests, row.bindings)
+                self._need(alternative, place, shape)
+                settled = self._settled(alternative, facts)
                 if settled is not None:
-                    found.append(settled)
-        return found
+                    rows.append(settled)
+        return rows
 
     def _settled(self, row: _Row, facts: Facts) -> _Row | None:
         """Remove the tests that `facts` already decide. Return None if any of them fails."""
@@ -365,8 +365,8 @@ class _Builder:
                     group_ = groups[shape.head] = list(rest)
                 group_.append(self._opened(row, place, shape))
         family = self._shapes.family(next(iter(groups)))
-        known = facts.get(place)
-        excluded = known.not_ if known is not None else ()
+        fact = facts.get(place)
+        excluded = fact.not_ if fact is not None else ()
         complete = bool(family) and all(h in groups or h in excluded for h in family)
         # With infinitely many constructors, a failure in a case also occurs in the default branch.
         counts_inside = counts and bool(family)
@@ -384,19 +384,19 @@ class _Builder:
         self, rows: list[_Row], place: Place, head: Head, facts: Facts, counts: bool
     ) -> Node:
         """Build the length test for the first row's `head`, omitting it if the outcome is known."""
-        known = facts.get(place)
-        lengths = (known.lengths if known is not None else None) or Lengths()
+        fact = facts.get(place)
+        lengths = (fact.lengths if fact is not None else None) or Lengths()
         matches = lengths.matches(head)
         outcomes: list[Node] = []
         for built in (True, False):
             if matches is not None and matches is not built:
                 continue
             then = lengths.without(head, built)
-            kept: list[_Row] = []
+            branch_rows: list[_Row] = []
             for row in rows:
                 shape = row.tests.get(place)
                 if shape is None:
-                    kept.append(row)
+                    branch_rows.append(row)
                     continue
                 assert shape.head is not None
                 outcome = then.matches(shape.head)
@@ -404,11 +404,11 @@ class _Builder:
                     # Rows for other lengths may already have established facts about the elements.
                     settled = self._settled(self._opened(row, place, shape), facts)
                     if settled is not None:
-                        kept.append(settled)
+                        branch_rows.append(settled)
                 elif outcome is None:
-                    kept.append(row)
-            found = Fact(head if built and head.kind == "exactly" else None, (), then)
-            outcomes.append(self._node(kept, {**facts, place: found}, counts))
+                    branch_rows.append(row)
+            branch_fact = Fact(head if built and head.kind == "exactly" else None, (), then)
+            outcomes.append(self._node(branch_rows, {**facts, place: branch_fact}, counts))
         if len(outcomes) == 1:
             return outcomes[0]
         return self._tested(place, [(head, outcomes[0])], outcomes[1])
@@ -429,7 +429,7 @@ class _Builder:
 def _memo_key(rows: list[_Row], facts: Facts, counts: bool) -> object:
     """Return the memoization key: the remaining tests, and the facts at or below their places."""
     places = {place for row in rows for place in row.tests}
-    known = frozenset(
+    relevant_facts = frozenset(
         (place, fact)
         for place, fact in facts.items()
         if any(place[:size] in places for size in range(len(place) + 1))
@@ -439,4 +439,4 @@ def _memo_key(rows: list[_Row], facts: Facts, counts: bool) -> object:
         (row.number, row.bindings, frozenset((p, id(shape)) for p, shape in row.tests.items()))
         for row in rows
     )
-    return left, known, counts
+    return left, relevant_facts, counts

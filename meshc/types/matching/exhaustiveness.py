@@ -45,20 +45,20 @@ def check_arms(cx: Context, node: tree.Case, subject: Type) -> None:
 
 def check_no_arms(cx: Context, node: tree.Case, subject: Type) -> None:
     """Report a `case` without arms, unless its subject has a sum type without variants."""
-    known = prune(subject)
-    if known is ERROR:
+    pruned = prune(subject)
+    if pruned is ERROR:
         return
     missing = ["_"]
-    info = cx.world.type_of(known) if isinstance(known, TCon) else None
+    info = cx.world.type_of(pruned) if isinstance(pruned, TCon) else None
     if isinstance(info, SumInfo):
         missing = [
             f"{name}({', '.join('_' * len(variant.payload))})" if variant.payload else name
             for name, variant in info.variants.items()
         ]
-    elif known == BOOL:
+    elif pruned == BOOL:
         missing = ["true", "false"]
     if missing:
-        of = "a value of unknown type" if isinstance(known, TVar) else show(known)
+        of = "a value of unknown type" if isinstance(pruned, TVar) else show(pruned)
         span = Span(node.span.start, node.subject.span.end)
         fixes = [_missing_arms(cx, node, subject, missing)]
         _report_missing(cx, span, of, missing, warning=False, fixes=fixes)
@@ -152,8 +152,8 @@ def _has_brackets(pattern: tree.Pattern) -> bool:
 def _missing_arms(cx: Context, node: tree.Case, subject: Type, missing: Sequence[str]) -> Fix:
     """Return a fix that inserts the missing arms before the `end` of a `case`."""
     text = cx.source.text
-    known = prune(subject)
-    info = cx.world.type_of(known) if isinstance(known, TCon) else None
+    pruned = prune(subject)
+    info = cx.world.type_of(pruned) if isinstance(pruned, TCon) else None
     definition = info.definition if isinstance(info, SumInfo) else None
     named = {}
     for variant in definition.variants if definition is not None else ():
@@ -202,14 +202,14 @@ def _report_missing(
     )
 
 
-def _report_unchecked(cx: Context, span: Span, of: str, what: str) -> None:
+def _report_unchecked(cx: Context, span: Span, of: str, branch_kind: str) -> None:
     """Warn that a match is too complex for the exhaustiveness check."""
-    advice = f"add a final `_` {what} to cover the remaining values"
+    advice = f"add a final `_` {branch_kind} to cover the remaining values"
     cx.error(
         "E0012",
         f"match on {of} is too complex to check for exhaustiveness",
         span,
-        label=f"a value that matches no {what} would cause a panic",
+        label=f"a value that matches no {branch_kind} would cause a panic",
         helps=[advice],
         fix=advice,
         warning=True,

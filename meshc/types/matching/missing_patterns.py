@@ -21,12 +21,12 @@ def missing_patterns(shapes: Shapes, decision: Decision, width: int) -> list[lis
     """Return up to six rows of unmatched patterns, with one pattern for each of `width` columns."""
     places: list[Place] = [(("item", i),) for i in range(width)] if width > 1 else [()]
     reader = _Reader(shapes, decision)
-    found: dict[tuple[str, ...], tuple[int, ...]] = {}
+    sort_keys: dict[tuple[str, ...], tuple[int, ...]] = {}
     for facts in decision.failures[:_MAX_EXAMINED]:
         for row in islice(reader.product(facts, places), _MAX_EXAMINED):
             patterns = tuple(pattern for _, pattern in row)
-            found.setdefault(patterns, tuple(n for order, _ in row for n in order))
-    ordered = sorted(found, key=lambda patterns: found[patterns])
+            sort_keys.setdefault(patterns, tuple(n for order, _ in row for n in order))
+    ordered = sorted(sort_keys, key=lambda patterns: sort_keys[patterns])
     return [list(patterns) for patterns in ordered[:_MAX_ROWS]]
 
 
@@ -99,8 +99,8 @@ def _show(head: Head, parts: list[str]) -> str:
     if isinstance(of, VariantRef):
         return f"{of.name}({', '.join(parts)})" if parts else of.name
     if isinstance(of, StructRef):
-        given = [f"{n}: {p}" for n, p in zip(of.fields, parts, strict=True) if p != "_"]
-        return f"{of.name} {{ {', '.join(given)} }}" if given else "_"
+        fields = [f"{n}: {p}" for n, p in zip(of.fields, parts, strict=True) if p != "_"]
+        return f"{of.name} {{ {', '.join(fields)} }}" if fields else "_"
     if head.kind in ("tuple", "unit"):
         return f"({', '.join(parts)})"
     if head.kind == "Bool":

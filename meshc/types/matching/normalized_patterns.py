@@ -164,9 +164,9 @@ class Shapes:
         ref = self._refs.get(pattern)
         if not isinstance(ref, StructRef):
             return ANY
-        given = {name: self.shape(part) for name, part in pattern.fields}
+        field_shapes = {name: self.shape(part) for name, part in pattern.fields}
         head = Head("struct", ref, tuple(("member", (ref, name)) for name in ref.fields))
-        return Shape(head, tuple(given.get(name, ANY) for name in ref.fields))
+        return Shape(head, tuple(field_shapes.get(name, ANY) for name in ref.fields))
 
     def _list(self, pattern: tree.Pattern) -> Shape:
         heads: list[tree.Pattern] = []

@@ -71,13 +71,13 @@ def _report(cx: Context, span: Span, qualifier: str, name: str, modules: list[st
         advice = f"rename this module's `{name}`, or remove it from the import and {advice}"
     elif all(module in cx.world.others for module in modules):
         advice = ", or ".join(spellings)
-    written = f"{qualifier.rpartition('.')[2]}.{name}" if qualifier else name
-    cx.report(ambiguous_name(cx.source, span, written, meanings, advice))
+    spelling = f"{qualifier.rpartition('.')[2]}.{name}" if qualifier else name
+    cx.report(ambiguous_name(cx.source, span, spelling, meanings, advice))
 
 
 def _has_clashes(cx: Context) -> bool:
     """Return whether any name has two definitions. Most modules need no further work."""
-    scope, own, others = cx.scope, cx.world.own, cx.world.others
+    scope, interface, others = cx.scope, cx.world.own, cx.world.others
     names = Counter(name for module in others.values() for name in module.traits)
     names.update(name for module in scope.visible for name, _ in others[module].public_types())
     services = Counter(name for module in scope.qualified for name in others[module].services)
@@ -85,7 +85,8 @@ def _has_clashes(cx: Context) -> bool:
         scope.shared_qualifiers
         or scope.shared_names
         or any(count > 1 for count in (*names.values(), *services.values()))
-        or {*scope.names, *scope.qualifiers} & {*own.types, *own.traits, *own.services}
+        or {*scope.names, *scope.qualifiers}
+        & {*interface.types, *interface.traits, *interface.services}
     )
 
 
@@ -226,7 +227,9 @@ def _owners(
     if not scope.is_repl_input:
         groups = [groups[0] + explicit]
     for group in (*groups, *([(world.others[m], name) for m in modules] for modules in implicit)):
-        owners = {identity(interface, written): interface.name for interface, written in group}
+        owners = {
+            identity(interface, declared_name): interface.name for interface, declared_name in group
+        }
         owners.pop(None, None)
         if owners:
             return original, list(owners.values())

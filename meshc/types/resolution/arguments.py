@@ -99,21 +99,21 @@ def infer_all(cx: Context, env: Env, arguments: Sequence[Argument]) -> tuple[Typ
 def _keyword_map(
     cx: Context, env: Env, keywords: tuple[tree.FieldInit, ...], hint: Type | None
 ) -> Type:
-    known = prune(hint) if hint is not None else None
-    wanted: Type | None = None
-    if isinstance(known, TCon) and known.built_in == "Map" and len(known.args) == 2:
-        wanted = known.args[1]
+    pruned = prune(hint) if hint is not None else None
+    value_hint: Type | None = None
+    if isinstance(pruned, TCon) and pruned.built_in == "Map" and len(pruned.args) == 2:
+        value_hint = pruned.args[1]
     check_keys(cx, ((keyword.name, keyword.name_span) for keyword in keywords))
-    first = as_component(_keyword_value(cx, env, keywords[0].value, wanted), cx.level)
+    first = as_component(_keyword_value(cx, env, keywords[0].value, value_hint), cx.level)
     for keyword in keywords[1:]:
-        found = _keyword_value(cx, env, keyword.value, wanted)
+        actual = _keyword_value(cx, env, keyword.value, value_hint)
         value = keyword.value
-        failure, first = join(cx, first, found, value.span, value, keywords[0].value.span)
+        failure, first = join(cx, first, actual, value.span, value, keywords[0].value.span)
         if failure is not None:
             cx.mismatch(
                 failure,
                 first,
-                found,
+                actual,
                 keyword.value.span,
                 "this value has type {found}",
                 [labelled(keywords[0].value.span, "the first value has type {}", first)],
@@ -143,62 +143,65 @@ def check_arguments(
     arguments: Sequence[Argument],
 ) -> Type:
     """Check a call to a callee of type `type_`, and return the result type."""
-    known = prune(type_)
+    callee_type = prune(type_)
     cx.operands[callee] = [argument.node for argument in arguments]
-    if isinstance(known, TFun):
-        if len(known.params) != len(arguments):
+    if isinstance(callee_type, TFun):
+        if len(callee_type.params) != len(arguments):
             meant = _suggest_on_variant(cx, env, callee, arguments)
-            report_count(cx, callee, len(known.params), arguments, meant)
-            for argument, parameter in zip(arguments, known.params, strict=False):
+            report_count(cx, callee, len(callee_type.params), arguments, meant)
+            for argument, parameter in zip(arguments, callee_type.params, strict=False):
                 infer_argument(cx, env, argument, parameter)
             infer_all(cx, env, arguments)
-            return known.result
+            return callee_type.result
         ref = cx.refs.get(callee)
-        if known.params:
-            check_typed_monitor(cx, env.frame, callee, known.params[-1])
+        if callee_type.params:
+            check_typed_monitor(cx, env.frame, callee, callee_type.params[-1])
         if not (
-            isinstance(ref, LibraryRef) and _are_swapped(cx, env, ref, arguments, known.params)
+            isinstance(ref, LibraryRef)
+            and _are_swapped(cx, env, ref, arguments, callee_type.params)
         ):
-            type_arguments = _type_arguments(cx, callee, known)
-            for at, (argument, parameter) in enumerate(zip(arguments, known.params, strict=True)):
+            type_arguments = _type_arguments(cx, callee, callee_type)
+            for at, (argument, parameter) in enumerate(
+                zip(arguments, callee_type.params, strict=True)
+            ):
                 check_argument(cx, env, callee, at, argument, parameter, type_arguments)
         if arguments:
-            link_typed_monitor(cx, env.frame, callee, known.params[-1], arguments[-1].span)
-        _check_choices(cx, ref, arguments, known.params)
+            link_typed_monitor(cx, env.frame, callee, callee_type.params[-1], arguments[-1].span)
+        _check_choices(cx, ref, arguments, callee_type.params)
         _check_literals(cx, ref, arguments)
         library = ref.function.name if isinstance(ref, LibraryRef) else ""
         if isinstance(ref, ClientRef) or library in _SENDING or library in _WORKING:
             note_arguments(cx, env, arguments)
         if library in _WORKING:
-            work = prune(known.params[-1])
+            work = prune(callee_type.params[-1])
             assert isinstance(work, TFun)
             note_sent(cx, arguments[-1].span, work.result)
         if isinstance(ref, LibraryRef) and ref.function.name == "Tuple.nth":
-            _take_component(cx, arguments, known)
+            _take_component(cx, arguments, callee_type)
         if _is_map_get(ref):
-            return column_type(cx, known.result, callee.span)
-        return known.result
+            return column_type(cx, callee_type.result, callee.span)
+        return callee_type.result
     types = infer_all(cx, env, arguments)
-    if isinstance(known, TVar):
+    if isinstance(callee_type, TVar):
         result = cx.fresh()
-        wanted = TFun(types, result)
-        failure = cx.unify(known, wanted, callee.span)
+        expected = TFun(types, result)
+        failure = cx.unify(callee_type, expected, callee.span)
         if failure is not None:
-            cx.mismatch(failure, wanted, known, callee.span, "this is called")
+            cx.mismatch(failure, expected, callee_type, callee.span, "this is called")
             return ERROR
         return result
-    if not (isinstance(known, TCon) and fits_anything(known)):
-        _report_no_function(cx, callee, known, arguments)
+    if not (isinstance(callee_type, TCon) and fits_anything(callee_type)):
+        _report_no_function(cx, callee, callee_type, arguments)
     return ERROR
 
 
 def _type_arguments(cx: Context, callee: tree.Expr, function: TFun) -> TypeArguments:
     variables = cx.type_arguments.get(callee, ())
     type_arguments = TypeArguments(cx, variables, function.result, cx.result_hints.get(callee))
-    whole = cx.types.get(callee)
-    if isinstance(whole, TFun) and len(whole.params) > len(function.params):
+    callee_type = cx.types.get(callee)
+    if isinstance(callee_type, TFun) and len(callee_type.params) > len(function.params):
         # The receiver of a method is already checked.
-        type_arguments.note_consumers(whole.params[0])
+        type_arguments.note_consumers(callee_type.params[0])
     return type_arguments
 
 
@@ -216,9 +219,9 @@ def _suggest_on_variant(
     meant = library_function(f"{module}.on_{name}")
     if meant is None or not isinstance(meant.type, TFun):
         return None
-    wanted = meant.type.params[0]
-    found = infer_argument(cx, env, arguments[0], wanted)
-    return meant.function.name if _head(found) == _head(wanted) else None
+    expected = meant.type.params[0]
+    actual = infer_argument(cx, env, arguments[0], expected)
+    return meant.function.name if _head(actual) == _head(expected) else None
 
 
 def _are_swapped(
@@ -232,34 +235,34 @@ def _are_swapped(
     if len(arguments) < 2:
         return False
     first, second = arguments[:2]
-    wanted = [_head(parameter) for parameter in parameters[:2]]
-    if None in wanted or wanted[0] == wanted[1]:
+    expected_heads = [_head(parameter) for parameter in parameters[:2]]
+    if None in expected_heads or expected_heads[0] == expected_heads[1]:
         return False
-    found = infer_argument(cx, env, first, parameters[0])
-    if _head(found) != wanted[1] or fits(parameters[0], found, converts=True):
+    first_type = infer_argument(cx, env, first, parameters[0])
+    if _head(first_type) != expected_heads[1] or fits(parameters[0], first_type, converts=True):
         return False
     other = infer_argument(cx, env, second, parameters[1])
-    if _head(other) != wanted[0]:
+    if _head(other) != expected_heads[0]:
         return False
-    shown = show(parameters[0]), show(found), show(other)
+    type_texts = show(parameters[0]), show(first_type), show(other)
     cx.unify(parameters[0], other, second.span)
-    cx.unify(parameters[1], found, first.span)
+    cx.unify(parameters[1], first_type, first.span)
     infer_all(cx, env, arguments)
     cx.error(
         "E0001",
-        f"expected {shown[0]}, found {shown[1]}",
+        f"expected {type_texts[0]}, found {type_texts[1]}",
         Span(first.span.start, second.span.end),
-        label=f"these arguments, of types {shown[1]} and {shown[2]}, are in the wrong order",
+        label=f"these arguments, of types {type_texts[1]} and {type_texts[2]}, are in the wrong order",
         helps=[f"the signature is `{ref.function.heading}`"],
     )
     return True
 
 
 def _head(type_: Type) -> str | None:
-    known = prune(type_)
-    if isinstance(known, TFun):
+    pruned = prune(type_)
+    if isinstance(pruned, TFun):
         return "->"
-    return known.name if isinstance(known, TCon) else None
+    return pruned.name if isinstance(pruned, TCon) else None
 
 
 def note_arguments(cx: Context, env: Env, arguments: Sequence[Argument]) -> None:
@@ -342,45 +345,45 @@ def check_argument(
     """Check the argument at index `at` against the type of its parameter."""
     if isinstance(argument.node, tree.Closure) and runs_callbacks_in_process(cx, callee):
         env = env.in_new_process()
-    found = infer_argument(cx, env, argument, parameter)
+    actual = infer_argument(cx, env, argument, parameter)
     if type_arguments is not None:
-        found = type_arguments.accept(parameter, found, argument.span)
-    accepted = accepted_type(cx, callee, parameter, found, argument.span, argument.node)
-    failure = coerce(cx, accepted, found, argument.span, argument.node)
-    if failure is not None and not _is_process_number(cx, callee, found):
+        actual = type_arguments.accept(parameter, actual, argument.span)
+    accepted = accepted_type(cx, callee, parameter, actual, argument.span, argument.node)
+    failure = coerce(cx, accepted, actual, argument.span, argument.node)
+    if failure is not None and not _is_process_number(cx, callee, actual):
         text = cx.source.text[slice(*argument.span)]
-        helps = monitor_help(cx.refs.get(callee), found, text) if at == 0 else []
+        helps = monitor_help(cx.refs.get(callee), actual, text) if at == 0 else []
         cx.mismatch(
             failure,
             parameter,
-            found,
+            actual,
             argument.span,
             f"argument {at + 1} has type {{found}}, expected {{expected}}",
             _parameter_label(cx, callee, at),
             helps
-            or cx.suggestions(parameter, found, argument.span)
+            or cx.suggestions(parameter, actual, argument.span)
             or _heading(cx, callee, parameter),
-            annotation=_annotate_parameters(cx, callee, at, argument.node, found),
+            annotation=_annotate_parameters(cx, callee, at, argument.node, actual),
         )
 
 
 def _annotate_parameters(
-    cx: Context, callee: tree.Expr, at: int, argument: tree.Expr | None, found: Type
+    cx: Context, callee: tree.Expr, at: int, argument: tree.Expr | None, actual: Type
 ) -> str | None:
     """Return advice on annotating the parameters that limit argument `at` to one service."""
-    if not has_service_pid(found):
+    if not has_service_pid(actual):
         return None
     pairs: list[tuple[tree.Param, Type]] = []
-    ref, known, owner = cx.refs.get(callee), prune(found), "the closure's parameters"
-    if isinstance(argument, tree.Closure) and isinstance(known, TFun):
-        pairs = list(zip(argument.clauses[0].params, known.params, strict=False))
+    ref, pruned, owner = cx.refs.get(callee), prune(actual), "the closure's parameters"
+    if isinstance(argument, tree.Closure) and isinstance(pruned, TFun):
+        pairs = list(zip(argument.clauses[0].params, pruned.params, strict=False))
     elif isinstance(ref, ClientRef):
         service = cx.world.service(ref)
         handler = service.clients[ref.name].handler
         if handler is not None and at > 0 and service.entity is None:
-            pairs, owner = [(handler.params[at - 1], found)], f"the parameter of `{handler.name}`"
+            pairs, owner = [(handler.params[at - 1], actual)], f"the parameter of `{handler.name}`"
     elif (overload := overload_of(cx.world, ref)) is not None:
-        pairs = [(overload.clauses[0].clause.params[at], found)]
+        pairs = [(overload.clauses[0].clause.params[at], actual)]
         owner = f"the parameter of `{overload.ref.name}`"
     annotations = ", ".join(
         f"{param.pattern.name} :: {pid_annotation(type_)}"
@@ -406,18 +409,18 @@ def _heading(cx: Context, callee: tree.Expr, parameter: Type) -> list[str]:
     return [f"the signature is `{heading}`"] if " :: " in heading and ", " in heading else []
 
 
-def _is_process_number(cx: Context, callee: tree.Expr, found: Type) -> bool:
+def _is_process_number(cx: Context, callee: tree.Expr, actual: Type) -> bool:
     """Return whether this is an Int process number passed to `Process.monitor`, which allows it."""
     ref = cx.refs.get(callee)
     return (
         isinstance(ref, LibraryRef)
         and ref.function.name in ("Process.monitor", "Process.monitor/2")
-        and prune(found) == INT
+        and prune(actual) == INT
     )
 
 
 def _report_no_function(
-    cx: Context, callee: tree.Expr, known: Type, arguments: Sequence[Argument]
+    cx: Context, callee: tree.Expr, callee_type: Type, arguments: Sequence[Argument]
 ) -> None:
     ref = cx.refs.get(callee)
     helps: list[str] = []
@@ -436,9 +439,9 @@ def _report_no_function(
         helps = [f"`{ref.function.name}` is a value: write it without parentheses"]
     cx.error(
         "E0001",
-        f"expected a function, found {show(known)}",
+        f"expected a function, found {show(callee_type)}",
         callee.span,
-        label=f"this has type {show(known)} and cannot be called",
+        label=f"this has type {show(callee_type)} and cannot be called",
         helps=helps,
     )
 
@@ -451,15 +454,15 @@ def report_count(
     meant: str | None = None,
 ) -> None:
     """Report a wrong number of arguments (E0003). `meant` is a function to suggest instead."""
-    found = len(arguments)
-    if found > needed:
+    actual = len(arguments)
+    if actual > needed:
         span = Span(arguments[needed].span.start, arguments[-1].span.end)
-        advice = f"remove {count(found - needed, 'argument')}"
-        label = f"{count(found - needed, 'argument')} too many"
+        advice = f"remove {count(actual - needed, 'argument')}"
+        label = f"{count(actual - needed, 'argument')} too many"
     else:
         span = callee.name_span if isinstance(callee, tree.Field) else callee.span
-        advice = f"add {count(needed - found, 'argument')}"
-        label = f"{count(needed - found, 'argument')} missing"
+        advice = f"add {count(needed - actual, 'argument')}"
+        label = f"{count(needed - actual, 'argument')} missing"
     ref = cx.refs.get(callee)
     is_method = isinstance(ref, MethodRef)
     target = target_of(ref)
@@ -473,7 +476,7 @@ def report_count(
     if meant is not None:
         helps = [f"did you mean `{meant}`?"]
     elif isinstance(target, LibraryRef):
-        other = suggest_for_arity(target.function.name, found + is_method)
+        other = suggest_for_arity(target.function.name, actual + is_method)
         if other is not None:
             helps = [f"did you mean `{other.partition('.')[2] if is_method else other}`?"]
         dot = ", where the first argument is the receiver" if is_method else ""
@@ -487,7 +490,7 @@ def report_count(
             helps.append(f"write `{ref.service}.keys(None, 100)` for the first 100 keys")
     cx.error(
         "E0003",
-        f"expected {count(needed, 'argument')}, found {found}",
+        f"expected {count(needed, 'argument')}, found {actual}",
         span,
         label=label,
         labels=_definition_label(cx, callee),

@@ -50,17 +50,17 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
     """Return the type of `receiver.into()` or `.try_into()`. The expected type selects the impl."""
     trait = _TRAITS[callee.name]
     span = callee.name_span
-    wanted = cx.fresh()
-    outcome: Type = wanted if trait == "From" else result_of(wanted, cx.fresh())
+    target_type = cx.fresh()
+    outcome: Type = target_type if trait == "From" else result_of(target_type, cx.fresh())
     cx.types[callee] = TFun((), outcome)
 
-    def resume(known: Type) -> None:
-        found = conversion(cx, callee, receiver, known, trait)
-        if found is None:
-            if not (isinstance(known, TCon) and fits_anything(known)):
-                _report_none(cx, span, receiver, known, trait)
+    def resume(resolved: Type) -> None:
+        converter = conversion(cx, callee, receiver, resolved, trait)
+        if converter is None:
+            if not (isinstance(resolved, TCon) and fits_anything(resolved)):
+                _report_none(cx, span, receiver, resolved, trait)
             return
-        ref, type_ = found
+        ref, type_ = converter
         cx.refs[callee] = MethodRef(ref)
         failure = coerce(cx, type_.params[0], receiver, callee.object.span, callee.object)
         if failure is not None:
@@ -72,7 +72,7 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
     def default() -> None:
         targets = _targets(cx, receiver, trait)
         if len(targets) == 1:
-            cx.unify(wanted, targets[0], span)
+            cx.unify(target_type, targets[0], span)
             return
         if targets:
             listing = ", ".join(show(target) for target in targets)
@@ -87,9 +87,9 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
             )
         else:
             _report_none(cx, span, receiver, None, trait)
-        cx.unify(wanted, ERROR, span)
+        cx.unify(target_type, ERROR, span)
 
-    cx.wait(Deferred(wanted, (receiver,), resume, default), wanted, span)
+    cx.wait(Deferred(target_type, (receiver,), resume, default), target_type, span)
     return outcome
 
 
@@ -97,14 +97,14 @@ def conversion(
     cx: Context, node: tree.Expr, source: Type, target: Type, trait: str = "From"
 ) -> tuple[FunctionRef | LibraryRef, TFun] | None:
     """Return the function that converts `source` to `target` and its type at `node`, or None."""
-    found = _taking(impls_for(cx, trait, target), source)
-    if len(found) == 1:
-        overload = _function(found[0])
+    impls = _taking(impls_for(cx, trait, target), source)
+    if len(impls) == 1:
+        overload = _function(impls[0])
         if overload is None:
             return None
         type_ = prune(use_generic(cx, node, overload))
         return (overload.ref, type_) if isinstance(type_, TFun) and type_.params else None
-    library = built_in(source, target) if trait == "From" and not found else None
+    library = built_in(source, target) if trait == "From" and not impls else None
     if library is None:
         return None
     return LibraryRef(library.function), TFun((source,), target)
@@ -122,11 +122,11 @@ def conversion_function(
         return None
     source = cx.fresh()
 
-    def resume(known: Type) -> None:
-        found = [impl for impl in impls_for(cx, "From", target) if _takes(impl, known)]
-        overload = _function(found[0]) if len(found) == 1 else None
+    def resume(resolved: Type) -> None:
+        impls = [impl for impl in impls_for(cx, "From", target) if _takes(impl, resolved)]
+        overload = _function(impls[0]) if len(impls) == 1 else None
         type_: Type
-        if overload is not None and built_in(known, target) is None:
+        if overload is not None and built_in(resolved, target) is None:
             cx.refs[node] = overload.ref
             type_ = use_generic(cx, node, overload)
         else:
@@ -161,21 +161,21 @@ def only_source(cx: Context, name: str, result: Type) -> Type | None:
     Return None if there are several, or if the target is unknown. Standard library types always
     count as having several.
     """
-    wanted = prune(result)
+    target = prune(result)
     if (
         name == "try_into"
-        and isinstance(wanted, TCon)
-        and wanted.built_in == "Result"
-        and wanted.args
+        and isinstance(target, TCon)
+        and target.built_in == "Result"
+        and target.args
     ):
-        wanted = prune(wanted.args[0])
-    if not isinstance(wanted, TCon) or wanted.module is None:
+        target = prune(target.args[0])
+    if not isinstance(target, TCon) or target.module is None:
         return None
-    found = [impl for impl in impls_for(cx, _TRAITS[name], wanted) if len(impl.args) == 1]
-    if len(found) != 1:
+    impls = [impl for impl in impls_for(cx, _TRAITS[name], target) if len(impl.args) == 1]
+    if len(impls) != 1:
         return None
-    mapping = instance(cx, found[0], wanted, found[0].header)
-    return substitute(found[0].args[0], mapping)
+    mapping = instance(cx, impls[0], target, impls[0].header)
+    return substitute(impls[0].args[0], mapping)
 
 
 def _takes(impl: ImplInfo, source: Type, *, converts: bool = False) -> bool:
@@ -194,26 +194,26 @@ def _function(impl: ImplInfo) -> Overload | None:
 
 def _targets(cx: Context, source: Type, trait: str) -> list[Type]:
     """Return every type that `source` can be converted to."""
-    found: list[Type] = []
+    targets: list[Type] = []
     for impl in _taking([*cx.world.traits.impls_of(trait)], source):
         mapping = instance(cx, impl, cx.fresh(), impl.header)
-        found.append(substitute(impl.target, mapping))
+        targets.append(substitute(impl.target, mapping))
     if trait == "From":
-        found += [type_ for type_, _ in _BUILT_IN.values() if built_in(source, type_) is not None]
-    return found
+        targets += [type_ for type_, _ in _BUILT_IN.values() if built_in(source, type_) is not None]
+    return targets
 
 
 def _report_none(cx: Context, span: Span, source: Type, target: Type | None, trait: str) -> None:
-    given = show(source)
-    wanted = show(target) if target is not None else "any type"
-    known = prune(target) if target is not None else None
-    name = known.name if isinstance(known, TCon) else "Type"
+    source_text = show(source)
+    target_text = show(target) if target is not None else "any type"
+    pruned = prune(target) if target is not None else None
+    name = pruned.name if isinstance(pruned, TCon) else "Type"
     cx.error(
         "E0006",
-        f"{wanted} does not implement {trait}<{given}>"
+        f"{target_text} does not implement {trait}<{source_text}>"
         if target is not None
-        else f"{given} cannot be converted: no type implements {trait}<{given}>",
+        else f"{source_text} cannot be converted: no type implements {trait}<{source_text}>",
         span,
-        label=f"{given} cannot be converted to {wanted}",
-        helps=[f"add `impl {trait}<{given}> for {name}`"],
+        label=f"{source_text} cannot be converted to {target_text}",
+        helps=[f"add `impl {trait}<{source_text}> for {name}`"],
     )

@@ -32,8 +32,8 @@ def static_member(cx: Context, type_name: str, name: str) -> StaticInfo | None:
     info = declared(cx, type_name)
     if info is None or info.module is None:
         return None
-    own = TCon(info.name, info.variables, info.module)
-    result = result_of(own, STRING)
+    self_type = TCon(info.name, info.variables, info.module)
+    result = result_of(self_type, STRING)
     if name == "from_json" and "Json" in info.derives:
         ref = StaticRef(info.module, info.name, name)
         return StaticInfo(ref, _scheme(info, TFun((STRING,), result)))

@@ -41,16 +41,21 @@ _NEUTRAL_TRAITS = frozenset({"Eq", "Ord", "Hash", "Display", "Debug", KEY, SUM, 
 
 
 def accepted_type(
-    cx: Context, callee: tree.Expr, parameter: Type, found: Type, span: Span, node: tree.Expr | None
+    cx: Context,
+    callee: tree.Expr,
+    parameter: Type,
+    argument_type: Type,
+    span: Span,
+    node: tree.Expr | None,
 ) -> Type:
     """Prepare `parameter` for the argument `node`, and return the type to convert it to."""
     if parameter == JSON and isinstance(target_of(cx.refs.get(callee)), LibraryRef):
         # A library function parses the text itself, and defines its result for invalid text.
-        infer_as_text(cx, found, span)
+        infer_as_text(cx, argument_type, span)
         return STRING
     if not cx.type_arguments.get(callee):
         return parameter
-    for variable, actual in _type_arguments(parameter, found):
+    for variable, actual in _type_arguments(parameter, argument_type):
         unknown = prune(variable)
         if isinstance(unknown, TVar) and prune(actual) == JSON:
             if has_bound(unknown, "Concat") or has_bound(unknown, "Default"):
@@ -69,11 +74,11 @@ def accepted_type(
     return parameter
 
 
-def _type_arguments(parameter: Type, found: Type) -> Iterator[tuple[TVar, Type]]:
-    """Yield each variable that is written in `parameter`, with the matching part of `found`."""
+def _type_arguments(parameter: Type, argument_type: Type) -> Iterator[tuple[TVar, Type]]:
+    """Yield each variable that is written in `parameter`, with the matching part of `argument_type`."""
     if isinstance(parameter, TVar):
-        yield parameter, found
-    elif same_shape(parameter, actual := prune(found)):
+        yield parameter, argument_type
+    elif same_shape(parameter, actual := prune(argument_type)):
         for pair in zip(children(parameter), children(actual), strict=True):
             yield from _type_arguments(*pair)
 

@@ -66,19 +66,19 @@ def call_method(
     """
     if receiver is None:
         receiver = infer(cx, env, callee.object)
-    known = prune(receiver)
-    if not isinstance(known, TVar):
-        return call_on(cx, env, callee, known, arguments)
-    trait = bound_trait(cx, known, callee.name)
+    receiver_type = prune(receiver)
+    if not isinstance(receiver_type, TVar):
+        return call_on(cx, env, callee, receiver_type, arguments)
+    trait = bound_trait(cx, receiver_type, callee.name)
     if trait is not None:
-        return call_bounded(cx, env, callee, known, trait, arguments)
-    function = _sole_function(cx, known, callee.name, len(arguments) + 1)
+        return call_bounded(cx, env, callee, receiver_type, trait, arguments)
+    function = _sole_function(cx, receiver_type, callee.name, len(arguments) + 1)
     if function is not None:
-        require(cx, known, function[0], callee.name_span)
-        return call_library(cx, env, callee, known, function[1], arguments)
-    if is_json_or_text(known):
+        require(cx, receiver_type, function[0], callee.name_span)
+        return call_library(cx, env, callee, receiver_type, function[1], arguments)
+    if is_json_or_text(receiver_type):
         if methods_of(cx, JSON, callee.name) or callee.name.startswith("encode"):
-            cx.unify(known, JSON, callee.span)
+            cx.unify(receiver_type, JSON, callee.span)
             return call_on(cx, env, callee, JSON, arguments)
         # The other methods read the value as text, so its type can stay open.
         place = cx.source, callee.object.span
@@ -90,15 +90,15 @@ def _sole_function(
     cx: Context, receiver: TVar, name: str, arity: int
 ) -> tuple[str, LibraryInfo] | None:
     """Return the built-in trait and library function if no other method could match, or None."""
-    found = trait_method(name)
+    builtin_method = trait_method(name)
     if (
-        found is not None
-        and len(parameters_of(found[1])) == arity
-        and all(trait.key == found[0] for trait in cx.world.traits.by_method.get(name, ()))
-        and not has_other_output(cx, found[0])
-        and (found[0] in bound_names(receiver) or not has_rivals(cx, name, arity))
+        builtin_method is not None
+        and len(parameters_of(builtin_method[1])) == arity
+        and all(trait.key == builtin_method[0] for trait in cx.world.traits.by_method.get(name, ()))
+        and not has_other_output(cx, builtin_method[0])
+        and (builtin_method[0] in bound_names(receiver) or not has_rivals(cx, name, arity))
     ):
-        return found
+        return builtin_method
     return None
 
 
@@ -135,10 +135,10 @@ class _Undecided:
         self.cx.wait(waiting, self.result, self.callee.span)
         return self.result
 
-    def _resolve_known(self, known: Type) -> None:
+    def _resolve_known(self, receiver_type: Type) -> None:
         """Resolve the call now that the receiver's type is known."""
         self._unify_result(
-            call_on(self.cx, self.env, self.callee, known, self.arguments), self.span
+            call_on(self.cx, self.env, self.callee, receiver_type, self.arguments), self.span
         )
 
     def _resolve_unknown(self) -> None:
@@ -217,10 +217,10 @@ class _Undecided:
         library = trait_method(self.name)
         if library is not None and library[0] == trait.key:
             require(cx, receiver, trait.key, callee.name_span)
-            found = call_library(cx, env, callee, receiver, library[1], self.arguments)
+            result_type = call_library(cx, env, callee, receiver, library[1], self.arguments)
         else:
-            found = call_bounded(cx, env, callee, receiver, trait, self.arguments)
-        self._unify_result(found, callee.span)
+            result_type = call_bounded(cx, env, callee, receiver, trait, self.arguments)
+        self._unify_result(result_type, callee.span)
 
     def _call_by_class(self, receiver: TVar, functions: DynamicMethodRef) -> None:
         """Dispatch the call on the receiver's class, and require its type to have the method."""
@@ -240,10 +240,10 @@ class _Undecided:
         bound = FieldBound(self.name, function, self.callee.name_span)
         self.cx.bound(receiver, bound, self.callee.span)
 
-    def _unify_result(self, found: Type, span: Span) -> None:
-        failure = coerce(self.cx, self.result, found, span)
+    def _unify_result(self, result_type: Type, span: Span) -> None:
+        failure = coerce(self.cx, self.result, result_type, span)
         if failure is not None:
-            self.cx.mismatch(failure, self.result, found, span)
+            self.cx.mismatch(failure, self.result, result_type, span)
 
     def _report(self, variable: TVar, traits: list[TraitInfo], owners: list[str]) -> None:
         if self.name in self.cx.scope.unresolved:
@@ -261,7 +261,9 @@ class _Undecided:
             helps = [f"`{name}` is not a method of {' or '.join(bounds)}"]
         else:
             label += ", and no standard library type has this method"
-            methods = (known for owner in LIBRARY_TYPES for known in library_module(owner))
+            methods = (
+                method_name for owner in LIBRARY_TYPES for method_name in library_module(owner)
+            )
             near = suggest(name, methods)
             helps = [suggestion_for(near)] if near else []
         self.cx.error(

@@ -161,33 +161,33 @@ class _Use:
         for part in free_variables([type_.result]):
             cx.bound(part, Pin(waiting), self.span)
 
-    def _resolve_known(self, known: Type) -> None:
+    def _resolve_known(self, subject_type: Type) -> None:
         """Resolve the method to an impl or library function, now that the subject is known."""
         cx, node = self.cx, self.node
         keys = {trait.key for trait in self.traits}
-        head = head_of(known)
+        head = head_of(subject_type)
         impls = [
             impl
             for impl in (cx.world.traits.with_method(node.name, head) if head is not None else ())
-            if impl.trait.key in keys and fits(impl.target, known)
+            if impl.trait.key in keys and fits(impl.target, subject_type)
         ]
         arity = len(self.type.params)
-        found = [(i, o) for i in impls if (o := i.method(node.name, arity)) is not None]
-        if isinstance(known, TCon) and fits_anything(known):
+        candidates = [(i, o) for i in impls if (o := i.method(node.name, arity)) is not None]
+        if isinstance(subject_type, TCon) and fits_anything(subject_type):
             self._fit(ERROR)
         elif len({impl.trait.key for impl in impls}) > 1:
-            is_ambiguous(cx, node, known, impls)
+            is_ambiguous(cx, node, subject_type, impls)
             self._fit(ERROR)
-        elif len(found) > 1:
-            choose(cx, node, found, self.type)
-        elif found:
-            overload = found[0][1]
+        elif len(candidates) > 1:
+            choose(cx, node, candidates, self.type)
+        elif candidates:
+            overload = candidates[0][1]
             cx.refs[node] = overload.ref
-            self._fit(use_generic(cx, node, overload, known))
-        elif self.library is not None and has_implementation(cx, known, self.library[0]):
+            self._fit(use_generic(cx, node, overload, subject_type))
+        elif self.library is not None and has_implementation(cx, subject_type, self.library[0]):
             self._of_library()
         else:
-            self._report_no_impl(known)
+            self._report_no_impl(subject_type)
 
     def _resolve_unknown(self) -> None:
         """Resolve the method by name, because the subject stays unknown."""
@@ -269,39 +269,39 @@ class _Use:
         by_class = not needs_type(self.cx, trait, self.node.name) and not trait.params
         return by_class or accepts_dictionaries(self.owner, variable)
 
-    def _fit(self, found: Type) -> None:
+    def _fit(self, method_type: Type) -> None:
         """Unify this use with the resolved method type, and report mismatched arguments."""
         cx, span, use = self.cx, self.span, self.type
-        known = prune(found)
-        result = found
-        if isinstance(known, TFun) and len(known.params) == len(use.params):
-            for at, failure in coerce_operands(cx, self.node, known, use, span):
+        pruned_type = prune(method_type)
+        result = method_type
+        if isinstance(pruned_type, TFun) and len(pruned_type.params) == len(use.params):
+            for at, failure in coerce_operands(cx, self.node, pruned_type, use, span):
                 label = f"argument {at + 1} has type {{found}}, expected {{expected}}"
-                cx.mismatch(failure, known.params[at], use.params[at], span, label)
-            result = known.result
-        elif isinstance(known, TFun):
+                cx.mismatch(failure, pruned_type.params[at], use.params[at], span, label)
+            result = pruned_type.result
+        elif isinstance(pruned_type, TFun):
             cx.error(
                 "E0003",
-                f"expected {count(len(known.params), 'argument')}, found {len(use.params)}",
+                f"expected {count(len(pruned_type.params), 'argument')}, found {len(use.params)}",
                 span,
                 label="wrong number of arguments",
             )
             result = ERROR
         else:
-            for given in use.params:
-                cx.unify(given, ERROR, span)
+            for argument_type in use.params:
+                cx.unify(argument_type, ERROR, span)
         mismatch = coerce(cx, use.result, result, span)
         if mismatch is not None:
             cx.mismatch(mismatch, use.result, result, span, "this returns {found}")
 
-    def _report_no_impl(self, known: Type) -> None:
+    def _report_no_impl(self, subject_type: Type) -> None:
         names = sorted(trait.name for trait in self.traits)
         self.cx.error(
             "E0006",
-            f"{show(known)} does not implement {' or '.join(names)}",
+            f"{show(subject_type)} does not implement {' or '.join(names)}",
             self.span,
             label=f"`{self.node.name}` is a method of {' and '.join(names)}",
-            helps=[f"add `impl {names[0]} for {show(known)}`"],
+            helps=[f"add `impl {names[0]} for {show(subject_type)}`"],
         )
         self._fit(ERROR)
 

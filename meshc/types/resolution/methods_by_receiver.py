@@ -58,52 +58,58 @@ from meshrt.library.types import LIBRARY_TYPES
 
 
 def call_on(
-    cx: Context, env: Env, callee: tree.Field, known: Type, arguments: Sequence[Argument]
+    cx: Context, env: Env, callee: tree.Field, receiver_type: Type, arguments: Sequence[Argument]
 ) -> Type:
     """Check a method call on a receiver of known type, and return the result type."""
     name = callee.name
-    if isinstance(known, TCon) and fits_anything(known):
+    if isinstance(receiver_type, TCon) and fits_anything(receiver_type):
         infer_all(cx, env, arguments)
         return ERROR
-    field = field_type(cx, known, name)
+    field = field_type(cx, receiver_type, name)
     if field is not None:
         cx.types[callee] = field
         return check_arguments(cx, env, callee, field, arguments)
-    impls = (is_mixed(known) and methods_of(cx, JSON, name)) or methods_of(cx, known, name)
-    impls = _in_scope(cx, impls, known, name, len(arguments) + 1)
-    if is_ambiguous(cx, callee, known, impls):
+    impls = (is_mixed(receiver_type) and methods_of(cx, JSON, name)) or methods_of(
+        cx, receiver_type, name
+    )
+    impls = _in_scope(cx, impls, receiver_type, name, len(arguments) + 1)
+    if is_ambiguous(cx, callee, receiver_type, impls):
         infer_all(cx, env, arguments)
         return ERROR
     if impls:
-        return _call_impl(cx, env, callee, known, impls, arguments)
+        return _call_impl(cx, env, callee, receiver_type, impls, arguments)
     if converts(name) and not arguments:
-        return call_conversion(cx, callee, known)
-    if head_of(known) == (None, "Tuple") and f"Tuple.{name}" in TUPLE_FUNCTIONS:
-        return _call_tuple_function(cx, env, callee, known, arguments)
-    function = _library_method(cx, known, name, len(arguments) + 1)
+        return call_conversion(cx, callee, receiver_type)
+    if head_of(receiver_type) == (None, "Tuple") and f"Tuple.{name}" in TUPLE_FUNCTIONS:
+        return _call_tuple_function(cx, env, callee, receiver_type, arguments)
+    function = _library_method(cx, receiver_type, name, len(arguments) + 1)
     if function is not None:
-        return call_library(cx, env, callee, known, function, arguments)
+        return call_library(cx, env, callee, receiver_type, function, arguments)
     infer_all(cx, env, arguments)
     if name not in cx.scope.unresolved:
-        _report_no_method(cx, callee, known)
+        _report_no_method(cx, callee, receiver_type)
     cx.types[callee] = ERROR
     return ERROR
 
 
-def _library_method(cx: Context, known: Type, name: str, arity: int) -> LibraryInfo | None:
+def _library_method(cx: Context, receiver_type: Type, name: str, arity: int) -> LibraryInfo | None:
     """Return the function of a library type or of a built-in trait for a method call, or None."""
-    if isinstance(known, TCon) and known.module is None:
+    if isinstance(receiver_type, TCon) and receiver_type.module is None:
         # Json is a subtype of String, so it also has the String methods.
-        for owner in ("Json", "String") if is_mixed(known) or known == JSON else (known.name,):
+        for owner in (
+            ("Json", "String")
+            if is_mixed(receiver_type) or receiver_type == JSON
+            else (receiver_type.name,)
+        ):
             function = library_function(f"{owner}.{name}", arity)
-            if function is not None and takes(function, TCon(owner, known.args)):
+            if function is not None and takes(function, TCon(owner, receiver_type.args)):
                 return function
-    trait = library_trait(cx, known, name)
+    trait = library_trait(cx, receiver_type, name)
     return None if trait is None else trait[1]
 
 
 def _in_scope(
-    cx: Context, impls: list[ImplInfo], known: Type, name: str, arity: int
+    cx: Context, impls: list[ImplInfo], receiver_type: Type, name: str, arity: int
 ) -> list[ImplInfo]:
     """Drop the impls of interfaces that the module does not import, if another method matches.
 
@@ -120,7 +126,7 @@ def _in_scope(
     ]
     if imported or not impls:
         return imported
-    function = _library_method(cx, known, name, arity)
+    function = _library_method(cx, receiver_type, name, arity)
     return [] if function is not None and len(parameters_of(function)) == arity else impls
 
 
@@ -134,15 +140,15 @@ def _call_impl(
 ) -> Type:
     """Check a trait method call. If several impls match, the argument and result types decide."""
     arity = len(arguments) + 1
-    found = [(i, o) for i in impls if (o := i.method(callee.name, arity)) is not None]
-    if len(found) > 1 and any(overload.ref.arity == arity for _, overload in found):
+    candidates = [(i, o) for i in impls if (o := i.method(callee.name, arity)) is not None]
+    if len(candidates) > 1 and any(overload.ref.arity == arity for _, overload in candidates):
         use = TFun((receiver, *(cx.fresh() for _ in arguments)), cx.fresh())
         cx.types[callee] = use
         rest = TFun(use.params[1:], use.result)
         result = check_arguments(cx, env, callee, rest, arguments)
-        choose(cx, callee, found, use, with_receiver=True)
+        choose(cx, callee, candidates, use, with_receiver=True)
         return result
-    overload = found[0][1]
+    overload = candidates[0][1]
     cx.refs[callee] = MethodRef(overload.ref)
     return _apply(cx, env, callee, receiver, use_generic(cx, callee, overload), arguments)
 
@@ -171,16 +177,18 @@ def _apply(
 ) -> Type:
     """Check a call of a method of type `type_`, whose first parameter is the receiver."""
     cx.types[callee] = type_
-    known = prune(type_)
-    if not isinstance(known, TFun) or not known.params:
+    method_type = prune(type_)
+    if not isinstance(method_type, TFun) or not method_type.params:
         infer_all(cx, env, arguments)
         return ERROR
     node = callee.object
-    accepted = accepted_type(cx, callee, known.params[0], receiver, node.span, node)
+    accepted = accepted_type(cx, callee, method_type.params[0], receiver, node.span, node)
     failure = coerce(cx, accepted, receiver, node.span, node)
     if failure is not None:
-        cx.mismatch(failure, known.params[0], receiver, callee.object.span)
-    return check_arguments(cx, env, callee, TFun(known.params[1:], known.result), arguments)
+        cx.mismatch(failure, method_type.params[0], receiver, callee.object.span)
+    return check_arguments(
+        cx, env, callee, TFun(method_type.params[1:], method_type.result), arguments
+    )
 
 
 def call_library(
@@ -251,37 +259,39 @@ def _call_of_function(cx: Context, callee: tree.Field) -> str | None:
     return f"{callee.name}({value}{more})"
 
 
-def _report_no_method(cx: Context, callee: tree.Field, known: Type) -> None:
+def _report_no_method(cx: Context, callee: tree.Field, receiver_type: Type) -> None:
     name = callee.name
     helps: list[str] = []
-    info = cx.world.type_of(known) if isinstance(known, TCon) else None
+    info = cx.world.type_of(receiver_type) if isinstance(receiver_type, TCon) else None
     library = trait_method(name)
     offering = [t for t in cx.world.traits.by_method.get(name, ()) if t.module is not None]
     notes = hiding_notes(
-        known, *(type_ for type_ in LIBRARY_TYPES if name in library_module(type_))
+        receiver_type, *(type_ for type_ in LIBRARY_TYPES if name in library_module(type_))
     )
     if library is not None and library[0] in DERIVABLE and info is not None:
         helps = [f"add `{library[0]}` to the `deriving(…)` clause of `{info.name}`"]
     elif isinstance(cx.refs.get(callee.object), ActorRef | SupervisorRef):
         receiver = cx.source.text[slice(*callee.object.span)]
-        arguments = ", …" if isinstance(known, TFun) and known.params else ""
+        arguments = ", …" if isinstance(receiver_type, TFun) and receiver_type.params else ""
         helps = [f"`{receiver}` is not a service: start it with `spawn({receiver}{arguments})`"]
     elif offering:
         trait = offering[0].name
-        helps = [f"`{name}` is a method of {trait}: add `impl {trait} for {_head_name(known)}`"]
-    elif _head_name(known) == "Pid" and (call := _call_of_service(cx, callee)) is not None:
+        helps = [
+            f"`{name}` is a method of {trait}: add `impl {trait} for {_head_name(receiver_type)}`"
+        ]
+    elif _head_name(receiver_type) == "Pid" and (call := _call_of_service(cx, callee)) is not None:
         helps = [f"service functions take the pid as an argument: write `{call}`"]
     elif (call := _call_of_function(cx, callee)) is not None:
         helps = [f"`{name}` is a function: write `{call}`"]
     elif not notes:
         known_names = list(info.fields) if isinstance(info, StructInfo) else []
-        if isinstance(known, TCon) and known.module is None:
-            known_names += library_module(known.name)
-        head = head_of(known)
+        if isinstance(receiver_type, TCon) and receiver_type.module is None:
+            known_names += library_module(receiver_type.name)
+        head = head_of(receiver_type)
         if head is not None:
             traits = cx.world.traits
             known_names += [m for m in traits.by_method if traits.with_method(m, head)]
-        owner = _head_name(known)
+        owner = _head_name(receiver_type)
         helps = (
             help_for_member(owner, name, known_names, exists=in_library)
             or did_you_mean(name, known_names)
@@ -291,7 +301,7 @@ def _report_no_method(cx: Context, callee: tree.Field, known: Type) -> None:
             helps = [listing(owner, known_names)]
     cx.error(
         "E0030",
-        f"no method `{name}` on type {show(known)}",
+        f"no method `{name}` on type {show(receiver_type)}",
         callee.name_span,
         label="no such method",
         helps=helps,

@@ -98,13 +98,13 @@ def value_of_name(
     if not (name[:1].isupper() and isinstance(cx.values.get(name), VariantInfo)):
         local = env.lookup(name)
         if local is not None:
-            wanted = arity if arity is not None else _expected_arity(hint)
-            other = env.overload(name, wanted) if wanted is not None else None
-            if other is not None and wanted is not None:
-                cx.refs[node] = LocalRef(local_keys(name, wanted)[0])
+            expected_arity = arity if arity is not None else _expected_arity(hint)
+            other = env.overload(name, expected_arity) if expected_arity is not None else None
+            if other is not None and expected_arity is not None:
+                cx.refs[node] = LocalRef(local_keys(name, expected_arity)[0])
                 return use_local(cx, node, other)
-            later = env.later_function(name, wanted) if wanted is not None else None
-            if later is not None and later[0] == wanted != _arity(local):
+            later = env.later_function(name, expected_arity) if expected_arity is not None else None
+            if later is not None and later[0] == expected_arity != _arity(local):
                 cx.refs[node] = LocalRef(local_keys(name, later[0])[1])
                 return use_local(cx, node, later[1])
             cx.refs[node] = LocalRef(name)
@@ -135,8 +135,8 @@ def value_of_name(
 
 def _arity(type_: Scheme | Type) -> int | None:
     """Return the arity of a function type, or None for any other type."""
-    known = prune(type_.type if isinstance(type_, Scheme) else type_)
-    return len(known.params) if isinstance(known, TFun) else None
+    pruned_type = prune(type_.type if isinstance(type_, Scheme) else type_)
+    return len(pruned_type.params) if isinstance(pruned_type, TFun) else None
 
 
 def _bare_method(
@@ -246,10 +246,10 @@ def select(functions: Functions, hint: Type | None, arity: int | None) -> Overlo
     overloads = functions.overloads
     if len(overloads) == 1:
         return next(iter(overloads.values()))
-    wanted = arity if arity is not None else _expected_arity(hint)
-    if wanted is None:
+    expected_arity = arity if arity is not None else _expected_arity(hint)
+    if expected_arity is None:
         return next(iter(overloads.values()))
-    return overloads[min(overloads, key=lambda has: abs(has - wanted))]
+    return overloads[min(overloads, key=lambda has: abs(has - expected_arity))]
 
 
 def _expected_arity(hint: Type | None) -> int | None:
@@ -408,9 +408,9 @@ def _qualified_method(
     elif qualifier in LIBRARY_TYPES:
         type_ = TCon(qualifier, tuple(cx.fresh() for _ in LIBRARY_TYPES[qualifier].parameters))
     if type_ is not None:
-        found = static_method(cx, node, type_, arity)
-        if found is not None:
-            return found
+        method_type = static_method(cx, node, type_, arity)
+        if method_type is not None:
+            return method_type
         if node.name == _DEFAULT and qualifier in LIBRARY_TYPES and info is None:
             use = _use_default(cx, node, arity)
             cx.unify(use, TFun((), type_), node.span)
@@ -448,15 +448,15 @@ def _stream_bytes(cx: Context, node: tree.Field) -> Type:
     """
     piece = cx.fresh()
 
-    def resume(known: Type) -> None:
-        is_text = known == STRING
+    def resume(piece_type: Type) -> None:
+        is_text = piece_type == STRING
         info = library_function("Http.stream" if is_text else "Http.stream_bytes", 2)
         assert info is not None
         cx.refs[node] = LibraryRef(info.function)
-        wanted = STRING if is_text else _BYTES
-        failure = cx.unify(wanted, piece, node.span)
+        expected_type = STRING if is_text else _BYTES
+        failure = cx.unify(expected_type, piece, node.span)
         if failure is not None:
-            cx.mismatch(failure, wanted, piece, node.span)
+            cx.mismatch(failure, expected_type, piece, node.span)
 
     def default() -> None:
         # A callback that only interpolates its argument, or calls its methods, expects text.
@@ -483,19 +483,19 @@ def _use_default(cx: Context, node: tree.Name | tree.Field, arity: int | None) -
         return TFun((), ERROR)
     result = cx.fresh()
 
-    def resume(known: Type) -> None:
-        if not require(cx, known, "Default", node.span) or not isinstance(known, TCon):
+    def resume(result_type: Type) -> None:
+        if not require(cx, result_type, "Default", node.span) or not isinstance(result_type, TCon):
             return
-        impls = partial(impls_for, cx, "Default", known)
-        when_decided(cx, (known,), impls, partial(call, known), node.span)
+        impls = partial(impls_for, cx, "Default", result_type)
+        when_decided(cx, (result_type,), impls, partial(call, result_type), node.span)
 
-    def call(known: TCon, impls: list[ImplInfo]) -> None:
+    def call(result_type: TCon, impls: list[ImplInfo]) -> None:
         overload = impls[0].method(_DEFAULT, 0) if len(impls) == 1 else None
         if overload is not None:
             cx.refs[node] = overload.ref
-            cx.unify(use_generic(cx, node, overload), TFun((), known), node.span)
+            cx.unify(use_generic(cx, node, overload), TFun((), result_type), node.span)
             return
-        function = built_in_default(known)
+        function = built_in_default(result_type)
         if function is not None:
             cx.refs[node] = function
 

@@ -57,8 +57,8 @@ def _known(cx: Context, trait: str, operand: Type, span: tree.Span) -> Type:
     impl = impl_with(cx, trait, operand, ())
     if impl is None:
         return operand
-    given = associated_type(cx, impl, instance(cx, impl, operand, span), "Output")
-    return operand if given is None else given
+    output_type = associated_type(cx, impl, instance(cx, impl, operand, span), "Output")
+    return operand if output_type is None else output_type
 
 
 def note_operator(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> None:
@@ -70,14 +70,18 @@ def note_operator(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> No
 def _resolve(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> None:
     """Record the impl method that an operator calls, if its operand type has an impl."""
     operand = node.left if isinstance(node, tree.Binary) else node.operand
-    known = prune(cx.types[operand])
-    if isinstance(known, TCon) and known.built_in == "Never" and isinstance(node, tree.Binary):
-        known = prune(cx.types[node.right])
-    if isinstance(known, TVar):
+    operand_type = prune(cx.types[operand])
+    if (
+        isinstance(operand_type, TCon)
+        and operand_type.built_in == "Never"
+        and isinstance(node, tree.Binary)
+    ):
+        operand_type = prune(cx.types[node.right])
+    if isinstance(operand_type, TVar):
         return
-    impl = impl_with(cx, trait, known, ())
+    impl = impl_with(cx, trait, operand_type, ())
     method = METHODS[node.op] if isinstance(node, tree.Binary) else "neg"
     overload = impl.method(method) if impl is not None else None
     if overload is not None:
         cx.refs[node] = overload.ref
-        cx.typed.dictionaries[node] = receiver_evidence(overload, known)
+        cx.typed.dictionaries[node] = receiver_evidence(overload, operand_type)

@@ -33,10 +33,12 @@ def runs_callbacks_in_process(cx: Context, callee: tree.Expr) -> bool:
     )
 
 
-def report_outside_actor(cx: Context, code: str, what: str, span: Span, help_: str) -> None:
+def report_outside_actor(cx: Context, code: str, construct: str, span: Span, help_: str) -> None:
     """Report a use of `receive` or `self()` that is an error unless it is in a process callback."""
     reported, errors = len(cx.diagnostics), cx.errors
-    cx.error(code, f"`{what}` used outside actor", span, label="not inside an actor", helps=[help_])
+    cx.error(
+        code, f"`{construct}` used outside actor", span, label="not inside an actor", helps=[help_]
+    )
     cx.errors = errors
     cx.mailbox_uses += cx.diagnostics[reported:]
 
@@ -54,8 +56,10 @@ def settle_mailbox_uses(cx: Context) -> None:
         and item in callbacks
         and _uses_own_mailbox(cx, item, callbacks)
     }
-    allowed = {id(found) for found in cx.mailbox_uses if _is_within(found.span, callbacks)}
-    cx.diagnostics = [found for found in cx.diagnostics if id(found) not in allowed]
+    allowed = {
+        id(diagnostic) for diagnostic in cx.mailbox_uses if _is_within(diagnostic.span, callbacks)
+    }
+    cx.diagnostics = [diagnostic for diagnostic in cx.diagnostics if id(diagnostic) not in allowed]
     cx.errors += len(cx.mailbox_uses) - len(allowed)
 
 
@@ -64,7 +68,7 @@ def _uses_own_mailbox(cx: Context, function: tree.Node, callbacks: Sequence[tree
     inner = [
         node for node in callbacks if node is not function and _is_within(node.span, [function])
     ]
-    spans = (found.span for found in cx.mailbox_uses)
+    spans = (diagnostic.span for diagnostic in cx.mailbox_uses)
     return any(_is_within(span, [function]) and not _is_within(span, inner) for span in spans)
 
 
@@ -125,14 +129,14 @@ def _passed(cx: Context, node: tree.Node) -> Sequence[tree.Node]:
 
 def _functions(scope: tree.Node) -> dict[str, list[tree.Node]]:
     """Return the function clauses and closures that a block or module defines, by name."""
-    found: dict[str, list[tree.Node]] = {}
+    definitions: dict[str, list[tree.Node]] = {}
     for node in children(scope):
         match node:
             case tree.FunctionDef(name=name):
-                found.setdefault(name, []).append(node)
+                definitions.setdefault(name, []).append(node)
             case tree.Let(pattern=tree.PName(name=name), value=tree.Closure() as closure):
-                found.setdefault(name, []).append(closure)
-    return found
+                definitions.setdefault(name, []).append(closure)
+    return definitions
 
 
 def _refers_to(cx: Context, node: tree.Node, name: str, *, is_local: bool) -> bool:

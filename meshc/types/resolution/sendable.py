@@ -51,13 +51,13 @@ def note_sent(cx: Context, span: Span, type_: Type, node: tree.Send | None = Non
     """
 
     def check() -> None:
-        for found, code in _python_objects(cx.world, type_):
+        for python_type, code in _python_objects(cx.world, type_):
             if code is None or not _is_shared(code):
                 cx.error(
                     "E0014",
                     "a Python object cannot be sent to another process",
                     span,
-                    label=f"this value contains a {show(found)}",
+                    label=f"this value contains a {show(python_type)}",
                     helps=[
                         "send its data instead; or, if processes can safely share the object, "
                         'declare its type with `:shared`: `@python("…", :shared) type …`'
@@ -210,9 +210,9 @@ def find_unsendable(world: GlobalEnv, type_: Type) -> str | None:
         if isinstance(at, TVar) or (isinstance(at, TCon) and is_address(at)):
             continue
         if isinstance(at, TCon) and at.module is None:
-            known = LIBRARY_TYPES.get(at.built_in)
-            if known is not None and known.unsendable:
-                return known.unsendable
+            library_type = LIBRARY_TYPES.get(at.built_in)
+            if library_type is not None and library_type.unsendable:
+                return library_type.unsendable
         if isinstance(at, TCon) and at.module is not None and (at.module, at.name) not in seen:
             seen.add((at.module, at.name))
             struct = world.struct(at)
@@ -231,7 +231,7 @@ def find_unstorable(world: GlobalEnv, type_: Type) -> str | None:
     Unlike `find_unsendable`, this rejects pids, and it inspects the payload of every variant. Type
     variables in `type_` itself are ignored.
     """
-    own = set(free_variables([type_]))
+    outer_variables = set(free_variables([type_]))
     entered: set[tuple[str | None, str]] = set()
     stack = [(type_, "")]
     while stack:
@@ -239,11 +239,11 @@ def find_unstorable(world: GlobalEnv, type_: Type) -> str | None:
         at = prune(at)
         if isinstance(at, TFun):
             return f"a function{place}"
-        if isinstance(at, TVar) and at not in own:
+        if isinstance(at, TVar) and at not in outer_variables:
             return f"a value of unknown type{place}"
         if isinstance(at, TCon) and at.module is None:
-            known = LIBRARY_TYPES.get(at.built_in)
-            problem = _UNSTORABLE.get(at.built_in) or (known and known.unsendable)
+            library_type = LIBRARY_TYPES.get(at.built_in)
+            problem = _UNSTORABLE.get(at.built_in) or (library_type and library_type.unsendable)
             if problem:
                 return f"{problem}{place}"
             if at.built_in in ("Name", "Group"):

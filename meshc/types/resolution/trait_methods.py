@@ -74,15 +74,19 @@ def library_trait(cx: Context, type_: Type, name: str) -> tuple[str, LibraryInfo
 
 
 def is_ambiguous(
-    cx: Context, callee: tree.Name | tree.Field, known: Type, impls: Sequence[ImplInfo]
+    cx: Context, callee: tree.Name | tree.Field, receiver_type: Type, impls: Sequence[ImplInfo]
 ) -> bool:
     """Report E0027 and return True if several traits of a type provide the method."""
     name = callee.name
     keys = {impl.trait.key for impl in impls}
     trait = trait_method(name)
-    if trait is not None and isinstance(known, TCon):
-        derives = cx.world.derives(known)
-        if trait[0] in derives if derives is not None else has_builtin_impl(known, trait[0]):
+    if trait is not None and isinstance(receiver_type, TCon):
+        derives = cx.world.derives(receiver_type)
+        if (
+            trait[0] in derives
+            if derives is not None
+            else has_builtin_impl(receiver_type, trait[0])
+        ):
             keys.add(trait[0])
     if len(keys) < 2:
         return False
@@ -91,7 +95,7 @@ def is_ambiguous(
     listing = ", ".join(f"`{trait}.{name}(…)`" for trait in names)
     cx.error(
         "E0027",
-        f"ambiguous method `{name}` for {show(known)}: defined by {', '.join(names)}",
+        f"ambiguous method `{name}` for {show(receiver_type)}: defined by {', '.join(names)}",
         span,
         label="more than one trait defines this method",
         helps=[f"qualify the call: {listing}"],
@@ -131,12 +135,14 @@ def method_by_class(
 
     Return None if there is only one candidate, or if the class is insufficient for dispatch.
     """
-    own = [trait for trait in traits if trait.module is not None]
-    if len(own) < len(traits) and not own and not has_rivals(cx, name, arity):
+    user_traits = [trait for trait in traits if trait.module is not None]
+    if len(user_traits) < len(traits) and not user_traits and not has_rivals(cx, name, arity):
         return None
-    if any(not trait.methods[name].has_self or needs_type(cx, trait, name) for trait in own):
+    if any(
+        not trait.methods[name].has_self or needs_type(cx, trait, name) for trait in user_traits
+    ):
         return None
-    return open_method(cx, name, arity, own)
+    return open_method(cx, name, arity, user_traits)
 
 
 def dispatched(
@@ -153,17 +159,17 @@ def dispatched(
             bound.args = tuple(_shallow(cx, variable) for _ in trait.params)
         mapping.update(zip(trait.params, bound.args, strict=True))
     for names in (trait.associated, trait.implied):
-        for key, own in names.items():
-            if own not in used:
+        for key, trait_variable in names.items():
+            if trait_variable not in used:
                 continue
-            known = bound.associated.get(key)
-            if known is None:
-                known = bound.associated[key] = _shallow(cx, variable)
-            mapping[own] = known
-    for own in method.variables:
-        mapping[own] = cx.fresh()
+            associated_type = bound.associated.get(key)
+            if associated_type is None:
+                associated_type = bound.associated[key] = _shallow(cx, variable)
+            mapping[trait_variable] = associated_type
+    for trait_variable in method.variables:
+        mapping[trait_variable] = cx.fresh()
         # Any impl may run, including one that spawns a process for values of this type.
-        mark_stateful(cx, mapping[own])
+        mark_stateful(cx, mapping[trait_variable])
     type_ = substitute(method.type, mapping)
     assert isinstance(type_, TFun)
     is_implied = any(part in used for part in trait.implied.values())
@@ -224,15 +230,15 @@ def choose(
             return
         ref = possible[0].ref
         cx.refs[node] = MethodRef(ref) if with_receiver else ref
-        found = use_generic(cx, node, possible[0])
-        function = prune(found)
+        method_type = use_generic(cx, node, possible[0])
+        function = prune(method_type)
         if isinstance(function, TFun):
             failures = [failure for _, failure in coerce_operands(cx, node, function, type_, span)]
             failure = failures[0] if failures else coerce(cx, type_.result, function.result, span)
         else:
-            failure = cx.unify(found, type_, span)
+            failure = cx.unify(method_type, type_, span)
         if failure is not None:
-            cx.mismatch(failure, found, type_, span)
+            cx.mismatch(failure, method_type, type_, span)
 
     when_decided(cx, (*type_.params, type_.result), matching, decided, span)
 
@@ -261,10 +267,12 @@ def _report_choice(
     *,
     ambiguous: bool,
 ) -> None:
-    given = ", ".join(show(param) for param in type_.params)
+    argument_list = ", ".join(show(param) for param in type_.params)
     result = prune(type_.result)
     returns = f" and returns {show(result)}" if not isinstance(result, TVar) else ""
-    known = ", ".join(show(impl_head(impl) if impl.args else impl.target) for impl, _ in candidates)
+    impl_list = ", ".join(
+        show(impl_head(impl) if impl.args else impl.target) for impl, _ in candidates
+    )
     if ambiguous:
         cx.error(
             "E0027",
@@ -272,15 +280,15 @@ def _report_choice(
             name_span(node),
             label="cannot determine which impl to use",
             helps=["annotate the argument, or the value that the result is bound to"],
-            notes=[f"there are impls for {known}"],
+            notes=[f"there are impls for {impl_list}"],
         )
     else:
         cx.error(
             "E0001",
-            f"no impl of `{node.name}` takes ({given}){returns}",
+            f"no impl of `{node.name}` takes ({argument_list}){returns}",
             name_span(node),
             label="no matching impl",
-            notes=[f"there are impls for {known}"],
+            notes=[f"there are impls for {impl_list}"],
         )
 
 

@@ -167,25 +167,27 @@ def report_no_member(cx: Context, node: tree.Field, qualifier: str) -> None:
     elif (trait := missing_derivation(cx, qualifier, name)) is not None:
         helps = [f"add `{trait}` to the `deriving(…)` clause of `{qualifier}`"]
     else:
-        known = [*static_names(cx, qualifier)]
+        member_names = [*static_names(cx, qualifier)]
         if not is_variant:
-            known += library_module(qualifier)
+            member_names += library_module(qualifier)
         if interface is not None:
-            known += [key for key, has in interface.functions.items() if public_functions(has)]
+            member_names += [
+                key for key, has in interface.functions.items() if public_functions(has)
+            ]
         if sum_ is not None:
-            known += sum_.variants
+            member_names += sum_.variants
         if qualifier in cx.services:
-            known += cx.services[qualifier].clients
+            member_names += cx.services[qualifier].clients
         if trait_info is not None:
-            known += trait_info.methods
-        near = suggest(name, known)
-        helps = help_for_member(qualifier, name, known, f"{qualifier}.", in_library) or _twin(
-            qualifier, name
-        )
+            member_names += trait_info.methods
+        near = suggest(name, member_names)
+        helps = help_for_member(
+            qualifier, name, member_names, f"{qualifier}.", in_library
+        ) or _twin(qualifier, name)
         if not helps and near:
             helps = [change(f"did you mean `{qualifier}.{near}`?", near)]
-        elif not helps and known:
-            helps = [listing(qualifier, known)]
+        elif not helps and member_names:
+            helps = [listing(qualifier, member_names)]
     if module is None and sum_ is not None and (is_variant or not library_module(qualifier)):
         message = f"type `{qualifier}` has no variant `{name}`"
     elif qualifier in cx.services and module is None and not library_module(qualifier):

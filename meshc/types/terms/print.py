@@ -54,10 +54,10 @@ def show_annotation(type_: Type) -> str:
     return f"{type_.name}<{args}>" if args else type_.name
 
 
-def show_inside(part: Type, whole: Type) -> tuple[str, str]:
+def show_inside(part: Type, container: Type) -> tuple[str, str]:
     """Format a type and a type that contains it, with letters for variables: `A`, `List<A>`."""
-    printer = _Printer(_display_name, _letters(TTuple((part, whole)), ()))
-    return printer.text(part), printer.text(whole)
+    printer = _Printer(_display_name, _letters(TTuple((part, container)), ()))
+    return printer.text(part), printer.text(container)
 
 
 def show_scheme(scheme: Scheme | Type, *, qualified: bool = False) -> str:
@@ -74,8 +74,8 @@ def show_scheme(scheme: Scheme | Type, *, qualified: bool = False) -> str:
     required = [
         bound.text(printer.text(variable), printer.text) for variable, bound in scheme.bounds
     ]
-    shown = ", ".join(filter(None, required))
-    return f"{text} where {shown}" if shown else text
+    where_clause = ", ".join(filter(None, required))
+    return f"{text} where {where_clause}" if where_clause else text
 
 
 def bound_kinds(scheme: Scheme | Type) -> list[str]:

@@ -45,14 +45,14 @@ def generalise(type_: Type, level: int, source: Source | None = None) -> Scheme 
 
 def deeper(type_: Type, level: int) -> list[TVar]:
     """Return the variables deeper than `level` in `type_` and in their bounds."""
-    found: dict[TVar, None] = {}
+    variables: dict[TVar, None] = {}
     seen: set[int] = set()
     stack = [type_]
     while stack:
         part = prune(stack.pop())
         if part.__class__ is TVar:
-            if part.level > level and part not in found:
-                found[part] = None
+            if part.level > level and part not in variables:
+                variables[part] = None
                 for bound in part.bounds or ():
                     stack.extend(bound.types())
             continue
@@ -60,7 +60,7 @@ def deeper(type_: Type, level: int) -> list[TVar]:
         if parts and id(part) not in seen:
             seen.add(id(part))
             stack.extend(reversed(parts))
-    return list(found)
+    return list(variables)
 
 
 def requires_only(type_: Type, traits: tuple[str, ...]) -> bool:

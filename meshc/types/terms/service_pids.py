@@ -54,8 +54,8 @@ def widen(type_: Type, other: Type, *, mixes: bool = True) -> Type:
         return type_
     done: dict[tuple[int, int], Type] = {}
 
-    def visit(written: Type, other: Type) -> Type:
-        part, other = prune(written), prune(other)
+    def visit(original_type: Type, other: Type) -> Type:
+        part, other = prune(original_type), prune(other)
         key = (id(part), id(other))
         if key not in done:
             if isinstance(part, TCon) and isinstance(other, TCon):
@@ -70,7 +70,7 @@ def widen(type_: Type, other: Type, *, mixes: bool = True) -> Type:
                     new = replace(new, services=new.services | other.services)
             done[key] = new
         # An unchanged variable keeps the span that bound it, which diagnostics show.
-        return written if done[key] is part else done[key]
+        return original_type if done[key] is part else done[key]
 
     return visit(type_, other)
 

@@ -76,17 +76,17 @@ def with_json(type_: Type, json: TCon) -> Type:
     """Return `type_` with `json` in place of each Json, to add or remove `is_declared`."""
     done: dict[int, Type] = {}
 
-    def visit(written: Type) -> Type:
-        part = prune(written)
+    def visit(original_type: Type) -> Type:
+        part = prune(original_type)
         if part == JSON:
-            if not isinstance(written, TVar):
+            if not isinstance(original_type, TVar):
                 return json
             # Diagnostics show the span that bound the variable.
-            copy = TVar(written.level)
-            copy.ref, copy.why = json, reason(written)
+            copy = TVar(original_type.level)
+            copy.ref, copy.why = json, reason(original_type)
             return copy
         if id(part) not in done:
             done[id(part)] = rebuilt(part, tuple(map(visit, children(part))))
-        return written if done[id(part)] is part else done[id(part)]
+        return original_type if done[id(part)] is part else done[id(part)]
 
     return visit(type_)

@@ -291,21 +291,21 @@ def children(type_: Type) -> tuple[Type, ...]:
 
 def free_variables(types: Iterable[Type]) -> list[TVar]:
     """Return the distinct unbound variables in `types`, in order of first appearance."""
-    found: dict[TVar, None] = {}
+    variables: dict[TVar, None] = {}
     seen: set[int] = set()
     stack = list(types)
     stack.reverse()
     while stack:
         type_ = prune(stack.pop())
         if type_.__class__ is TVar:
-            found.setdefault(type_)
+            variables.setdefault(type_)
             continue
         parts = children(type_)
         if not parts or id(type_) in seen:
             continue
         seen.add(id(type_))
         stack.extend(reversed(parts))
-    return list(found)
+    return list(variables)
 
 
 def resolve(type_: Type, memo: dict[int, Type] | None = None) -> Type:

@@ -72,20 +72,20 @@ def unify(
     if prune(left) is prune(right):
         return None
     stack: list[tuple[Type, Type]] = [(left, right)]
-    met: set[tuple[int, int]] = set()
+    visited_pairs: set[tuple[int, int]] = set()
     steps = 0
     while stack:
-        written = stack.pop()
-        left = prune(written[0])
-        right = prune(written[1])
+        original_pair = stack.pop()
+        left = prune(original_pair[0])
+        right = prune(original_pair[1])
         if left is right:
             continue
         steps += 1
         if steps > _MEMO_THRESHOLD:
             pair = (id(left), id(right))
-            if pair in met:
+            if pair in visited_pairs:
                 continue
-            met.add(pair)
+            visited_pairs.add(pair)
         if left.__class__ is TVar:
             failure = _bind(left, right, triggered, span)
         elif right.__class__ is TVar:
@@ -93,18 +93,18 @@ def unify(
         else:
             failure = _unify_heads(left, right, stack, mixes)
         if failure is not None:
-            because = [reason(part) for part in written]
+            because = [reason(part) for part in original_pair]
             return Failure(failure.kind, failure.left, failure.right, *because)
     return None
 
 
 def reason(type_: Type | None) -> Span | None:
     """Return the span that bound a type variable, or None if `type_` is not a bound variable."""
-    why = None
+    binding_span = None
     while type_.__class__ is TVar and type_.ref is not None:
-        why = type_.why
+        binding_span = type_.why
         type_ = type_.ref
-    return why
+    return binding_span
 
 
 # Types this large usually share subterms, so skip visited pairs after this many steps.

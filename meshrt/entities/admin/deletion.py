@@ -90,34 +90,36 @@ class Selection:
         leftovers: The ids of their `DELETE` messages, which a killed command has left behind.
     """
 
-    def __init__(self, wanted: Filter) -> None:
-        self.wanted = wanted
+    def __init__(self, criteria: Filter) -> None:
+        self.wanted = criteria
         self.checksums: dict[bytes, int] = {}
         self.first: list[Entity] = []
         self.timers = self.casts = 0
         self.leftovers = array("q")
 
 
-async def select(store: SqlStore, wanted: Filter, limit: int, progress: Progress) -> Selection:
+async def select(store: SqlStore, criteria: Filter, limit: int, progress: Progress) -> Selection:
     """Find the matching entities, and keep the details of the first `limit`."""
-    selection, start = Selection(wanted), wanted.prefix
+    selection, start = Selection(criteria), criteria.prefix
     while True:
-        parameters = Parameters([wanted.type])
+        parameters = Parameters([criteria.type])
         sql = f"{_ENTITIES} AND key >= {parameters.add(start)}"
-        if wanted.keys:
-            sql += f" AND key IN ({parameters.add(*wanted.keys)})"
-        if wanted.prefix:
+        if criteria.keys:
+            sql += f" AND key IN ({parameters.add(*criteria.keys)})"
+        if criteria.prefix:
             # The byte 255 does not occur in UTF-8.
-            sql += f" AND key < {parameters.add(wanted.prefix + bytes([255]))}"
+            sql += f" AND key < {parameters.add(criteria.prefix + bytes([255]))}"
         page = await store.select_records(Entity, f"{sql} ORDER BY key LIMIT {PAGE}", *parameters)
-        found = [each for each in page if wanted.state_type in ("", each.state_type)]
-        selection.checksums.update((each.key, each.checksum) for each in found)
-        selection.first += found[: limit - len(selection.first)]
+        entities = [entity for entity in page if criteria.state_type in ("", entity.state_type)]
+        selection.checksums.update((entity.key, entity.checksum) for entity in entities)
+        selection.first += entities[: limit - len(selection.first)]
         progress(len(selection.checksums))
         if len(page) < PAGE:
             break
         start = page[-1].key + b"\0"
-    async for matches in messages.scan(store, messages.Filter(type=wanted.type, keys=wanted.keys)):
+    async for matches in messages.scan(
+        store, messages.Filter(type=criteria.type, keys=criteria.keys)
+    ):
         for message in matches:
             if message.key not in selection.checksums:
                 continue
@@ -292,9 +294,9 @@ class Deletion:
         """Close the keys whose requests have been handled or have failed."""
         requests = {key: id for key, id in self._open.items() if id}
         waiting = await messages.read(self._store, list(requests.values()))
-        ids = {each.id for each in waiting}
+        ids = {message.id for message in waiting}
         self._count_deleted([key for key, id in requests.items() if id not in ids])
-        errors = {each.key: each.error for each in waiting if each.attempts}
+        errors = {message.key: message.error for message in waiting if message.attempts}
         await self._withdraw(errors)
         for key, error in errors.items():
             if self._open.pop(key, None) is not None:
@@ -349,7 +351,7 @@ class Deletion:
                 # A map without entries takes one byte.
                 if len(replies := Replies(row.replies).encode(members)) > 1:
                     tombstones[row.key] = with_checksum(row._replace(state=None, replies=replies))
-        return tombstones, {each[1] for each in loaded.skipped}
+        return tombstones, {address[1] for address in loaded.skipped}
 
     def _removal(self, table: str, condition: str, keys: Sequence[bytes]) -> Statement:
         parameters = Parameters([self._type])

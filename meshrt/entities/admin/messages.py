@@ -107,7 +107,7 @@ class Filter(NamedTuple):
         return " AND ".join(parts)
 
 
-async def scan(store: SqlStore, wanted: Filter) -> AsyncGenerator[list[Match], None]:
+async def scan(store: SqlStore, criteria: Filter) -> AsyncGenerator[list[Match], None]:
     """Yield the matching messages in the order of their ids, in pages that may be empty.
 
     The scan reads the whole table, unless the filter has ids. It omits messages that are newer
@@ -119,21 +119,21 @@ async def scan(store: SqlStore, wanted: Filter) -> AsyncGenerator[list[Match], N
     )
     after = 0
     while after < newest:
-        following = [] if wanted.ids else await store.select(boundary, after)
+        following = [] if criteria.ids else await store.select(boundary, after)
         last = min(following[0][0] - 1, newest) if following else newest
         parameters = Parameters([after, last])
-        sql = f"{_select(Match)} WHERE id > $1 AND id <= $2 AND {wanted.condition(parameters)}"
+        sql = f"{_select(Match)} WHERE id > $1 AND id <= $2 AND {criteria.condition(parameters)}"
         yield sorted(await store.select_records(Match, sql, *parameters))
         after = last
 
 
 async def read(store: SqlStore, ids: Sequence[int]) -> list[Pending]:
     """Return the messages with these ids that still exist, in the order of their ids."""
-    found = []
+    messages = []
     for start in range(0, len(ids), BATCH):
         sql = f"{PENDING} WHERE {has_id(ids[start : start + BATCH])}"
-        found += await store.select_records(Pending, sql)
-    return sorted(found)
+        messages += await store.select_records(Pending, sql)
+    return sorted(messages)
 
 
 async def messages_for(store: SqlStore, entity: Address, limit: int) -> list[Pending]:
@@ -142,8 +142,8 @@ async def messages_for(store: SqlStore, entity: Address, limit: int) -> list[Pen
     return await store.select_records(Pending, sql, *entity, limit)
 
 
-async def retry(store: SqlStore, ids: Sequence[int], wanted: Filter, progress: Progress) -> None:
-    """Make the messages among `ids` that still match `wanted` due now.
+async def retry(store: SqlStore, ids: Sequence[int], criteria: Filter, progress: Progress) -> None:
+    """Make the messages among `ids` that still match `criteria` due now.
 
     A message that was set aside runs once more in isolation.
     """
@@ -151,30 +151,30 @@ async def retry(store: SqlStore, ids: Sequence[int], wanted: Filter, progress: P
     change = f"""
         UPDATE _mesh_store_messages SET due = CASE WHEN {store.NOW} > 0 THEN {store.NOW} ELSE 1 END,
         crashes = CASE WHEN crashes >= {MAX_CRASHES} THEN {MAX_CRASHES - 1} ELSE crashes END"""
-    await _change(store, change, ids, wanted, progress)
+    await _change(store, change, ids, criteria, progress)
 
 
 async def discard(
-    store: SqlStore, ids: Sequence[int], wanted: Filter, progress: Progress = lambda _: None
+    store: SqlStore, ids: Sequence[int], criteria: Filter, progress: Progress = lambda _: None
 ) -> set[int]:
-    """Delete the messages among `ids` that still match `wanted`, and return their ids."""
-    return await _change(store, "DELETE FROM _mesh_store_messages", ids, wanted, progress)
+    """Delete the messages among `ids` that still match `criteria`, and return their ids."""
+    return await _change(store, "DELETE FROM _mesh_store_messages", ids, criteria, progress)
 
 
 async def _change(
-    store: SqlStore, change: str, ids: Sequence[int], wanted: Filter, progress: Progress
+    store: SqlStore, change: str, ids: Sequence[int], criteria: Filter, progress: Progress
 ) -> set[int]:
     changed: set[int] = set()
     for start in range(0, len(ids), BATCH):
         left, due = ids[start : start + BATCH], trio.current_time() + _LOCK_TIMEOUT
         while left:
             # A statement that waited for one row would keep its other rows locked meanwhile.
-            query, parameters = _matching(left, wanted)
+            query, parameters = _matching(left, criteria)
             sql = f"{change} WHERE {{guard}} AND id IN ({query} {store.SKIP_LOCKED}) RETURNING id"
             changed.update(id for (id,) in await store.write(sql, *parameters))
             progress(len(changed))
             if left := [id for id in left if id not in changed]:
-                query, parameters = _matching(left, wanted)
+                query, parameters = _matching(left, criteria)
                 left = [id for (id,) in await store.select(query, *parameters)]
             if left and trio.current_time() > due:
                 raise StoreUnavailable(
@@ -184,7 +184,7 @@ async def _change(
     return changed
 
 
-def _matching(ids: Sequence[int], wanted: Filter) -> tuple[str, Parameters]:
+def _matching(ids: Sequence[int], criteria: Filter) -> tuple[str, Parameters]:
     parameters = Parameters()
-    condition = wanted._replace(ids=ids).condition(parameters)
+    condition = criteria._replace(ids=ids).condition(parameters)
     return f"SELECT id FROM _mesh_store_messages WHERE {condition}", parameters

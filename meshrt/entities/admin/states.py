@@ -85,7 +85,7 @@ async def upgrade_states(
         unchanged = left.intersection(keys)
         upgraded += len(keys) - len(unchanged)
         failures += failed
-        if unchanged.difference(each.key for each in failed):
+        if unchanged.difference(request.key for request in failed):
             break
         after, limit = keys[-1], _BATCH
     return upgraded, failures
@@ -110,9 +110,9 @@ async def _rewrite(
         waiting, due = -1, 0.0
         while True:
             pending = store.records(Pending, await store.select(f"{PENDING} {ours}", *parameters))
-            before, waiting = waiting, sum(each.attempts == 0 for each in pending)
+            before, waiting = waiting, sum(request.attempts == 0 for request in pending)
             if not waiting:
-                return sorted(pending, key=lambda each: each.key)
+                return sorted(pending, key=lambda request: request.key)
             if waiting != before:
                 due = trio.current_time() + timeout
             elif trio.current_time() > due:

@@ -101,7 +101,9 @@ class Batch:
         """Undo the records of attempts that were given up, and remove them from `interrupted`."""
         # The other parts of the commit may update or delete the messages of these entities.
         busy = {entity.address for entity, _ in self.turns}
-        for message in [each for each in interrupted.values() if each[:2] not in busy]:
+        for message in [
+            candidate for candidate in interrupted.values() if candidate[:2] not in busy
+        ]:
             self.crashes.append((message.id, message.crashes))
             del interrupted[message.id]
 

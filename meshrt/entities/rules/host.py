@@ -254,7 +254,9 @@ class Host:
         # A new member is isolated until its first connection is open.
         if now - self._isolated_since >= self.settings.settling_time:
             peers = [
-                each.node for each in membership.others() if each.id not in membership.isolated
+                member.node
+                for member in membership.others()
+                if member.id not in membership.isolated
             ]
             self.log(
                 f"this node takes no shards, because it has no connection to {min(peers)}, which "
@@ -316,8 +318,12 @@ class Host:
         if owner.departing or membership.me.pins:
             membership.me = membership.me._replace(pins=owner.pins())
         if 0 < len(batch.messages) <= FETCH_LIMIT:
-            local = [each for each in batch.messages if not each.due and each.shard in owner.epochs]
-            batch.wants_ids = 0 < sum([len(each.arguments) for each in local]) <= READ_BYTES
+            local = [
+                message
+                for message in batch.messages
+                if not message.due and message.shard in owner.epochs
+            ]
+            batch.wants_ids = 0 < sum([len(message.arguments) for message in local]) <= READ_BYTES
         return batch
 
     def _collect_claims(self, batch: Batch) -> None:
@@ -326,8 +332,10 @@ class Host:
         later = {name for name in names if self._claim_groups.get(name, 0) != group}
         batch.release += (n for n in (*self.owner.closing, *self.to_release) if n not in later)
         # A shard can be in `to_claim` because of a view from before this member won it.
-        wanted = [name for name in self.to_claim if name not in self.held and name not in later]
-        batch.claim += (name for name in wanted if name not in self.to_release)
+        claimable_shards = [
+            name for name in self.to_claim if name not in self.held and name not in later
+        ]
+        batch.claim += (name for name in claimable_shards if name not in self.to_release)
         self.to_claim = {n: None for n in self.to_claim if n in self.to_release or n in later}
         self.to_release = {name: None for name in self.to_release if name in later}
 

@@ -169,9 +169,13 @@ class Inbox:
                 due = [timer for timer in due if messages and timer.id < messages[-1].id]
             if due and (entity := self._owner.entities.get(address)) is not None:
                 uncommitted = entity.finished
-                kept = [each for each in due if not any(t.cancels(each.timer) for t in uncommitted)]
+                live_timers = [
+                    due_timer
+                    for due_timer in due
+                    if not any(t.cancels(due_timer.timer) for t in uncommitted)
+                ]
                 # Until the cancellation is committed, each fetch would return the same timers.
-                has_more_timers, due = has_more_timers and bool(kept), kept
+                has_more_timers, due = has_more_timers and bool(live_timers), live_timers
             for message in messages + due:
                 self._owner.quarantine.inspect(message, now)
                 self._deliver(message, now)

@@ -56,9 +56,9 @@ class Owner:
         departing: The entities that still have turns although their shards are closed.
     """
 
-    def __init__(self, membership: Membership, answer: Callable[[Turn], None]) -> None:
+    def __init__(self, membership: Membership, on_reply: Callable[[Turn], None]) -> None:
         self.membership = membership
-        self._answer = answer
+        self._answer = on_reply
         self.cache = Cache(membership)
         self.quarantine = Quarantine()
         self.bisection = Bisection()
@@ -238,7 +238,7 @@ class Owner:
         """If room is short, drop the expired requests, which may wait behind a slow turn."""
         if self.uncommitted >= MAX_UNCOMMITTED // 2 and now >= self._expire_at:
             self._expire_at = now + _EXPIRY_INTERVAL
-            for entity in [each for each in self.entities.values() if each.queue]:
+            for entity in [activation for activation in self.entities.values() if activation.queue]:
                 self._drop(entity, lambda turn: now >= turn.deadline)
                 self._advance(entity, now)
 
@@ -426,7 +426,7 @@ class Owner:
     def open(self, shard: str, epoch: int) -> None:
         """Start to accept requests for a shard."""
         self.epochs[shard] = epoch
-        for entity in [each for each in self.departing if each.shard == shard]:
+        for entity in [activation for activation in self.departing if activation.shard == shard]:
             del self.departing[entity]
 
     def close(self, shards: Iterable[str]) -> None:
@@ -438,7 +438,9 @@ class Owner:
         if not closed:
             return
         self.closing |= closed
-        for entity in [each for each in self.entities.values() if each.shard in closed]:
+        for entity in [
+            activation for activation in self.entities.values() if activation.shard in closed
+        ]:
             if entity.unanswered:
                 self.departing[entity] = None
                 self._drop(entity, lambda _turn: True)

@@ -68,11 +68,11 @@ def shards_to_claim(membership: Membership) -> list[str]:
 
     The last hosts of a type serve it while they leave, because their own shutdown may call it.
     """
-    claims, here = membership.claims, membership.me.node
+    claims, local_node = membership.claims, membership.me.node
     return [
         shard
         for shard, node in _placement(membership, leaving=True)
-        if node == here and (shard not in claims or claims[shard].owner is None)
+        if node == local_node and (shard not in claims or claims[shard].owner is None)
     ]
 
 

@@ -52,8 +52,8 @@ class Replies:
         """Return whether the caller must receive some replies before more are kept for it."""
         if self._size < MAX_KEPT or request.member not in self._callers:
             return False
-        floor, kept = self._callers[request.member]
-        return sum(len(reply) for n, reply in kept.items() if n >= floor) >= MAX_KEPT
+        floor, replies = self._callers[request.member]
+        return sum(len(reply) for n, reply in replies.items() if n >= floor) >= MAX_KEPT
 
     def add(self, request: Request, reply: bytes) -> None:
         """Keep the reply of a turn that has taken effect."""
@@ -83,8 +83,9 @@ def _decode(data: bytes) -> dict[int, list[Any]]:
     try:
         callers: dict[int, list[Any]] = msgpack.unpackb(data, strict_map_key=False)
         if all(
-            type(floor) is int and all((type(n), type(r)) == (int, bytes) for n, r in kept.items())
-            for floor, kept in callers.values()
+            type(floor) is int
+            and all((type(n), type(r)) == (int, bytes) for n, r in replies.items())
+            for floor, replies in callers.values()
         ):
             return callers
     except (ValueError, TypeError, AttributeError, msgpack.UnpackException):

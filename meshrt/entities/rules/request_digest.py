@@ -51,10 +51,13 @@ def mismatch(stored_digest: bytes, request: Request, stored_reply: bytes) -> str
         stored_reply: The serialized reply to the first request.
     """
     is_legacy = len(stored_digest) == _LEGACY_SIZE
-    stored, given = stored_digest[:_LEGACY_SIZE], _content_hashes(request, is_legacy=is_legacy)
+    stored, request_hashes = (
+        stored_digest[:_LEGACY_SIZE],
+        _content_hashes(request, is_legacy=is_legacy),
+    )
     # Optional fields count only if both requests have the same ones.
-    size = _LEGACY_SIZE if stored[: 2 * _SIZE] == given[: 2 * _SIZE] else _SIZE
-    if stored[:size] != given[:size]:
+    size = _LEGACY_SIZE if stored[: 2 * _SIZE] == request_hashes[: 2 * _SIZE] else _SIZE
+    if stored[:size] != request_hashes[:size]:
         return "the id was used with another handler or other arguments"
     expected = _reply_type(request.signature)
     if _fits(stored_reply, expected) if is_legacy else stored_digest.endswith(_hash(expected)):

@@ -86,9 +86,9 @@ def encode_state(state: object, unknown_fields: UnknownFields | None) -> bytes:
         and all(is_unknown_field(type(state), key) for key in entries)
     ):
         raise UnreadableState(f"the new state would lose {unknown_fields}")
-    own = len(state.mesh_fields) + 1
-    return _map_header(own + len(entries)) + b"".join(
-        [data[len(_map_header(own)) :], *entries.values()]
+    entry_count = len(state.mesh_fields) + 1
+    return _map_header(entry_count + len(entries)) + b"".join(
+        [data[len(_map_header(entry_count)) :], *entries.values()]
     )
 
 
@@ -103,15 +103,17 @@ def decode_state(data: bytes) -> tuple[Any, UnknownFields | None]:
             raise
     cls, entries = outermost
     unknown = {key: entry for key, entry in entries.items() if is_unknown_field(cls, key)}
-    known = {key: entry for key, entry in entries.items() if key not in unknown}
+    declared_entries = {key: entry for key, entry in entries.items() if key not in unknown}
     try:
-        state = decode_term(_map_header(len(known)) + b"".join(known.values()), _STATES)
+        state = decode_term(
+            _map_header(len(declared_entries)) + b"".join(declared_entries.values()), _STATES
+        )
     except UnreadableState:
         for field, key in zip(cls.mesh_fields, cls.mesh_keys, strict=True):
             try:
-                if key in known:
+                if key in declared_entries:
                     # An entry is a key and a value, which this header turns into a pair.
-                    decode_term(b"\x92" + known[key], _STATES)
+                    decode_term(b"\x92" + declared_entries[key], _STATES)
             except UnreadableState as error:
                 raise UnreadableState(f"{error}, in field `{field}` of {cls.mesh_type}") from None
         raise

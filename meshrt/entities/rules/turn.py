@@ -399,7 +399,10 @@ def enclosing_turn(process: Process | None) -> Turn | None:
     """Return the turn that `process` runs, or that has started it as a job."""
     if not RUNNING:
         return None
-    return next((RUNNING[each] for each in (process, *owners(process)) if each in RUNNING), None)
+    return next(
+        (RUNNING[candidate] for candidate in (process, *owners(process)) if candidate in RUNNING),
+        None,
+    )
 
 
 def defer_effect(effect: Callable[[], None]) -> bool:
@@ -413,20 +416,20 @@ def defer_effect(effect: Callable[[], None]) -> bool:
     return True
 
 
-def serialize(value: object, what: str, limit: int) -> bytes:
-    """Serialize a value of at most `limit` bytes. The `Panic` for a failure calls it `what`."""
+def serialize(value: object, description: str, limit: int) -> bytes:
+    """Serialize a value of at most `limit` bytes. The `Panic` for a failure calls it `description`."""
     try:
         data = encode_term(value)
     except Unsendable as error:
-        raise Panic(f"{what} cannot be serialized: found {error.kind}") from None
+        raise Panic(f"{description} cannot be serialized: found {error.kind}") from None
     if len(data) > limit:
-        raise Panic(f"{what} would take {len(data)} bytes, but the limit is {limit}")
+        raise Panic(f"{description} would take {len(data)} bytes, but the limit is {limit}")
     return data
 
 
-def encode_name(name: str, what: str) -> bytes:
+def encode_name(name: str, description: str) -> bytes:
     """Encode a key, an `id:` or a timer name. Raises `Panic` if it is too long."""
     data = name.encode("utf-8", "surrogatepass")
     if len(data) > MAX_NAME:
-        raise Panic(f"the {what} has {len(data)} bytes, but the limit is {MAX_NAME}")
+        raise Panic(f"the {description} has {len(data)} bytes, but the limit is {MAX_NAME}")
     return data

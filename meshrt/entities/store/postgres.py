@@ -245,10 +245,10 @@ class PostgresStore(SqlStore):
         rows = await self._query(_FIND_SCHEMA)
         # A schema that is created later must not stop a running node.
         if rows and rows[0][0] != rows[0][1] and not self._identifier:
-            found, first = rows[0]
+            table_schema, first = rows[0]
             raise StoreFailure(
                 f"the search path of {self.name} starts with the schema {first}, but the tables "
-                f"are in {found}. Set the search path to only one of them"
+                f"are in {table_schema}. Set the search path to only one of them"
             )
         return bool(rows)
 
@@ -325,8 +325,8 @@ def _fence(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     if not commit.consumed:
         return {"fence": _FENCE}
     # The lock keeps an operator from discarding a message between this check and its deletion.
-    wanted = parameters.table(_PAIR, commit.consumed)
-    existing = _EXISTING_MESSAGES.format(wanted=wanted, lock="FOR UPDATE")
+    consumed_table = parameters.table(_PAIR, commit.consumed)
+    existing = _EXISTING_MESSAGES.format(wanted=consumed_table, lock="FOR UPDATE")
     is_complete = f"(SELECT count(*) FROM handled) = {parameters.add(len(commit.consumed))}"
     return {
         "handled": existing,
@@ -405,12 +405,12 @@ def _purge(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     if commit.purge is None:
         return {}
 
-    def delete(table: str, key: str, condition: str, written: str) -> str:
+    def delete(table: str, key: str, condition: str, written_rows: str) -> str:
         # If two parts of a statement change the same row, either may win.
         return f"""
             DELETE FROM _mesh_store_{table} WHERE ctid = ANY(ARRAY(
                 SELECT ctid FROM _mesh_store_{table}
-                WHERE {_PASSED} AND {condition} AND ({key}) NOT IN (SELECT * FROM {written})
+                WHERE {_PASSED} AND {condition} AND ({key}) NOT IN (SELECT * FROM {written_rows})
                 LIMIT {tables.PURGE_LIMIT} FOR UPDATE SKIP LOCKED))"""
 
     expired = f"expiry < {_NOW}"

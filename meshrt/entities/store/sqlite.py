@@ -267,7 +267,7 @@ class SqliteStore(SqlStore):
         timers = tables.TIMERS_OF.format(type="$1", key="$3")
         cast_rows, timer_rows = await self._run(
             False,
-            (f"SELECT {columns} {casts} LIMIT $4", [(type, *each, limit) for each in entities]),
+            (f"SELECT {columns} {casts} LIMIT $4", [(type, *entity, limit) for entity in entities]),
             (
                 f"SELECT {columns} FROM (SELECT * {timers} LIMIT $4) WHERE due <= $2",
                 [(type, now, key, limit) for _, key in entities],

@@ -464,7 +464,7 @@ class SqlStore(Store, ABC):
         await self._verify()
         if commit.retries:
             # A panic's message may contain characters that a text column rejects.
-            retries = [each._replace(error=_storable(each.error)) for each in commit.retries]
+            retries = [retry._replace(error=_storable(retry.error)) for retry in commit.retries]
             commit = commit._replace(retries=retries)
         if commit.wants_ids and not commit.messages:
             commit = commit._replace(wants_ids=False)

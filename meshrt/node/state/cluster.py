@@ -342,8 +342,8 @@ class Cluster:
             self._emit(Report(f"spawn on {node} failed: not connected"))
             self._emit(Resolve(key, None))
             return None
-        own = self.own_pid(requester)
-        return self._spawns.start(key, session, own, linked, function, args, now)
+        requester_pid = self.own_pid(requester)
+        return self._spawns.start(key, session, requester_pid, linked, function, args, now)
 
     def withdraw_spawn(self, request: int) -> None:
         """Discard a spawn request that could not be sent."""

@@ -37,14 +37,14 @@ class DuplicateNodes:
 
         Returns None if it can, because the current peer is unresponsive.
         """
-        asked = session.claims.get(creation)
-        if asked is not None and session.connection.last_received <= asked:
-            return Rejection.CONNECTING if now - asked < self._timeout else None
+        pinged_at = session.claims.get(creation)
+        if pinged_at is not None and session.connection.last_received <= pinged_at:
+            return Rejection.CONNECTING if now - pinged_at < self._timeout else None
         if len(session.claims) >= MAX_CLAIMS:
             session.claims.clear()
         session.claims[creation] = now
         self._emit(Transmit(session.connection, Ping(0)))
-        if asked is None:
+        if pinged_at is None:
             return Rejection.CONNECTING
         if not session.contested:
             session.contested = True

@@ -35,8 +35,8 @@ class Heartbeat:
     def lost(self, session: Session, now: float) -> str | None:
         """Return the reason why the peer is considered lost, or None if it is healthy."""
         connection = session.connection
-        heard = max(connection.last_received, session.alive_from)
-        if now - heard >= self.ticktime:
+        received_at = max(connection.last_received, session.alive_from)
+        if now - received_at >= self.ticktime:
             return f"heartbeat timeout: no data received for {self.ticktime:g} s"
         left = max(connection.last_sent, session.alive_from)
         if connection.full and now - left >= self.ticktime:
@@ -62,9 +62,9 @@ class Heartbeat:
         quarter = self.ticktime / TICKS
         due = now + quarter
         for session in sessions:
-            heard = max(session.connection.last_received, session.alive_from)
+            received_at = max(session.connection.last_received, session.alive_from)
             due = min(
-                due, _last_sent(session) + self._ping_interval(session), heard + self.ticktime
+                due, _last_sent(session) + self._ping_interval(session), received_at + self.ticktime
             )
         # Enforce a minimum delay. A timer that fires slightly early must not cause a busy loop, and
         # checking many sessions together is cheaper.

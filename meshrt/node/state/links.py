@@ -71,8 +71,8 @@ class Links:
         session = self._home.session_with(pid)
         id_ = None if session is None else session.links.unlink(number, pid.number)
         if session is not None and id_ is not None:
-            own = self._home.own_pid(number)
-            self._emit(Transmit(session.connection, Unlink(own, pid, id_)))
+            local_pid = self._home.own_pid(number)
+            self._emit(Transmit(session.connection, Unlink(local_pid, pid, id_)))
 
     def exit(self, number: int, pid: PidTriple, reason: WireReason, linked: bool) -> None:
         """Send an exit signal from the local process `number` to `pid`."""
@@ -135,28 +135,28 @@ class Links:
                 local = message.target
         if (remote.node, remote.creation) != (session.name, session.creation):
             return
-        here = self._is_here(local)
+        is_local = self._is_here(local)
         number = local.number
         match message:
             case Link():
-                if not here or not self._home.alive(number):
-                    gone = Exit(local, remote, NOPROC, True)
-                    self._emit(Transmit(session.connection, gone))
+                if not is_local or not self._home.alive(number):
+                    noproc_exit = Exit(local, remote, NOPROC, True)
+                    self._emit(Transmit(session.connection, noproc_exit))
                 elif links.link_of_peer(number, remote.number):
                     self._emit(AddLink(number, remote))
             case Unlink(id=id_):
                 # The acknowledgement must precede any other signal from this process to the remote
                 # one.
                 self._emit(Transmit(session.connection, Unlinked(local, remote, id_)))
-                if here and links.drop_link(number, remote.number):
+                if is_local and links.drop_link(number, remote.number):
                     self._emit(DropLink(number, remote))
             case Unlinked(id=id_):
                 links.unlinked(number, remote.number, id_)
             case Exit(reason=reason, linked=linked):
-                if here and (not linked or links.drop_link(number, remote.number)):
+                if is_local and (not linked or links.drop_link(number, remote.number)):
                     self._emit(SignalExit(number, remote, reason, linked))
             case Monitor(ref=ref):
-                if here and self._home.alive(number):
+                if is_local and self._home.alive(number):
                     # Ignore a reference that is already in use for another process.
                     if links.watched.setdefault((remote.number, ref), number) == number:
                         self._emit(AddMonitor(number, ref, remote))

@@ -143,7 +143,7 @@ class Membership:
     def untried(self) -> list[str]:
         """Return the nodes from peer lists whose first dial has not finished."""
         redials = self._redials.items()
-        return [name for name, each in redials if each.known_to and each.pause == FIRST_PAUSE]
+        return [name for name, redial in redials if redial.known_to and redial.pause == FIRST_PAUSE]
 
     def is_separated(self, name: str, creation: int) -> bool:
         """Return whether this node has dropped that incarnation of `name`, or was dropped by it."""
@@ -165,8 +165,8 @@ class Membership:
             # The creation check rules out a second node with the same name.
             del self._dropped[session.name]
         others = [peer for peer in self._sessions.all() if peer is not session]
-        known = tuple(peer.name for peer in others[:MAX_PEERS])
-        self._emit(Transmit(session.connection, PeerList(known)))
+        peer_names = tuple(peer.name for peer in others[:MAX_PEERS])
+        self._emit(Transmit(session.connection, PeerList(peer_names)))
         if session.name in self._announced:
             self._announced.discard(session.name)
             for peer in others:
@@ -215,10 +215,10 @@ class Membership:
             self._announced.clear()
         self._announced.add(name)
 
-    def _reconsider_dropped(self, gone: str, now: float) -> None:
-        """Reconsider the nodes that were dropped because of the departed member `gone`."""
+    def _reconsider_dropped(self, departed_node: str, now: float) -> None:
+        """Reconsider the nodes that were dropped because of the departed member `departed_node`."""
         for name in list(self._dropped):
-            self._reconsider(name, gone, now)
+            self._reconsider(name, departed_node, now)
 
     def _reconsider(self, name: str, member: str, now: float) -> None:
         """Remove `member` from the reasons for dropping `name`, and redial if none remain."""
@@ -269,9 +269,9 @@ class Membership:
             if session is not None:
                 self._emit(Transmit(session.connection, LostPeer(name, NEVER_CONNECTED)))
 
-    def peers_of(self, session: Session, known: Iterable[str], now: float) -> None:
-        """Handle a peer list: the peer of `session` is connected to the nodes in `known`."""
-        for name in known:
+    def peers_of(self, session: Session, peer_names: Iterable[str], now: float) -> None:
+        """Handle a peer list: the peer of `session` is connected to the nodes in `peer_names`."""
+        for name in peer_names:
             pair = _pair(session.name, name)
             self._breaks.pop(pair, None)
             self._prompted.pop(pair, None)
@@ -395,8 +395,8 @@ class Membership:
         self._dropped.pop(name, None)
 
 
-def _pair(one: str, other: str) -> tuple[str, str]:
-    return (one, other) if one < other else (other, one)
+def _pair(first: str, other: str) -> tuple[str, str]:
+    return (first, other) if first < other else (other, first)
 
 
 def _dialable(name: str) -> bool:

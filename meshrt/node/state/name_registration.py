@@ -120,8 +120,8 @@ class GlobalNames:
         if not name or self.table.whereis(name) is not None:
             self._emit(Resolve(key, DENIED))
         elif pid.node == self.table.home and pid.creation == self._creation:
-            answer = self._resolver(key)
-            self._begin(name, pid.number, self.table.home, answer, now)
+            on_reply = self._resolver(key)
+            self._begin(name, pid.number, self.table.home, on_reply, now)
         else:
             session = self._session_of(pid)
             if session is None:
@@ -210,19 +210,19 @@ class GlobalNames:
                 if message.last:
                     self._sessions.synced(session, now)
             case RegisterAtHome():
-                answer = self._replier(session, message.request)
+                on_reply = self._replier(session, message.request)
                 name, number = message.name, message.number
                 if not is_global_name(name) or self.table.whereis(name) is not None:
-                    answer(DENIED)
+                    on_reply(DENIED)
                 else:
-                    self._begin(name, number, session.name, answer, now)
+                    self._begin(name, number, session.name, on_reply, now)
             case UnregisterAtHome():
-                answer = self._replier(session, message.request)
-                own = self.table.own(message.name)
-                if own is None or own.registration != message.registration:
-                    answer(DENIED)
+                on_reply = self._replier(session, message.request)
+                local_entry = self.table.own(message.name)
+                if local_entry is None or local_entry.registration != message.registration:
+                    on_reply(DENIED)
                 else:
-                    self._take_back(own, answer, now)
+                    self._take_back(local_entry, on_reply, now)
             case HomeReply():
                 code = message.code if message.code in (DONE, DENIED) else UNDECIDED
                 self._forwarded.answered(message.request, session, code, now)
@@ -242,16 +242,16 @@ class GlobalNames:
         if (pid.node, pid.creation) != (session.name, session.creation):
             return
         self.table.add(entry)
-        own = self.table.own(entry.name)
-        if own is None:
+        local_entry = self.table.own(entry.name)
+        if local_entry is None:
             return
-        winner, loser = sorted((own, entry), key=conflict_order)
-        outcome = f"{winner.home} registered {own.name} first and retains it, {loser.home} loses it"
+        winner, loser = sorted((local_entry, entry), key=conflict_order)
+        outcome = f"{winner.home} registered {local_entry.name} first and retains it, {loser.home} loses it"
         self.conflicts += 1
         self._emit(Report(f"global name conflict: {outcome}"))
-        if loser is own:
-            self._withdraw(own)
-            self._emit(Notify(own.pid.number, "global_conflict", own.name))
+        if loser is local_entry:
+            self._withdraw(local_entry)
+            self._emit(Notify(local_entry.pid.number, "global_conflict", local_entry.name))
 
     # --------------------------------------------------------------------------- time
 
@@ -282,16 +282,16 @@ class GlobalNames:
 
     # ------------------------------------------------------------- the registering side
 
-    def _begin(self, name: str, number: int, registrar: str, answer: Answer, now: float) -> None:
+    def _begin(self, name: str, number: int, registrar: str, on_reply: Answer, now: float) -> None:
         if not self._alive(number):
-            answer(DENIED)
+            on_reply(DENIED)
             return
         registration = next(self._numbers)
         home = self.table.home
         pid = PidTriple(home, self._creation, number)
         stamp = self._epoch + int(now * 1e9)
         entry = Entry(name, pid, home, registrar, registration, stamp)
-        self._waiting.append(Ballot(registration, entry, answer, now))
+        self._waiting.append(Ballot(registration, entry, on_reply, now))
         self._begin_next(now)
 
     def _begin_next(self, now: float) -> None:
@@ -358,14 +358,14 @@ class GlobalNames:
             if session is not None:
                 request = RegisterRequest(ballot.number, ballot.entry, wait)
                 self._emit(Transmit(session.connection, request))
-        own = self.table.home
-        if own in names:
-            held = self._locks.acquire(ballot.entry.name, (own, ballot.number), wait=wait)
+        local_node = self.table.home
+        if local_node in names:
+            held = self._locks.acquire(ballot.entry.name, (local_node, ballot.number), wait=wait)
             if held is False:
                 self._retry_later(ballot, now)
                 return
             if held:
-                ballot.awaited.discard(own)
+                ballot.awaited.discard(local_node)
         self._proceed(ballot, now)
 
     def _count_vote(self, session: Session, vote: RegisterVote, now: float) -> None:
@@ -423,8 +423,8 @@ class GlobalNames:
             self._finish(ballot, DONE, now)
             return
         missing = ", ".join(sorted(ballot.awaited - {self.table.home})[:3])
-        why = f"no response from {missing}" if missing else "competing registrations"
-        text = f"global name {ballot.entry.name} undecided after {self._timeout:g} s: {why}"
+        reason = f"no response from {missing}" if missing else "competing registrations"
+        text = f"global name {ballot.entry.name} undecided after {self._timeout:g} s: {reason}"
         self._emit(Report(text))
         since = now - self._timeout
         if self._decided_at <= since:
@@ -442,19 +442,19 @@ class GlobalNames:
         self._begin_next(now)
 
     def _release(self, ballot: Ballot, now: float) -> None:
-        asked, ballot.asked = ballot.asked, {}
+        voters, ballot.asked = ballot.asked, {}
         ballot.awaited.clear()
-        for name in asked:
+        for name in voters:
             session = self._sessions.find(name)
             if session is not None:
                 abort = RegisterAbort(ballot.number, ballot.entry.name)
                 self._emit(Transmit(session.connection, abort))
-        if self.table.home in asked:
+        if self.table.home in voters:
             self._unlock(ballot.entry.name, (self.table.home, ballot.number), now)
 
-    def _take_back(self, entry: Entry, answer: Answer, now: float) -> None:
-        """Remove a local entry, and call `answer` once all peers have confirmed."""
-        ballot = Ballot(next(self._numbers), entry, answer, now, Phase.CONFIRMING)
+    def _take_back(self, entry: Entry, on_reply: Answer, now: float) -> None:
+        """Remove a local entry, and call `on_reply` once all peers have confirmed."""
+        ballot = Ballot(next(self._numbers), entry, on_reply, now, Phase.CONFIRMING)
         self._run(ballot, now)
         ballot.awaited.update(session.name for session in self._sessions.all())
         self._withdraw(entry, ballot.number)

@@ -61,8 +61,8 @@ class NameTable:
     def some(self, limit: int) -> list[tuple[str, PidTriple]]:
         """Return up to `limit` (name, pid) pairs, sorted by name."""
         chosen = sorted(islice(self._by_name, limit))
-        found = [(name, self.whereis(name)) for name in chosen]
-        return [(name, entry.pid) for name, entry in found if entry is not None]
+        entries = [(name, self.whereis(name)) for name in chosen]
+        return [(name, entry.pid) for name, entry in entries if entry is not None]
 
     def own(self, name: str) -> Entry | None:
         """Return this node's own entry for `name`, even if it has lost a conflict."""

@@ -367,11 +367,11 @@ class Sessions:
     def tick(self, now: float) -> None:
         """Process connect timeouts and dial retries."""
         for relation in list(self._timed.values()):
-            late = [key for key, deadline in relation.waiters if deadline <= now]
-            if late:
+            expired_keys = [key for key, deadline in relation.waiters if deadline <= now]
+            if expired_keys:
                 relation.waiters = [w for w in relation.waiters if w[1] > now]
                 self._emit(Report(f"cannot connect to {relation.name}: timed out"))
-                for key in late:
+                for key in expired_keys:
                     self._emit(Resolve(key, REFUSED))
             if relation.state is State.WAITING:
                 if relation.expires <= now:

@@ -162,22 +162,22 @@ def find_function(
     `functions` maps (name, arity) to (entry point, parameter types, result type) for each function
     that other nodes may start. The result type is compared only if `result` is given.
     """
-    known = functions.get((name, arity))
-    if known is not None and known[1] == signature and result in (None, known[2]):
-        return known[0]
-    wanted = _printed(name, signature, result or "")
-    if known is not None:
-        _, own_signature, own_result = known
-        own = _printed(name, own_signature, own_result if result is not None else "")
-        return f"{wanted} does not match the remote signature {own}"
+    definition = functions.get((name, arity))
+    if definition is not None and definition[1] == signature and result in (None, definition[2]):
+        return definition[0]
+    requested_text = _printed(name, signature, result or "")
+    if definition is not None:
+        _, own_signature, own_result = definition
+        defined_text = _printed(name, own_signature, own_result if result is not None else "")
+        return f"{requested_text} does not match the remote signature {defined_text}"
     others = sorted(
         name + known_signature
         for (known_name, _), (_, known_signature, _) in functions.items()
         if known_name == name
     )
     if others:
-        return f"{wanted} does not match the remote signature {', '.join(others)}"
-    return f"undefined function {wanted}"
+        return f"{requested_text} does not match the remote signature {', '.join(others)}"
+    return f"undefined function {requested_text}"
 
 
 def _printed(name: str, signature: str, result: str) -> str:

@@ -74,8 +74,8 @@ class StatusRequests:
 
     def next_deadline(self) -> float | None:
         """Return the time at which `tick` must next run, or None."""
-        asked = min((waiting.asked_at for waiting in self._waiting.values()), default=None)
-        return None if asked is None else asked + PING_TIMEOUT
+        requested_at = min((waiting.asked_at for waiting in self._waiting.values()), default=None)
+        return None if requested_at is None else requested_at + PING_TIMEOUT
 
     def _reply_if_done(self, token: int) -> None:
         waiting = self._waiting[token]

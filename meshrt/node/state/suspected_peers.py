@@ -36,11 +36,11 @@ class SuspectedPeers:
         silent = set()
         for session in self._sessions.all():
             pinged_at = before.get(session, now)
-            unanswered = session in before and not _heard(session, pinged_at)
-            if unanswered and (in_time or session.name in self._silent):
+            is_ping_pending = session in before and not _heard(session, pinged_at)
+            if is_ping_pending and (in_time or session.name in self._silent):
                 silent.add(session.name)
                 self._pinged[session] = pinged_at
-            elif unanswered or not _heard(session, now - INTERVAL):
+            elif is_ping_pending or not _heard(session, now - INTERVAL):
                 # If this node was stalled, a pong may be waiting unread, so ping instead of
                 # suspecting the peer.
                 self._emit(Transmit(session.connection, Ping(0)))

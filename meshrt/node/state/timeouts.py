@@ -26,29 +26,29 @@ class Timeouts:
 
     def end(self, session: Session, request: int, now: float | None = None) -> None:
         """Cancel the timeout of a request. `now` is the time of the reply, if one arrived."""
-        asked = self._asked.get(session)
-        if asked is None:
+        pending_requests = self._asked.get(session)
+        if pending_requests is None:
             return
         if now is not None:
             self._answered[session] = now
-        asked.pop(request, None)
+        pending_requests.pop(request, None)
         self._forget_if_idle(session)
 
     def overdue(self, now: float) -> list[int]:
         """Remove and return the requests that have timed out."""
-        found = []
-        for session, asked in list(self._asked.items()):
-            while asked and self._deadline(session, asked) <= now:
-                found.append(asked.popitem(last=False)[0])
+        expired_requests = []
+        for session, pending_requests in list(self._asked.items()):
+            while pending_requests and self._deadline(session, pending_requests) <= now:
+                expired_requests.append(pending_requests.popitem(last=False)[0])
             self._forget_if_idle(session)
-        return found
+        return expired_requests
 
     def next_deadline(self) -> float | None:
         """Return the time at which the next request times out, or None."""
         return min((self._deadline(*item) for item in self._asked.items()), default=None)
 
-    def _deadline(self, session: Session, asked: OrderedDict[int, float]) -> float:
-        since = next(iter(asked.values()))
+    def _deadline(self, session: Session, pending_requests: OrderedDict[int, float]) -> float:
+        since = next(iter(pending_requests.values()))
         return max(since, self._answered.get(session, since)) + self.seconds
 
     def _forget_if_idle(self, session: Session) -> None:

@@ -63,9 +63,9 @@ class Authority:
 
     def _load(self, context: ssl.SSLContext) -> None:
         with _of(TLS_KEY, self.key):
-            why = privacy_violation(self.key, os.stat(self.key))
-        if why is not None:
-            raise BadCertificate(f"{TLS_KEY}: {self.key} {why}")
+            violation = privacy_violation(self.key, os.stat(self.key))
+        if violation is not None:
+            raise BadCertificate(f"{TLS_KEY}: {self.key} {violation}")
         with _of(TLS_CERT, self.certificate):
             context.load_cert_chain(self.certificate, self.key, password=_no_password)
         with _of(TLS_CA, self.ca):
@@ -85,8 +85,8 @@ def _verify(contexts: Contexts) -> None:
             with suppress(ssl.SSLWantReadError):
                 side.do_handshake()
     except ssl.SSLError as error:
-        why = getattr(error, "verify_message", error.reason)
-        raise BadCertificate(f"{TLS_CERT} fails verification against {TLS_CA}: {why}") from None
+        reason = getattr(error, "verify_message", error.reason)
+        raise BadCertificate(f"{TLS_CERT} fails verification against {TLS_CA}: {reason}") from None
 
 
 def _first_certificate(path: str) -> bytes:
@@ -108,8 +108,8 @@ def configured_authority() -> Authority | None:
     if len(missing) == len(paths):
         return None
     if missing:
-        given = next(name for name, path in paths.items() if path)
-        raise BadCertificate(f"{given} is set, but {missing[0]} is not")
+        set_variable = next(name for name, path in paths.items() if path)
+        raise BadCertificate(f"{set_variable} is set, but {missing[0]} is not")
     return Authority(paths[TLS_CA], paths[TLS_CERT], paths[TLS_KEY])
 
 

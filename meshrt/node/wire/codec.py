@@ -239,9 +239,9 @@ _KINDS: dict[Any, Check] = {
 
 
 def _check_for(annotation: Any) -> Check:
-    known = _KINDS.get(annotation)
-    if known is not None:
-        return known
+    simple_check = _KINDS.get(annotation)
+    if simple_check is not None:
+        return simple_check
     arguments = typing.get_args(annotation)
     origin = typing.get_origin(annotation)
     if origin is tuple and arguments[1:] == (Ellipsis,):

@@ -34,9 +34,9 @@ def read_cookie(path: str) -> str:
             status = os.fstat(fd)
             if not stat.S_ISREG(status.st_mode):
                 raise NoCookie(f"cookie file {path} is not a file")
-            why = privacy_violation(path, status)
-            if why is not None:
-                raise NoCookie(f"cookie file {path} {why}")
+            violation = privacy_violation(path, status)
+            if violation is not None:
+                raise NoCookie(f"cookie file {path} {violation}")
             data = file.read(MAX_BYTES + 1)
     except (OSError, ValueError) as error:
         text = error.strerror if isinstance(error, OSError) else str(error)
@@ -82,7 +82,9 @@ def _in_kubernetes_volume(path: str, device: int) -> bool:
         # A `subPath` mount shows that directory only as the root of the mount. See proc(5).
         number = b"%d:%d" % (os.major(device), os.minor(device))
         mounts = (line.split(b" ")[2:4] for line in _MOUNTS.read_bytes().splitlines())
-        return any(found == number and root.startswith(b"/..") for found, root in mounts)
+        return any(
+            mount_device == number and root.startswith(b"/..") for mount_device, root in mounts
+        )
     except OSError:
         return False
 

@@ -385,8 +385,8 @@ class Listener:
                     stream, listen_config, wire.identity, credentials.certificate_hash
                 )
             except HandshakeFailed as failure:
-                who = f" with {failure.peer}" if failure.peer else ""
-                report(f"handshake{who} failed: {failure}")
+                peer_suffix = f" with {failure.peer}" if failure.peer else ""
+                report(f"handshake{peer_suffix} failed: {failure}")
                 await trio.sleep(_PAUSE_AFTER_FAILED_PROOF)
                 return None
             except (StreamBroken, OSError):
@@ -450,10 +450,12 @@ def bind(name: NodeName) -> Listener:
 
 def _addresses(host: str) -> list[tuple[int, tuple[object, ...]]]:
     try:
-        found = socket.getaddrinfo(host, 0, type=socket.SOCK_STREAM, flags=socket.AI_PASSIVE)
+        address_infos = socket.getaddrinfo(
+            host, 0, type=socket.SOCK_STREAM, flags=socket.AI_PASSIVE
+        )
     except UnicodeError:
         raise OSError(errno.EINVAL, f"not a host name: {host}") from None
-    return list({(family, address): None for family, _, _, _, address in found})
+    return list({(family, address): None for family, _, _, _, address in address_infos})
 
 
 def _bind_all(addresses: list[tuple[int, tuple[object, ...]]], port: int) -> list[socket.socket]:
@@ -501,8 +503,8 @@ def _clear_tracebacks(error: BaseException) -> None:
     """
     error.__traceback__ = None
     if isinstance(error, BaseExceptionGroup):
-        for one in error.exceptions:
-            _clear_tracebacks(one)
+        for nested_error in error.exceptions:
+            _clear_tracebacks(nested_error)
     if error.__cause__ is not None:
         _clear_tracebacks(error.__cause__)
 

@@ -190,11 +190,11 @@ class FrameWriter:
             self.close_outbox()
         elif len(self._queue) == 1 and not self._urgent and self._fragmenting is None:
             # Fast path for a single message, where latency matters most.
-            alone = self._queue[0]
-            if not isinstance(alone, Batch):
+            sole_message = self._queue[0]
+            if not isinstance(sole_message, Batch):
                 self._queue.popleft()
-                self.queued_bytes -= len(alone)
-                return _HEADER.pack(ONE, len(alone)) + alone
+                self.queued_bytes -= len(sole_message)
+                return _HEADER.pack(ONE, len(sole_message)) + sole_message
         frames: list[bytes] = []
         room = MAX_PAYLOAD + _HEADER.size
         self._turn = not self._turn
@@ -388,8 +388,8 @@ class FrameReader:
             raise ProtocolError("empty fragment")
         self._pieces += payload
         if kind == LAST:
-            whole, self._pieces = bytes(self._pieces), bytearray()
-            self._one(whole, messages)
+            reassembled, self._pieces = bytes(self._pieces), bytearray()
+            self._one(reassembled, messages)
 
 
 _URGENT = frozenset((Ping, Pong))
@@ -402,8 +402,8 @@ def _lane(message: Message, sender: int | None) -> Lane:
     """
     if message.__class__ in _OF_SENDER:
         return sender
-    own = _PROCESS_OF.get(message.__class__)
-    return None if own is None else own(message)
+    get_process = _PROCESS_OF.get(message.__class__)
+    return None if get_process is None else get_process(message)
 
 
 # For these messages, the caller supplies the sending process.

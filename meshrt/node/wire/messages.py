@@ -83,12 +83,12 @@ def message(tag: int) -> Callable[[type[T]], type[T]]:
     """
 
     def declare(cls: type[T]) -> type[T]:
-        made: Any = dataclass(slots=True, unsafe_hash=True)(cls)
-        made.tag = tag
+        message_class: Any = dataclass(slots=True, unsafe_hash=True)(cls)
+        message_class.tag = tag
         if tag in MESSAGES:
             raise ValueError(f"tag {tag:#x} is already taken by {MESSAGES[tag].__name__}")
-        MESSAGES[tag] = made
-        return made  # type: ignore[no-any-return]
+        MESSAGES[tag] = message_class
+        return message_class  # type: ignore[no-any-return]
 
     return declare
 

@@ -289,9 +289,9 @@ class TermCodec:
             nonlocal removed
             cls = TYPES.get(pairs[0][1]) if pairs and pairs[0][0] == STRUCT else None
             if isinstance(cls, type):
-                known = [pair for pair in pairs if not is_unknown_field(cls, pair[0])]
-                removed += len(pairs) - len(known)
-                pairs = known
+                declared_pairs = [pair for pair in pairs if not is_unknown_field(cls, pair[0])]
+                removed += len(pairs) - len(declared_pairs)
+                pairs = declared_pairs
             return dict(pairs)
 
         try:
@@ -345,18 +345,18 @@ class TermCodec:
             return self._miss_struct(name)
         if names[1:] == cls.mesh_keys:
             return cls(*values[1:])
-        given = {key: value for key, value in pairs[1:] if key.__class__ is str}
-        if len(given) != len(pairs) - 1:
+        received_fields = {key: value for key, value in pairs[1:] if key.__class__ is str}
+        if len(received_fields) != len(pairs) - 1:
             return self._miss_struct(name)
         parts = []
         for field, key in zip(cls.mesh_fields, cls.mesh_keys, strict=True):
-            if key in given:
-                parts.append(given.pop(key))
+            if key in received_fields:
+                parts.append(received_fields.pop(key))
             elif field in cls.mesh_optional:
                 parts.append(cls.mesh_defaults[field]() if field in cls.mesh_defaults else NONE)
             else:
                 return self._miss_struct(name)
-        for key in given:
+        for key in received_fields:
             field = key.partition("#")[0]
             if is_unknown_field(cls, key):
                 self.skip_field(cls, field)
@@ -402,42 +402,42 @@ class TermCodec:
         differently. Keys that differ only in a skipped field would be merged, which loses entries.
         """
         try:
-            made = make(items)
+            collection = make(items)
         except Exception as error:
             return self.miss(f"collection whose keys cannot be hashed ({error})")
         # Keys of unknown types are all None, and have a better explanation already.
-        if len(made) != len(items) and self.unknown is None:
+        if len(collection) != len(items) and self.unknown is None:
             return self.miss("collection whose keys are equal in this build")
-        return made
+        return collection
 
     def _atom(self, pairs: list[tuple[Any, Any]]) -> Any:
         name = pairs[0][1]
         if name.__class__ is not str or not 0 < len(name) <= MAX_ATOM or len(pairs) != 1:
             raise ProtocolError("malformed atom")
-        known = self._atoms.get(name)
-        if known is None:
-            known = Atom.find(name)
-            if known is None:
+        atom = self._atoms.get(name)
+        if atom is None:
+            atom = Atom.find(name)
+            if atom is None:
                 if self._new_atoms >= MAX_ATOMS:
                     return self.miss(f"atom :{name} (too many atoms received)")
                 self._new_atoms += 1
-                known = Atom(name)
-            self._atoms[name] = known
-        return known
+                atom = Atom(name)
+            self._atoms[name] = atom
+        return atom
 
     def _pid(self, pairs: list[tuple[Any, Any]]) -> Any:
         return self._from_triple(triple_of(pairs[0][1]))
 
     def _miss_struct(self, wire: str) -> None:
         name, _, _ = wire.partition("#")
-        known = TYPES.get(name)
-        other = known is not None and not isinstance(known, dict)
+        local_type = TYPES.get(name)
+        other = local_type is not None and not isinstance(local_type, dict)
         self.miss(f"{name} with different fields" if other else name)
 
     def _miss_variant(self, type_name: str, wire: str) -> None:
         name, _, _ = wire.partition("#")
-        known = TYPES.get(type_name)
-        other = isinstance(known, dict) and any(v.mesh_name == name for v in known.values())
+        variants = TYPES.get(type_name)
+        other = isinstance(variants, dict) and any(v.mesh_name == name for v in variants.values())
         self.miss(f"{type_name}.{name}{' with different fields' if other else ''}")
 
     def miss(self, name: str) -> None:
@@ -537,7 +537,9 @@ def _fields_encoder(head: dict[int, str], slots: dict[Any, str]) -> Callable[[An
     parameters = ast.arguments([], [ast.arg("value")], None, [], [], None, [])
     tree = ast.fix_missing_locations(ast.Expression(ast.Lambda(parameters, display)))
     constants = compile(tree, __file__, "eval").co_consts
-    return FunctionType(next(each for each in constants if isinstance(each, CodeType)), globals())
+    return FunctionType(
+        next(constant for constant in constants if isinstance(constant, CodeType)), globals()
+    )
 
 
 def _encode_map(value: Map) -> dict[int, Any]:

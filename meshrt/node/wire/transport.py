@@ -306,7 +306,7 @@ class TlsConnection:
     async def _next(self) -> bytes:
         """Wait for the peer's next bytes. Return b"" if it has closed the connection."""
         polling, receive = self._polling, self._stream.receive_now
-        began = now = monotonic()
+        started_at = now = monotonic()
         end = polling.end(now)
         while now < end:
             await trio.lowlevel.checkpoint()
@@ -319,7 +319,7 @@ class TlsConnection:
             if data is not None:
                 return data
         data = await self._stream.receive_later()
-        polling.slept(monotonic() - began)
+        polling.slept(monotonic() - started_at)
         return data
 
     def _deliver(self, data: bytes) -> None:

@@ -204,12 +204,12 @@ def _parent(trace: tuple[int, bool, str], span_id: int) -> Span:
 
 def parse_headers(traceparent: str, tracestate: str) -> Span | None:
     """Return the parent that the headers describe, or None if `traceparent` is invalid."""
-    found = _TRACEPARENT.fullmatch(traceparent)
+    match = _TRACEPARENT.fullmatch(traceparent)
     # Only later versions may have more fields.
-    if found is None or (found[1] == "00" and found[5]):
+    if match is None or (match[1] == "00" and match[5]):
         return None
     state = tracestate if _TRACESTATE.fullmatch(tracestate) else ""
-    return _parent((int(found[2], 16), bool(int(found[4], 16) & 1), state), int(found[3], 16))
+    return _parent((int(match[2], 16), bool(int(match[4], 16) & 1), state), int(match[3], 16))
 
 
 def parse_context(context: str) -> Span | None:

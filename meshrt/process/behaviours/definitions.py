@@ -30,9 +30,9 @@ def definition(process: Process) -> tuple[str, str]:
         return _outermost(process.left_at or sys._getframe())
     steps = getattr(process.carrier.step, "__self__", None)
     while isinstance(steps, GeneratorType):
-        known = _NAMES.get(id(steps.gi_code)) or _name_of(steps.gi_frame)
-        if known[0]:
-            return known[:2]
+        name_entry = _NAMES.get(id(steps.gi_code)) or _name_of(steps.gi_frame)
+        if name_entry[0]:
+            return name_entry[:2]
         steps = steps.gi_yieldfrom
     return "", ""
 
@@ -86,13 +86,13 @@ def _name_of(frame: FrameType | None) -> tuple[str, str, CodeType]:
     assert frame is not None
     code, module = frame.f_code, frame.f_globals.get("__mesh__", "")
     if not module or is_part(code):
-        found = _NAMES[id(code)] = "", "", code
+        name_entry = _NAMES[id(code)] = "", "", code
     elif " " in code.co_qualname:
         # Several functions were merged into one loop, so the name depends on the line.
-        found = module, title(code, frame.f_lineno), code
+        name_entry = module, title(code, frame.f_lineno), code
     else:
-        found = _NAMES[id(code)] = module, _name(code), code
-    return found
+        name_entry = _NAMES[id(code)] = module, _name(code), code
+    return name_entry
 
 
 def entry_definition(entry: Callable[..., Any], arguments: tuple[Any, ...]) -> tuple[str, str]:
@@ -109,10 +109,10 @@ def _name(code: CodeType) -> str:
 
 
 def _outermost(frame: FrameType | None) -> tuple[str, str]:
-    found = "", ""
+    outermost_name = "", ""
     while frame is not None:
         module, name, _ = _NAMES.get(id(frame.f_code)) or _name_of(frame)
         if module:
-            found = module, name
+            outermost_name = module, name
         frame = frame.f_back
-    return found
+    return outermost_name

@@ -250,7 +250,7 @@ class Handler:
         types: str,
         replies: bool,
         suspends: bool,
-        brief: bool = False,
+        inline: bool = False,
     ) -> None:
         self.service = service
         self.name = name
@@ -259,7 +259,7 @@ class Handler:
         self.replies = replies
         self.suspends = suspends
         self.full_name = (service.name, name, types)
-        self.brief = brief
+        self.brief = inline
         self.twin: Any = None
 
     def send(self, pid: Pid, *arguments: Any) -> None:
@@ -527,14 +527,14 @@ class Service:
         function: Callable[..., Any],
         types: str = "",
         *,
-        brief: bool = False,
+        inline: bool = False,
         suspends: bool = False,
     ) -> Callable[..., Generator[Any, Any, Any]]:
         """Register a call handler and return its client function.
 
         Other nodes identify the handler by `name` and `types`.
         """
-        handler = self.handlers[name] = Handler(self, name, function, types, True, suspends, brief)
+        handler = self.handlers[name] = Handler(self, name, function, types, True, suspends, inline)
         return _instrumented(handler, requester(handler))
 
     def cast(
@@ -543,11 +543,13 @@ class Service:
         function: Callable[..., Any],
         types: str = "",
         *,
-        brief: bool = False,
+        inline: bool = False,
         suspends: bool = False,
     ) -> Callable[..., None]:
         """Register a cast handler and return its client function."""
-        handler = self.handlers[name] = Handler(self, name, function, types, False, suspends, brief)
+        handler = self.handlers[name] = Handler(
+            self, name, function, types, False, suspends, inline
+        )
         return _instrumented(handler, handler.send)
 
     def start(self, state: object, since: int | None = None) -> Process:
@@ -678,7 +680,11 @@ def _sweep(_timer: Timer) -> None:
     servers = _watched.copy()
     _watched.clear()
     for server in servers:
-        for request in [one for one in server.unanswered if one.limited and _is_late(one)]:
+        for request in [
+            pending_request
+            for pending_request in server.unanswered
+            if pending_request.limited and _is_late(pending_request)
+        ]:
             server.forget(request)
             request.fail(record_timeout(request.handler.full_name, CALL_TIMEOUT))
         if server.unanswered:
@@ -729,18 +735,20 @@ def accept(
     `client` is the remote caller, or None for a cast. `context` is its trace context, if any.
     Returns None if the request was queued, and otherwise the reason for rejecting it.
     """
-    service, what, types = name
+    service, handler_name, types = name
     server = process.role
     if name == STOP and isinstance(server, Server):
-        service, what = server.service.name, STOP[0]
+        service, handler_name = server.service.name, STOP[0]
     if not isinstance(server, Server) or server.service.name != service:
         return _not_served(process, service)
-    handler = server.service.handlers.get(what)
+    handler = server.service.handlers.get(handler_name)
     if handler is None or handler.replies is not (client is not None):
-        return f"refused: unknown {'cast' if client is None else 'call'} handler {what}{types}"
+        return (
+            f"refused: unknown {'cast' if client is None else 'call'} handler {handler_name}{types}"
+        )
     # A handler's first two parameters are the process and the state.
     if handler.types != types or handler.function.__code__.co_argcount != len(arguments) + 2:
-        return f"refused: {what}{types} does not match the remote signature {what}{handler.types}"
+        return f"refused: {handler_name}{types} does not match the remote signature {handler_name}{handler.types}"
     instrument = INSTRUMENT.value if context and not isinstance(handler, StopHandler) else None
     if instrument is not None and (diverted := instrument.request_received(handler, context)):
         handler, arguments = diverted[0], (diverted[1], *arguments)

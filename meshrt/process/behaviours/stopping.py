@@ -104,8 +104,8 @@ def shut_down(process: Process, sender: Pid, ms: int | None) -> None:
         if service is not None and process.exit_reason is None:
             name = service.name.removeprefix("Main.")
             queued = sum(
-                isinstance(each, Request) and not isinstance(each.handler, StopHandler)
-                for each in process.mailbox
+                isinstance(message, Request) and not isinstance(message.handler, StopHandler)
+                for message in process.mailbox
             )
             text = f"interrupted by the shutdown timeout; queued requests dropped: {queued}"
             log.report("warning", "mesh.runtime", f"Mesh service {name}: {text}")

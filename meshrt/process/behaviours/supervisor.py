@@ -191,8 +191,8 @@ def _other(
     assert isinstance(message, _Exit)
     if message.linked and message.reason is PROGRAM_END and scheduler.stopping:
         # The program is stopping. A child is not restarted, and this tree waits for its turn.
-        if (gone := state.supervision.child_of(message.sender)) is not None:
-            state.supervision.stopped(gone)
+        if (exited_child := state.supervision.child_of(message.sender)) is not None:
+            state.supervision.stopped(exited_child)
         return state
     if not message.linked or _ends_with(state, message):
         yield from _stop(me, state, state.supervision.running())
@@ -227,10 +227,10 @@ def _start_child(
 ) -> Generator[Any, Any, tuple[SupervisorState, Pid]]:
     child = state.supervision.add(start)
     if child is None:
-        why = "it needs the strategy simple_one_for_one, a `child` and a start function"
+        reason = "it needs the strategy simple_one_for_one, a `child` and a start function"
         log.write(
             "error",
-            f"supervisor {state.name} cannot start a dynamic child: {why}",
+            f"supervisor {state.name} cannot start a dynamic child: {reason}",
             logger="mesh.supervisor",
         )
         return state, NULL_PID
@@ -271,7 +271,7 @@ def _exited(
     child = state.supervision.child_of(pid)
     plan = state.supervision.exited(pid, reason, monotonic())
     if child is not None and plan.start:
-        names = ", ".join(each.name for each in plan.start)
+        names = ", ".join(restarted_child.name for restarted_child in plan.start)
         text = f"supervisor {state.name} restarts {names}: {child.name} {pid} exited: {reason.text}"
         log.write("info", text, logger="mesh.supervisor")
     yield from _execute(me, state, plan)

@@ -23,34 +23,34 @@ _TIME_SLICE: Final = 0.005
 
 
 def send_exit_signals(
-    ended: Pid, reason: Reason, links: Iterable[Pid], monitors: Monitors | None
+    exited_pid: Pid, reason: Reason, links: Iterable[Pid], monitors: Monitors | None
 ) -> None:
-    """Notify `links` and `monitors` that `ended` has exited with `reason`.
+    """Notify `links` and `monitors` that `exited_pid` has exited with `reason`.
 
     The caller must not modify either collection afterwards.
     """
-    _send_batch(_signals(ended, reason, links, monitors))
+    _send_batch(_signals(exited_pid, reason, links, monitors))
 
 
 def _signals(
-    ended: Pid, reason: Reason, links: Iterable[Pid], monitors: Monitors | None
+    exited_pid: Pid, reason: Reason, links: Iterable[Pid], monitors: Monitors | None
 ) -> Iterator[None]:
     """Send the signals, and yield at each point where sending may pause."""
     sent = 0
     for pid in links:
-        pid.exit(ended, reason, linked=True)
+        pid.exit(exited_pid, reason, linked=True)
         sent += 1
         if sent % _SIGNALS == 0:
             yield
     if monitors is None:
         return
     for ref, target in monitors.targets.items():
-        target.demonitor(ref, ended)
+        target.demonitor(ref, exited_pid)
         sent += 1
         if sent % _SIGNALS == 0:
             yield
     for watcher, ref in monitors.watchers:
-        watcher.down(ref, ended, reason)
+        watcher.down(ref, exited_pid, reason)
         sent += 1
         if sent % _SIGNALS == 0:
             yield

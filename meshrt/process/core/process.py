@@ -378,15 +378,15 @@ class Process(Pid):
             raise ExitSignal(self.pending)
         return out
 
-    def switch_out(self, why: object) -> Any:
-        """Park the current greenlet and pass `why` to the dispatcher, which picks another worker.
+    def switch_out(self, reason: object) -> Any:
+        """Park the current greenlet and pass `reason` to the dispatcher, which picks another worker.
 
         Returns the value with which the greenlet is resumed.
         """
         self._greenlet = getcurrent()
         self.step = self._resume
         scheduler.running = None
-        return scheduler.main_greenlet.switch(why)
+        return scheduler.main_greenlet.switch(reason)
 
     def _resume(self, out: object) -> None:
         # The current worker greenlet is suspended here in the middle of a step and becomes idle. If

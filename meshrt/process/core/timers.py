@@ -136,15 +136,15 @@ class Timers:
         if self._awaited:
             return True
         lost = []
-        found = False
+        has_live_receiver = False
         for pid in self.by_receiver:
             if pid.maybe_alive:
-                found = True
+                has_live_receiver = True
                 break
             lost.append(pid)
         for pid in lost:
             self.cancel_for(pid)
-        return found
+        return has_live_receiver
 
     def clear(self) -> None:
         """Remove all timers."""

@@ -90,13 +90,13 @@ def _worker() -> None:
 
 def _work_in_greenlets() -> None:
     for _ in range(_BLOCKS):
-        why = scheduler.worker.switch()
-        if why is None:
+        reason = scheduler.worker.switch()
+        if reason is None:
             return
         # The old worker now holds the stack of the suspended process.
         idle = scheduler.idle
         scheduler.worker = idle.pop() if idle else greenlet(_worker)
-        if why is PREEMPTED:
+        if reason is PREEMPTED:
             preemption.record_preemption()
             return
 

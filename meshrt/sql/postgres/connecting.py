@@ -64,12 +64,12 @@ async def connect(
     `conninfo` is a URL or a list of `key=value` pairs, and overrides the libpq options in
     `defaults`. The first `rotation` addresses are tried last. Raises `ConnectionFailed`.
     """
-    given = (defaults or {}) | _parse(conninfo)
+    explicit_options = (defaults or {}) | _parse(conninfo)
     try:
         with trio.move_on_after(max(0.0, seconds)):
-            return await _connect(given, rotation)
+            return await _connect(explicit_options, rotation)
     except ConnectionFailed:
-        if not _may_have_misplaced_password(given):
+        if not _may_have_misplaced_password(explicit_options):
             raise
         raise ConnectionFailed(
             "connection failed: the reason is hidden, because a part of the password may have "
@@ -91,25 +91,31 @@ def _parse(conninfo: str) -> Options:
         raise ConnectionFailed(f"invalid connection string: {reason}; {_ESCAPE_HINT}") from None
 
 
-def _options(found: list[pq.ConninfoOption]) -> Options:
-    return {each.keyword.decode(): os.fsdecode(each.val) for each in found if each.val is not None}
+def _options(libpq_options: list[pq.ConninfoOption]) -> Options:
+    return {
+        option.keyword.decode(): os.fsdecode(option.val)
+        for option in libpq_options
+        if option.val is not None
+    }
 
 
-def _may_have_misplaced_password(given: Options) -> bool:
+def _may_have_misplaced_password(explicit_options: Options) -> bool:
     """Detect typing errors that move a password into an option that error messages show.
 
     In `postgres://ann:p@ss@db`, libpq reads `ss@db` as the host.
     """
     return (
-        any("@" in given.get(name, "") for name in ("host", "port", "dbname"))
-        or ":" in given.get("user", "")
-        or any("password=" in value for name, value in given.items() if name != "password")
+        any("@" in explicit_options.get(name, "") for name in ("host", "port", "dbname"))
+        or ":" in explicit_options.get("user", "")
+        or any(
+            "password=" in value for name, value in explicit_options.items() if name != "password"
+        )
     )
 
 
-async def _connect(given: Options, rotation: int) -> pq.abc.PGconn:
-    effective = _with_defaults(given)
-    options = given | {"client_encoding": "UTF8"}
+async def _connect(explicit_options: Options, rotation: int) -> pq.abc.PGconn:
+    effective = _with_defaults(explicit_options)
+    options = explicit_options | {"client_encoding": "UTF8"}
     if effective.get("sslrootcert") == "system" and effective.get("sslmode") == "verify-full":
         options |= {"sslrootcert": _ca_bundle(), "sslmode": "verify-full"}
     timeout = _timeout(effective)
@@ -143,13 +149,13 @@ def _quoted(value: str) -> str:
     return f"'{value}'"
 
 
-def _with_defaults(given: Options) -> Options:
+def _with_defaults(explicit_options: Options) -> Options:
     """Return the options after libpq has added the service file and the environment.
 
     libpq has no function for this. An invalid `gssencmode` makes it stop after it has merged the
     options, and before it uses the network.
     """
-    connection = _start(given | {"gssencmode": "stop"})
+    connection = _start(explicit_options | {"gssencmode": "stop"})
     try:
         message = connection.get_error_message()
         if "gssencmode" not in message:
@@ -184,7 +190,10 @@ async def _addresses(options: Options) -> list[_Address]:
     """Resolve the host names. Like libpq, skip a name that is unknown if there are others."""
     hosts, numbers, ports = (options.get(name, "").split(",") for name in _Address._fields)
     count = max(len(hosts), len(numbers))
-    hosts, numbers = (each * count if each == [""] else each for each in (hosts, numbers))
+    hosts, numbers = (
+        option_values * count if option_values == [""] else option_values
+        for option_values in (hosts, numbers)
+    )
     ports = ports * count if len(ports) == 1 else ports
     addresses: list[_Address] = []
     reason = "no address"
@@ -195,13 +204,13 @@ async def _addresses(options: Options) -> list[_Address]:
             addresses.append(_Address(host, number, port))
             continue
         try:
-            found = await trio.socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
+            address_infos = await trio.socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
         except OSError as error:
             reason = str(real_cause(error).strerror)
         except UnicodeError:
             reason = "invalid host name"
         else:
-            addresses += (_Address(host, str(place[0]), port) for *_, place in found)
+            addresses += (_Address(host, str(place[0]), port) for *_, place in address_infos)
     if not addresses:
         raise ConnectionFailed(f"DNS resolution failed: {reason}")
     return addresses

@@ -129,16 +129,16 @@ class PostgresSession:
     def start(self, me: Process, seconds: float) -> Generator[Any, Any, Variant]:
         """Probe the server's settings within `seconds`. Return `Ok(self)` or `Err`."""
         usual, self.read_timeout = self.read_timeout, min(seconds, self.read_timeout)
-        found: Any = yield from self.query(me, _PROBE, ())
+        probe_result: Any = yield from self.query(me, _PROBE, ())
         self.read_timeout = usual
-        if isinstance(found, Err):
+        if isinstance(probe_result, Err):
             # A server that lacks these functions, such as PgBouncer's console, is still usable.
             self.pooled = True
-            return Ok(self) if self.usable and "\t" in found._0 else found
+            return Ok(self) if self.usable and "\t" in probe_result._0 else probe_result
         # A pooler invents the process ID that it announces. It may run each transaction on another
         # server connection, so this session must not leave prepared statements or settings there.
-        self.pooled = found._0[0]["pid"] != str(self._connection.backend_pid)
-        rounds = int(found._0[0]["digits"]) < 1
+        self.pooled = probe_result._0[0]["pid"] != str(self._connection.backend_pid)
+        rounds = int(probe_result._0[0]["digits"]) < 1
         self._rounds_floats = rounds and self.pooled
         self._floats_in_doubt = rounds and not self.pooled
         return Ok(self)
@@ -219,9 +219,9 @@ class PostgresSession:
             for setting in self._wrong_settings():
                 connection.send_query_params(setting, [])
                 self._await_response(me)
-                answer: Result | Err = yield
-                if isinstance(answer, Err) or answer.status != _COMMAND:
-                    return answer
+                reply: Result | Err = yield
+                if isinstance(reply, Err) or reply.status != _COMMAND:
+                    return reply
                 if setting is _EXACT_FLOATS:
                     # A rollback would undo it.
                     self._floats_in_doubt = connection.transaction_status != _IDLE
@@ -325,12 +325,12 @@ class PostgresSession:
         if self._connection.flush():
             self._reactor.change(self._number, READ | WRITE)
 
-    def _answer(self, answer: Result | Err | None) -> None:
-        """Resume the waiting process, if any, with `answer`."""
+    def _answer(self, reply: Result | Err | None) -> None:
+        """Resume the waiting process, if any, with `reply`."""
         process, self._process = self._process, None
         if process is not None:
             scheduler.operations -= 1
-            process.answer(self, answer)
+            process.answer(self, reply)
 
     def _settle(self) -> None:
         """Run the next cleanup step after a statement, or pass the connection to the next
@@ -413,9 +413,9 @@ class PostgresSession:
 
     def _pass_notifications(self) -> None:
         """Empty libpq's queue of notifications, which would otherwise grow without a limit."""
-        while (found := self._connection.notifies()) is not None:
+        while (notification := self._connection.notifies()) is not None:
             if self.subscriber is not None:
-                self.subscriber(Ok((found.relname.decode(), found.extra.decode())))
+                self.subscriber(Ok((notification.relname.decode(), notification.extra.decode())))
 
     def _skip_copy(self) -> bool:
         """Discard COPY data. Return False if more is still to arrive."""
@@ -459,10 +459,10 @@ class PostgresSession:
                 self._pass_notifications()
             self.subscriber(Err(reason))
         self._connection.finish()
-        asked, self._in_flight = self._in_flight, False
+        was_in_flight, self._in_flight = self._in_flight, False
         if self._process is not None:
             self._answer(Err(f"read query: {reason}"))
-        elif asked:
+        elif was_in_flight:
             self._settle()
 
 

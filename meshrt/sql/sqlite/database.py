@@ -108,10 +108,10 @@ class Database:
         if self._path is None:
             return None
         try:
-            found = os.stat(self._path)
+            file_status = os.stat(self._path)
         except OSError:
             return None
-        return found.st_dev, found.st_ino
+        return file_status.st_dev, file_status.st_ino
 
     @property
     def in_transaction(self) -> bool:
@@ -125,9 +125,9 @@ class Database:
     def select(self, sql: str, parameters: Sequence[str]) -> Table | Variant:
         """Run a statement and return all of its rows, or `Err`."""
         try:
-            found = self._read(sql, parameters)
+            scanned = self._read(sql, parameters)
             self._wait_for_locks(True)
-            return self._rows(found, parameters)
+            return self._rows(scanned, parameters)
         except (sqlite3.Error, _StatementError) as error:
             return Err(str(error))
 
@@ -137,18 +137,18 @@ class Database:
         Returns None, without side effects, if the query might be slow or exceeds its time budget.
         """
         try:
-            found = self._read(sql, parameters)
+            scanned = self._read(sql, parameters)
             now = monotonic()
-            if not found.selects or found.calls or self._slow_queries.get(sql, 0.0) > now:
+            if not scanned.selects or scanned.calls or self._slow_queries.get(sql, 0.0) > now:
                 return None
             self._wait_for_locks(False)
             self._until = now + _INLINE_BUDGET
-            began = thread_time()
+            started_at = thread_time()
             try:
-                return self._rows(found, parameters)
+                return self._rows(scanned, parameters)
             finally:
                 self._until = inf
-                took = thread_time() - began
+                took = thread_time() - started_at
                 if took > _INLINE_BUDGET:
                     self._remember(sql, now + _BACKOFF_FACTOR * took)
         except sqlite3.Error as error:
@@ -167,11 +167,11 @@ class Database:
             return Ok(0)
         connection = self._connection
         try:
-            found = self._read(sql, parameters)
+            scanned = self._read(sql, parameters)
             self._wait_for_locks(True)
             before = connection.total_changes
-            cursor = self._run(found, parameters)
-            if not found.selects:
+            cursor = self._run(scanned, parameters)
+            if not scanned.selects:
                 # With RETURNING, SQLite commits after the last row, and the commit may fail.
                 cursor.fetchall()
             cursor.close()
@@ -203,24 +203,24 @@ class Database:
         for parameter in parameters:
             if "\0" in parameter and not isinstance(parameter, Blob):
                 raise _StatementError("parameter contains null byte")
-        found = statement(sql, self.strict)
-        if not found.alone:
+        scanned = statement(sql, self.strict)
+        if not scanned.alone:
             raise _StatementError("cannot run several statements at once")
-        if len(parameters) > found.parameters and not self.strict:
+        if len(parameters) > scanned.parameters and not self.strict:
             raise _StatementError("column index out of range")
-        if len(parameters) != found.parameters:
+        if len(parameters) != scanned.parameters:
             raise _StatementError(
-                f"the statement has {found.parameters} parameter(s), {len(parameters)} given"
+                f"the statement has {scanned.parameters} parameter(s), {len(parameters)} given"
             )
-        return found
+        return scanned
 
-    def _run(self, found: Statement, parameters: Sequence[str]) -> sqlite3.Cursor:
+    def _run(self, scanned: Statement, parameters: Sequence[str]) -> sqlite3.Cursor:
         connection = self._connection
         was_open = connection.in_transaction
         try:
             values = _bound(parameters)
-            exact_numbers(connection, found.text, values)
-            return connection.execute(found.text, values)
+            exact_numbers(connection, scanned.text, values)
+            return connection.execute(scanned.text, values)
         except InexactNumber as error:
             raise _StatementError(str(error)) from None
         except UnicodeEncodeError:
@@ -229,8 +229,8 @@ class Database:
             self._aborted = self.strict and was_open and not connection.in_transaction
             raise
 
-    def _rows(self, found: Statement, parameters: Sequence[str]) -> Table:
-        cursor = self._run(found, parameters)
+    def _rows(self, scanned: Statement, parameters: Sequence[str]) -> Table:
+        cursor = self._run(scanned, parameters)
         try:
             return [column[0] for column in cursor.description or ()], cursor.fetchall()
         finally:

@@ -53,8 +53,8 @@ def exact_numbers(connection: sqlite3.Connection, sql: str, values: list[Any]) -
         if fits and _converted(connection, text) == number:
             continue
         uses = uses or _Uses(connection, sql)
-        found = uses.of(index + 1)
-        for column, affinity, stored in found:
+        column_uses = uses.of(index + 1)
+        for column, affinity, stored in column_uses:
             if (
                 stored
                 and not fits
@@ -64,15 +64,15 @@ def exact_numbers(connection: sqlite3.Connection, sql: str, values: list[Any]) -
                     f"SQLite would round the value for column {column}, which holds 15 to 17 "
                     "digits: round it first, or declare the column as TEXT"
                 )
-        if found and all(affinity != "TEXT" for _, affinity, _ in found):
+        if column_uses and all(affinity != "TEXT" for _, affinity, _ in column_uses):
             values[index] = number
 
 
 def _fits(text: str, number: float) -> bool:
     """Return whether a NUMERIC column that holds `number` reads as the value of `text`."""
     # The column turns a whole float into an integer, which may show other digits.
-    whole = number.is_integer() and abs(number) < 2**63
-    return Decimal(int(number) if whole else repr(number)) == Decimal(text)
+    is_integer = number.is_integer() and abs(number) < 2**63
+    return Decimal(int(number) if is_integer else repr(number)) == Decimal(text)
 
 
 def _converted(connection: sqlite3.Connection, text: str) -> Any:
@@ -144,13 +144,13 @@ class _Uses:
 
     def _assigned_places(self) -> set[int]:
         """Return the positions of the right sides in SET clauses."""
-        found, setting = set(), False
+        positions, setting = set(), False
         for at, word in enumerate(self._words):
             if word in ("set", "where", "returning"):
                 setting = word == "set"
             if setting and word in ("set", ",") and self._words[at + 2 : at + 3] == ["="]:
-                found.add(at + 3)
-        return found
+                positions.add(at + 3)
+        return positions
 
     def _insert_targets(self) -> dict[int, tuple[str, str]]:
         """Return the column and its affinity for the position of each lone parameter in VALUES."""
@@ -164,7 +164,7 @@ class _Uses:
             return {}
         columns = self._columns(head[2] if head[1:2] == ["."] and head[2:] else head[0])
         names = head[head.index("(") + 1 :: 2] if "(" in head else list(columns)
-        found, depth, position = {}, 0, 0
+        targets, depth, position = {}, 0, 0
         for at in range(stop + 1, len(words)):
             word = words[at]
             depth += (word == "(") - (word == ")")
@@ -175,8 +175,8 @@ class _Uses:
             elif depth == 1 and word == ",":
                 position += 1
             elif depth == 1 and position < len(names) and words[at - 1 : at + 2] in _ALONE:
-                found[at] = names[position], columns.get(names[position], "TEXT")
-        return found
+                targets[at] = names[position], columns.get(names[position], "TEXT")
+        return targets
 
     def _columns(self, table: str) -> dict[str, str]:
         """Return the affinities of a table's columns, or nothing if there is no such table."""

@@ -130,9 +130,9 @@ class _Worker:
     def _work(self) -> None:
         while (request := self._queue.get()) is not None:
             with self._lock:
-                wanted = request.wanted
-                self._running = request if wanted else None
-            result = outcome.capture(request.call, *request.arguments) if wanted else None
+                is_awaited = request.wanted
+                self._running = request if is_awaited else None
+            result = outcome.capture(request.call, *request.arguments) if is_awaited else None
             with self._lock:
                 self._running = None
                 if self.database is not None:
@@ -177,20 +177,20 @@ class SqliteSession:
     @preemptible_in_callback
     def _query(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
         database = self._database
-        found: Table | Variant | None = None
+        selection: Table | Variant | None = None
         if not self._worker.waiting:
-            found = database.select_inline(sql, parameters)
-        if found is None:
+            selection = database.select_inline(sql, parameters)
+        if selection is None:
             stoppable = statement(sql, database.strict).selects
-            found = yield from self._worker.ask(
+            selection = yield from self._worker.ask(
                 me, database.select, sql, parameters, stoppable=stoppable
             )
-            assert found is not None
+            assert selection is not None
         elif me.budget:
             me.budget -= 1
         else:
             yield me.yield_turn()
-        return Ok(sqlite_table(*found)) if isinstance(found, tuple) else found
+        return Ok(sqlite_table(*selection)) if isinstance(selection, tuple) else selection
 
     def execute(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
         """Run a statement and return `Ok(number of affected rows)` or `Err`."""

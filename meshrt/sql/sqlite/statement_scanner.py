@@ -82,8 +82,10 @@ class Statement:
 
     __slots__ = ("alone", "calls", "parameters", "selects", "text")
 
-    def __init__(self, text: str, parameters: int, selects: bool, calls: bool, alone: bool) -> None:
-        self.alone = alone
+    def __init__(
+        self, text: str, parameters: int, selects: bool, calls: bool, is_single: bool
+    ) -> None:
+        self.alone = is_single
         self.text = text
         self.parameters = parameters
         self.selects = selects
@@ -139,8 +141,8 @@ def _read(sql: str, strict: bool) -> Statement:
             first = text.lower()
         pieces.append(text)
     selects = first in ("select", "with") and not changes
-    alone = all(token.lastgroup in ("comment", "end") for token in tokens)
-    return Statement("".join(pieces), highest, selects, calls, alone)
+    is_single = all(token.lastgroup in ("comment", "end") for token in tokens)
+    return Statement("".join(pieces), highest, selects, calls, is_single)
 
 
 _read_cached: Final = lru_cache(500)(_read)

@@ -77,11 +77,11 @@ class List:
     @staticmethod
     def adopt(buffer: list[Any]) -> List:
         """Return a list that takes ownership of `buffer`. The caller must not use it again."""
-        made = List()
-        made.items = buffer
-        made.start = 0
-        made.stop = len(buffer)
-        return made
+        new_list = List()
+        new_list.items = buffer
+        new_list.start = 0
+        new_list.stop = len(buffer)
+        return new_list
 
     # ------------------------------------------------------------------ growing
 
@@ -104,11 +104,11 @@ class List:
             start = 0
         else:
             items = patched(items, stop, item)
-        made = List()
-        made.items = items
-        made.start = start
-        made.stop = stop + 1
-        return made
+        new_list = List()
+        new_list.items = items
+        new_list.start = start
+        new_list.stop = stop + 1
+        return new_list
 
     def prepend(self, item: Any) -> List:
         """Return `item :: self`."""
@@ -137,11 +137,11 @@ class List:
             stop = len(items)
         else:
             return self._with_prefix([item])
-        made = List()
-        made.items = items
-        made.start = start - 1
-        made.stop = stop
-        return made
+        new_list = List()
+        new_list.items = items
+        new_list.start = start - 1
+        new_list.stop = stop
+        return new_list
 
     def replaced(self, index: int, item: Any) -> List:
         """Return this list with `item` at `index`, in O(log n). Panics if out of bounds."""
@@ -421,11 +421,11 @@ List.adopt = List.adopt  # type: ignore[method-assign]
 
 def view(items: Any, start: int, stop: int) -> List:
     """Return the list `items[start:stop]` without copying the buffer."""
-    made = List()
-    made.items = items
-    made.start = start
-    made.stop = stop
-    return made
+    new_list = List()
+    new_list.items = items
+    new_list.start = start
+    new_list.stop = stop
+    return new_list
 
 
 def _with_gap(first: list[Any], rest: list[Any]) -> List:

@@ -95,20 +95,20 @@ class Overlay:
 
 def patched(buffer: Any, index: int, item: Any) -> Overlay:
     """Return an overlay like `buffer`, a Python list or an overlay, with `item` in slot `index`."""
-    made = Overlay()
-    made.focus = number = index >> _BITS
+    overlay = Overlay()
+    overlay.focus = number = index >> _BITS
     if buffer.__class__ is list:
-        made.trie = (buffer, {}, (0,), [0])
-        leaf = _leaf(made.trie, number)
+        overlay.trie = (buffer, {}, (0,), [0])
+        leaf = _leaf(overlay.trie, number)
     elif buffer.focus == number:
-        made.trie = buffer.trie
+        overlay.trie = buffer.trie
         leaf = buffer.leaf
     else:
-        made.trie = _with_leaf(buffer.trie, buffer.focus, buffer.leaf)
-        leaf = _leaf(made.trie, number)
-    made.leaf = leaf = leaf.copy()
+        overlay.trie = _with_leaf(buffer.trie, buffer.focus, buffer.leaf)
+        leaf = _leaf(overlay.trie, number)
+    overlay.leaf = leaf = leaf.copy()
     leaf[index & _MASK] = item
-    return made
+    return overlay
 
 
 def patched_range(buffer: Any, start: int, items: list[Any]) -> Any:

@@ -100,9 +100,9 @@ class PersistentDict:
             if key.__class__ is float:
                 key = distinct(key)
             elif OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
-                made = cls(entries)
-                made._undo_log = UndoLog({})
-                return made._fill(chain(((key, value),), left))
+                table = cls(entries)
+                table._undo_log = UndoLog({})
+                return table._fill(chain(((key, value),), left))
             entries[key] = value
         return cls(entries)
 
@@ -155,9 +155,9 @@ class PersistentDict:
 
     @preemptible_in_callback
     def _put_computed(self, key: Any, value: Any) -> Self:
-        number, found = self._find(key)
-        if found is not None:
-            return self._successor(found, value)
+        number, token = self._find(key)
+        if token is not None:
+            return self._successor(token, value)
         if not len(self):
             first = self.__class__()
             first._undo_log = UndoLog({})
@@ -171,11 +171,11 @@ class PersistentDict:
     def _put_computed_in_place(self, key: Any, value: Any) -> Self:
         if self._undo_log is None or self._undo_log.tokens is None:
             return self._put_computed(key, value)
-        number, found = self._find(key)
+        number, token = self._find(key)
         entries = self.entries or self.own_entries()
-        if found is None:
-            found = self._token(key, number)
-        self._undo_log.apply(entries, (found, value, None))
+        if token is None:
+            token = self._token(key, number)
+        self._undo_log.apply(entries, (token, value, None))
         return self
 
     # ------------------------------------------------------------------ versions
@@ -199,11 +199,11 @@ class PersistentDict:
         undo_log.moves += len(path)
         if undo_log.moves > 32 + len(entries):
             undo_log.moves = 0
-            entries, own = undo_log.copied(entries)
+            entries, copied_log = undo_log.copied(entries)
             for older in reversed(path):
-                own.apply(entries, older._change)
+                copied_log.apply(entries, older._change)
             self.entries = entries
-            self._undo_log = own
+            self._undo_log = copied_log
             del self._next, self._change
             return entries
         for older in reversed(path):
@@ -225,8 +225,12 @@ class PersistentDict:
         undo_log = self._undo_log
         table = self.__class__(entries)
         if undo_log is not None and undo_log.tokens is not None:
-            buckets = {n: [t for t in kept if t in entries] for n, kept in undo_log.tokens.items()}
-            table._undo_log = UndoLog({number: kept for number, kept in buckets.items() if kept})
+            buckets = {
+                n: [t for t in bucket if t in entries] for n, bucket in undo_log.tokens.items()
+            }
+            table._undo_log = UndoLog(
+                {number: bucket for number, bucket in buckets.items() if bucket}
+            )
         return table
 
     def _successor(self, key: Any, value: Any) -> Self:
@@ -249,15 +253,15 @@ class PersistentDict:
             undo_log = self._undo_log = UndoLog()
         if value is ABSENT:
             undo_log.number(entries)
-        made = undo_log.changes - undo_log.left + 1
+        change_count = undo_log.changes - undo_log.left + 1
         limit = 64 + 2 * len(entries)
-        if made > limit:
+        if change_count > limit:
             entries = self.copied()
             UndoLog().apply(entries, (key, value, None))
             undo_log.changes = undo_log.left = 0
             return self._fresh(entries)
         undo_log.changes = limit
-        undo_log.left = limit - made
+        undo_log.left = limit - change_count
         newer.entries = entries
         newer._undo_log = undo_log
         if undo_log.places is None:
@@ -434,15 +438,15 @@ class PersistentDict:
 
         return [key.key if key.__class__ is KeyHandle else key for key in keys]
 
-    def chosen(self, other: Self, *, there: bool) -> list[Any]:
-        """Return the keys that are in `other` if `there`, and otherwise those that are not.
+    def chosen(self, other: Self, *, is_present: bool) -> list[Any]:
+        """Return the keys that are in `other` if `is_present`, and otherwise those that are not.
 
         Both tables must satisfy `is_plain`.
         """
         # Copy first, because reading the other version may reroot the shared dict.
         keys = self.keys()
-        found = other.own_entries().__contains__
-        return list(filter(found, keys) if there else filterfalse(found, keys))
+        is_in_other = other.own_entries().__contains__
+        return list(filter(is_in_other, keys) if is_present else filterfalse(is_in_other, keys))
 
     def values(self) -> list[Any]:
         """Return the values in order, as a new Python list."""

@@ -55,13 +55,13 @@ class Set(PersistentDict):
     def intersection(self, other: Set) -> Set:
         """Return the elements that are in both sets, in this set's order."""
         if self._compares_quickly(other):
-            return Set(dict.fromkeys(self.chosen(other, there=True)))
+            return Set(dict.fromkeys(self.chosen(other, is_present=True)))
         return Set.from_iterable([item for item in self if item in other])
 
     def difference(self, other: Set) -> Set:
         """Return the elements that are not in `other`, in this set's order."""
         if self._compares_quickly(other):
-            return Set(dict.fromkeys(self.chosen(other, there=False)))
+            return Set(dict.fromkeys(self.chosen(other, is_present=False)))
         return Set.from_iterable([item for item in self if item not in other])
 
     def _compares_quickly(self, other: Set) -> bool:

@@ -40,18 +40,18 @@ class TransientMap:
         return len(self.table if self.own is None else self.own)
 
     def __setitem__(self, key: Any, value: Any) -> None:
-        own = self.own or self._copy()
-        if own is None:
+        private_copy = self.own or self._copy()
+        if private_copy is None:
             self.table = self.table.put(key, value)
         else:
-            own[key] = value
+            private_copy[key] = value
 
     def pop(self, key: Any, default: None) -> None:
-        own = self.own or self._copy()
-        if own is None:
+        private_copy = self.own or self._copy()
+        if private_copy is None:
             self.table = self.table.delete(key)
         else:
-            own.pop(key, default)
+            private_copy.pop(key, default)
 
     def _copy(self) -> dict[Any, Any] | None:
         """Count a write, and return the private copy, or None if it is too early to create it."""

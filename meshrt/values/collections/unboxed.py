@@ -115,9 +115,9 @@ def entry_deleted(entries: dict[Any, Any], key: Any) -> dict[Any, Any]:
     entries.pop(key, None)
     if entries.__sizeof__() >> 10 > len(entries):
         # Compact a nearly empty dict, because iteration takes time proportional to its peak size.
-        kept = entries.copy()
+        compacted = entries.copy()
         entries.clear()
-        entries.update(kept)
+        entries.update(compacted)
     return entries
 
 

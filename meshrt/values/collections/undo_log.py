@@ -55,14 +55,14 @@ class UndoLog:
 
     def copied(self, entries: dict[Any, Any]) -> tuple[dict[Any, Any], UndoLog]:
         """Return a copy of the dict, to which the same changes apply, and a new log for it."""
-        own = UndoLog()
+        new_log = UndoLog()
         if self.tokens is not None:
-            own.tokens = {number: bucket[:] for number, bucket in self.tokens.items()}
+            new_log.tokens = {number: bucket[:] for number, bucket in self.tokens.items()}
         if self.places is not None:
-            own.places = {key: self.places[key] for key in entries}
-            own.next = self.next
-            own.sorted = self.sorted
-        return entries.copy(), own
+            new_log.places = {key: self.places[key] for key in entries}
+            new_log.next = self.next
+            new_log.sorted = self.sorted
+        return entries.copy(), new_log
 
     def apply(self, entries: dict[Any, Any], change: Change) -> Change:
         """Apply a change and return its inverse.

@@ -228,14 +228,14 @@ class HttpConnection(Connection):
         if request is None:
             if not self.buffer:
                 return None
-            found = self.server.parser.read(self.buffer)
-            if found is None:
+            parsed_head = self.server.parser.read(self.buffer)
+            if parsed_head is None:
                 if not self._begun:
                     self._begun = True
                     self.due = monotonic() + REQUEST_TIMEOUT
                 return None
             self._begun = False
-            head, end = found
+            head, end = parsed_head
             request = Request(head, self, self.server.secure)
             length = head.length
             if not length:

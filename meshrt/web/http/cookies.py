@@ -103,7 +103,7 @@ def find(field: str, name: str) -> str | None:
     `BadRequest` if the value is not UTF-8.
     """
     for pair in field.split(";"):
-        found, equals, value = pair.strip(" \t").partition("=")
-        if equals and found == name:
+        cookie_name, equals, value = pair.strip(" \t").partition("=")
+        if equals and cookie_name == name:
             return valid_text(unquote(value.strip('"'), errors="surrogateescape"), "a cookie")
     return None

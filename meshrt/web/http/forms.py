@@ -71,9 +71,9 @@ def parts(me: Process, request: Request) -> Generator[Any, Any, list[FormPart]]:
     return parser.parts
 
 
-def text_fields(found: list[FormPart]) -> Map:
+def text_fields(form_parts: list[FormPart]) -> Map:
     """Return the parts that are not files. Raises `BadRequest` if one is not UTF-8."""
-    fields = [part for part in found if part.filename is NONE]
+    fields = [part for part in form_parts if part.filename is NONE]
     # The body of an upload can be so large that decoding it would stall other processes.
     if sum(len(part.body) for part in fields) > BODY:
         raise BadRequest("the text fields of the form are too large", 413)
@@ -88,8 +88,8 @@ def _feed(me: Process, parser: _UrlEncoded | _Multipart, data: bytes) -> Generat
         _check_count(parser.parts)
 
 
-def _check_count(found: list[FormPart]) -> None:
-    if len(found) > PARTS:
+def _check_count(form_parts: list[FormPart]) -> None:
+    if len(form_parts) > PARTS:
         raise BadRequest(f"the form has more than {PARTS} fields", 413)
 
 
@@ -129,12 +129,12 @@ def _filename(segment: Any) -> Variant:
     if segment.filename is not None:
         return Some(segment.filename)
     # RFC 7578 forbids this parameter (RFC 8187), but some libraries send it for non-ASCII names.
-    found = _EXTENDED_FILENAME.search(segment.header("Content-Disposition"))
-    if found is None:
+    match = _EXTENDED_FILENAME.search(segment.header("Content-Disposition"))
+    if match is None:
         return NONE
-    if found[1].lower() != "utf-8":
+    if match[1].lower() != "utf-8":
         raise MultipartError("A filename is not in UTF-8")
-    return Some(valid_text(_unquoted(found[2].replace("+", "%2B").encode()), "a filename"))
+    return Some(valid_text(_unquoted(match[2].replace("+", "%2B").encode()), "a filename"))
 
 
 class _UrlEncoded:

@@ -41,9 +41,9 @@ def _find_timed(find: Find, method: str, path: str) -> Target:
 
     @preemptible_in_callback
     def timed(me: Process, request: Request) -> Any:
-        began = monotonic()
+        started_at = monotonic()
         request.on_status = lambda status: HTTP_DURATION.observe(
-            (method, route, str(status)), monotonic() - began
+            (method, route, str(status)), monotonic() - started_at
         )
         if handler.__class__ is Suspending:
             return handler.generator(me, request)

@@ -285,12 +285,12 @@ class RequestParser:
     def _parse_line(self, line: bytes) -> tuple[str, str, str, bool, str, Target]:
         """Return the method, path, query, whether it is HTTP/1.0, any host, and the route."""
         try:
-            found = _LINE.fullmatch(line.removeprefix(b"\r\n").decode())
+            match = _LINE.fullmatch(line.removeprefix(b"\r\n").decode())
         except UnicodeDecodeError:
-            found = None
-        if found is None:
+            match = None
+        if match is None:
             raise HttpError(400)
-        method, target, major, minor = found.groups()
+        method, target, major, minor = match.groups()
         if major != "1":
             raise HttpError(505)
         if minor is None:

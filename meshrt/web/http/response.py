@@ -70,9 +70,9 @@ class Response:
         """Return a copy with an additional header field."""
         from copy import copy
 
-        made = copy(self)
-        made.fields = (*self.fields, (name, value))
-        return made
+        response = copy(self)
+        response.fields = (*self.fields, (name, value))
+        return response
 
     def mesh_contents(self) -> dict[str, Any]:
         """Return the parts that a snapshot shows."""

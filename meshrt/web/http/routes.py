@@ -49,12 +49,14 @@ class Router:
 
     def clustered_names(self) -> list[str]:
         """Return the names under which other nodes know the handlers of the clustered routes."""
-        steps = (each.generator for _, _, each, _ in self.routes if isinstance(each, Suspending))
-        return [each.clustered_name for each in steps if hasattr(each, "clustered_name")]
+        steps = (
+            handler.generator for _, _, handler, _ in self.routes if isinstance(handler, Suspending)
+        )
+        return [handler.clustered_name for handler in steps if hasattr(handler, "clustered_name")]
 
     def idle(self) -> list[str]:
         """Return a warning for each route that can never match."""
-        found = []
+        warnings = []
         seen: set[tuple[str | None, object]] = set()
         for method, pattern, _, _ in self.routes:
             key: object = pattern
@@ -62,13 +64,13 @@ class Router:
                 segments = (":" if part.startswith(":") else part for part in _segments(pattern))
                 key = tuple(segments)
             if key == pattern and pattern != "*" and not pattern.startswith("/"):
-                found.append(f"{method or 'any method'} {pattern}: a path begins with `/`")
+                warnings.append(f"{method or 'any method'} {pattern}: a path begins with `/`")
             elif (method, key) in seen or (None, key) in seen:
-                found.append(
+                warnings.append(
                     f"{method or 'any method'} {pattern}: an earlier route takes all of it"
                 )
             seen.add((method, key))
-        return found
+        return warnings
 
     def mesh_contents(self) -> dict[str, Any]:
         """Return the parts that a snapshot shows."""
@@ -118,12 +120,14 @@ class Routes:
         """Return the handler for a request, wrapped in its middleware, and the path parameters."""
         if method == "HEAD":
             method = "GET"
-        for wanted, target in self._exact.get(path, ()):
-            if wanted is None or wanted == method:
+        for route_method, target in self._exact.get(path, ()):
+            if route_method is None or route_method == method:
                 return target
-        for wanted, regex, names, depth, target in self._patterns:
-            if (wanted is None or wanted == method) and (found := regex.fullmatch(path)):
-                parameters = dict(zip(names, found.groups()))  # noqa: B905
+        for route_method, regex, names, depth, target in self._patterns:
+            if (route_method is None or route_method == method) and (
+                match := regex.fullmatch(path)
+            ):
+                parameters = dict(zip(names, match.groups()))  # noqa: B905
                 if depth and "//" in path:
                     # Middleware that guards `/admin/` must see `//admin/7` as the route does.
                     path = re.sub("/+", "/", path, count=depth)

@@ -68,10 +68,10 @@ for _type, _ending in (
 
 def content_type(path: str) -> str:
     """Return the `Content-Type` for a file, based on its extension."""
-    found, coding = _TYPES.guess_type(path)
-    if found is None or coding is not None:
+    media_type, coding = _TYPES.guess_type(path)
+    if media_type is None or coding is not None:
         return "application/octet-stream"
-    return f"{found}; charset=utf-8" if found.startswith(TEXTS) else found
+    return f"{media_type}; charset=utf-8" if media_type.startswith(TEXTS) else media_type
 
 
 class FileResponse(Deferred):
@@ -100,9 +100,9 @@ class FileResponse(Deferred):
 
     def compressed(self) -> FileResponse:
         """Return a copy that compresses the file if it is text."""
-        made = copy(self)
-        made._packed = True
-        return made
+        response = copy(self)
+        response._packed = True
+        return response
 
     @property
     def _added(self) -> tuple[tuple[str, str], ...]:
@@ -112,12 +112,12 @@ class FileResponse(Deferred):
 
     @parks
     def for_request(self, request: Request) -> Response:
-        made = copy(self)
-        if made._request is None and made._version is None:
-            made._version = OFFLOAD.wait(_version_of, self._path, self._root)
-        made._request = request
-        made.status = made.preview().status
-        return made
+        response = copy(self)
+        if response._request is None and response._version is None:
+            response._version = OFFLOAD.wait(_version_of, self._path, self._root)
+        response._request = request
+        response.status = response.preview().status
+        return response
 
     def preview(self) -> Response:
         if self._request is None or self._version is None:
@@ -129,7 +129,9 @@ class FileResponse(Deferred):
     def _failure(self, status: int) -> Response:
         # The program's fields may allow caching, which would make a temporary failure last.
         dropped = ("cache-control", "expires") if status == 503 else ()
-        return plain(status, tuple(each for each in self._added if each[0].lower() not in dropped))
+        return plain(
+            status, tuple(field for field in self._added if field[0].lower() not in dropped)
+        )
 
     def follow(
         self, me: Process, connection: HttpConnection, request: Request
@@ -261,7 +263,9 @@ def _is_not_modified(request: Request, tag: str, changed: int) -> bool:
     """Return whether the client's cached copy is current, according to its conditional headers."""
     tags = request.head.fields.get("if-none-match")
     if tags is not None:
-        return tags == "*" or tag in [one.strip().removeprefix("W/") for one in tags.split(",")]
+        return tags == "*" or tag in [
+            client_tag.strip().removeprefix("W/") for client_tag in tags.split(",")
+        ]
     since = request.head.fields.get("if-modified-since")
     try:
         return since is not None and (
@@ -276,10 +280,10 @@ def _range(request: Request, size: int, tag: str) -> tuple[int, int] | None:
 
     A request with multiple ranges or an outdated `If-Range` selects the whole file.
     """
-    found = _RANGE.fullmatch(request.head.fields.get("range", ""))
-    if found is None or request.head.fields.get("if-range", tag) != tag or found[0] == "bytes=-":
+    match = _RANGE.fullmatch(request.head.fields.get("range", ""))
+    if match is None or request.head.fields.get("if-range", tag) != tag or match[0] == "bytes=-":
         return 0, size
-    first, last = found.groups()
+    first, last = match.groups()
     if not first:
         return (max(0, size - int(last)), size) if int(last) and size else None
     if last and int(last) < int(first):
@@ -312,20 +316,22 @@ class Folder:
         # Never serve dotfiles, which often contain configuration or secrets.
         if "\0" in name or "\\" in name or any(part.startswith(".") for part in parts):
             return plain(404)
-        found = yield from me.trio(to_thread.run_sync, self._find, parts)
-        if found is None:
+        resolved_file = yield from me.trio(to_thread.run_sync, self._find, parts)
+        if resolved_file is None:
             return plain(404)
-        response: Response = found[0]
-        is_index = found[1]
+        response: Response = resolved_file[0]
+        is_index = resolved_file[1]
         # The route matches its prefix literally, so only the rest of the path is normalized.
-        own = self._prefix + _canonical_path(below)
-        if is_index and not own.endswith("/"):
+        canonical_path = self._prefix + _canonical_path(below)
+        if is_index and not canonical_path.endswith("/"):
             # Relative links in the page must resolve against its directory.
-            own += "/"
-        if own != request.head.path:
+            canonical_path += "/"
+        if canonical_path != request.head.path:
             # Routes and middleware compare paths literally. Serving another spelling of the path
             # would bypass their access checks.
-            target = f"{own}?{request.head.query}" if request.head.query else own
+            target = (
+                f"{canonical_path}?{request.head.query}" if request.head.query else canonical_path
+            )
             return Response(301, "", (("Location", quote(target, safe=f"{_PLAIN}?%")),))
         return response
 

@@ -81,14 +81,14 @@ def dispatch_bytes(
         read = None
     if read is None:
         raise Panic(f"HTTP.dispatch: {method} {target} is not a valid request")
-    asked, _ = read
+    request_head, _ = read
     # A response to an HTTP/1.0 client is never chunked.
-    asked.old = True
+    request_head.old = True
     recorder: Any = _Recorder(body)
-    request = Request(asked, recorder)
+    request = Request(request_head, recorder)
     request.body = body
     try:
-        response = yield from call(me, asked.handler, request)
+        response = yield from call(me, request_head.handler, request)
     except BadRequest as error:
         response = rejection(error)
     try:
@@ -106,5 +106,5 @@ def dispatch_bytes(
     if not any(name.lower() == "date" for name, _ in response.fields):
         rows = [row for row in rows if not row.startswith("Date: ")]
     pairs = [row.split(": ", 1) for row in rows if row != "Connection: close"]
-    found = combine((name, value) for name, value in pairs)
-    return HttpBytesResponse(int(status.split(" ")[1]), rest, found)
+    response_headers = combine((name, value) for name, value in pairs)
+    return HttpBytesResponse(int(status.split(" ")[1]), rest, response_headers)

@@ -95,7 +95,7 @@ class OutboundConnection:
     async def run(self, url: str) -> None:
         """Connect to `url`, and exchange messages until the connection closes."""
         scheduler.hold(_HOLD)
-        ending: CloseFrame | None = None
+        close_frame: CloseFrame | None = None
         failure = "cancelled"
         try:
             with self.scope:
@@ -103,7 +103,7 @@ class OutboundConnection:
                     self.protocol = socket.subprotocol
                     self._begin()
                     nursery.start_soon(self._write, socket)
-                    ending = await self._read(socket)
+                    close_frame = await self._read(socket)
                     # If an invalid message is followed by a full queue, the reader task of
                     # `websockets` stays paused and would never exit by itself.
                     self.scope.cancel()
@@ -114,7 +114,7 @@ class OutboundConnection:
             if self._process is None:
                 self._starter.answer(self, Err(failure))
             else:
-                self._deliver(ending or self._failure)
+                self._deliver(close_frame or self._failure)
             self.unsent = 0
             self.backlog.clear()
             scheduler.release(_HOLD)
@@ -324,12 +324,12 @@ def _run_callbacks(
     number = link.number
     shutdown.begin(link)
     try:
-        ending = yield from message_loop(me, link, number, on_message, link.options)
-        link.end(ending.code, ending.reason)
+        close_frame = yield from message_loop(me, link, number, on_message, link.options)
+        link.end(close_frame.code, close_frame.reason)
         if parameters(on_close) == 1:
             yield from call(me, on_close, number)
         else:
-            yield from call(me, on_close, number, ending.code, ending.reason)
+            yield from call(me, on_close, number, close_frame.code, close_frame.reason)
         if link.departing and link.unsent:
             # Flush the output, or the program could exit before it is sent.
             yield from link.backlog.wait(me)

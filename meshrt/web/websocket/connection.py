@@ -91,8 +91,8 @@ def parameters(function: Callable[..., Any]) -> int:
     if function.__class__ is Suspending:
         return parameters(function.generator) - 1
     return sum(
-        one.kind is not one.KEYWORD_ONLY and one.default is one.empty
-        for one in signature(function).parameters.values()
+        parameter.kind is not parameter.KEYWORD_ONLY and parameter.default is parameter.empty
+        for parameter in signature(function).parameters.values()
     )
 
 
@@ -233,13 +233,13 @@ class WebSocketConnection(Connection):
 
     def _read_handshake(self) -> None:
         try:
-            found = self.server.parser.read(self.buffer)
+            parsed_head = self.server.parser.read(self.buffer)
         except HttpError as refused:
             self._refuse("malformed request", protocol_error_response(refused.status))
             return
-        if found is None:
+        if parsed_head is None:
             return
-        head, end = found
+        head, end = parsed_head
         is_tls = isinstance(self.socket, EncryptedSocket)
         rejection = handshake.check(head, self.server.callbacks.options, is_tls)
         if rejection is not None:
@@ -256,9 +256,9 @@ class WebSocketConnection(Connection):
         self.due = monotonic() + PING_INTERVAL
         self.number = enter(self)
 
-    def _refuse(self, reason: str, answer: bytes) -> None:
+    def _refuse(self, reason: str, response: bytes) -> None:
         report_rejection(reason)
-        self.send(answer)
+        self.send(response)
         self.finish()
 
     def _wake(self) -> None:
@@ -388,7 +388,7 @@ class WebSocketConnection(Connection):
             self.watch(True)
         return messages
 
-    def end(self, answer: bytes) -> None:
+    def end(self, payload: bytes) -> None:
         """Unregister and close the connection. `payload` is for the close frame, if one is due."""
         if self.number:
             del PEERS[self.number]
@@ -399,7 +399,7 @@ class WebSocketConnection(Connection):
             return
         if not self._leaving:
             self._leaving = True
-            self.send(frame(8, answer))
+            self.send(frame(8, payload))
         self.finish()
 
 
@@ -428,14 +428,14 @@ def run_connection(
         if accepted.__class__ is int and accepted == 0:
             connection.end(b"\x03\xf0rejected")
             return
-        ending = yield from message_loop(
+        close_frame = yield from message_loop(
             me, connection, number, callbacks.message, callbacks.options
         )
-        connection.end(ending.answer)
+        connection.end(close_frame.answer)
         if callbacks.short_close:
             yield from call(me, callbacks.close, number)
         else:
-            yield from call(me, callbacks.close, number, ending.code, ending.reason)
+            yield from call(me, callbacks.close, number, close_frame.code, close_frame.reason)
         if connection.departing and connection.unsent:
             # Flush the output, or the program could exit before it is sent.
             yield from connection.backlog.wait(me)

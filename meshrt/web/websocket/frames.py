@@ -38,10 +38,10 @@ class CloseFrame:
 
     __slots__ = ("answer", "code", "reason")
 
-    def __init__(self, code: int, reason: str, answer: bytes) -> None:
+    def __init__(self, code: int, reason: str, reply_payload: bytes) -> None:
         self.code = code
         self.reason = reason
-        self.answer = answer
+        self.answer = reply_payload
 
 
 def failure(code: int, reason: str) -> CloseFrame:

@@ -34,5 +34,5 @@ def is_allowed(origin: str, host: str, is_tls: bool, allowed: frozenset[str]) ->
     """Return whether a page from `origin` may connect to the server in the `Host` header `host`."""
     # A connection without TLS may come from a proxy that terminates TLS.
     schemes = ("https",) if is_tls else ("http", "https")
-    own = {normalize(f"{scheme}://{host}") for scheme in schemes} - {None}
-    return ANY in allowed or normalize(origin) in own | allowed
+    same_origins = {normalize(f"{scheme}://{host}") for scheme in schemes} - {None}
+    return ANY in allowed or normalize(origin) in same_origins | allowed

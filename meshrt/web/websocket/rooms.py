@@ -81,15 +81,15 @@ class Room:
                         break
         self._relay = None
 
-    def backlog(self, but: int = 0) -> int | None:
-        """Return the bytes that are buffered for the fastest client except `but`, if any."""
-        least = min((PEERS[n].behind for n in self.numbers if n != but), default=None)
+    def backlog(self, exclude: int = 0) -> int | None:
+        """Return the bytes that are buffered for the fastest client except `exclude`, if any."""
+        least = min((PEERS[n].behind for n in self.numbers if n != exclude), default=None)
         return None if least is None else least + self._inbox_size
 
-    def copy(self, message: str | bytes, but: int, pause: Callable[[], None]) -> int:
-        """Send a message to each client except `but`. Return the number that did not get it."""
+    def copy(self, message: str | bytes, exclude: int, pause: Callable[[], None]) -> int:
+        """Send a message to each client except `exclude`. Return the number that did not get it."""
         failed = copied = 0
-        for peer in [PEERS[number] for number in self.numbers if number != but]:
+        for peer in [PEERS[number] for number in self.numbers if number != exclude]:
             if copied > _COPIED_AT_ONCE:
                 copied = 0
                 pause()
@@ -155,14 +155,14 @@ def _take_out(number: int, name: str) -> None:
         del MEMBERS[name]
 
 
-def broadcast(name: str, message: str | bytes, *, but: int = 0) -> int:
-    """Send a text or binary message to the members of a room on all nodes, except to `but`.
+def broadcast(name: str, message: str | bytes, *, exclude: int = 0) -> int:
+    """Send a text or binary message to the members of a room on all nodes, except to `exclude`.
 
     Returns the number of this node's members that did not get it.
     """
     # Waiting comes first. Otherwise concurrent senders could together overflow every client.
     if _unpaced.get(name, 0) > HIGH_WATER_MARK and parkable() is not None:
-        _pace(name, but)
+        _pace(name, exclude)
         _unpaced.pop(name, None)
     if len(_unpaced) > _MAX_COUNTED:
         _unpaced.clear()
@@ -170,14 +170,14 @@ def broadcast(name: str, message: str | bytes, *, but: int = 0) -> int:
     peers = _peers()
     if peers is not None:
         peers.forward(name, message)
-    failed = _room(name).copy(message, but, backpressure.let_others_run)
+    failed = _room(name).copy(message, exclude, backpressure.let_others_run)
     if peers is not None:
         peers.pace()
     return failed
 
 
 @Suspending
-def _pace(me: Process, name: str, but: int) -> Generator[Any, Any, None]:
+def _pace(me: Process, name: str, exclude: int) -> Generator[Any, Any, None]:
     """If all clients of a room are behind, wait until one catches up, or for `PEER_TIMEOUT`."""
     allowed = HIGH_WATER_MARK
     for ms in _intervals():
@@ -185,7 +185,7 @@ def _pace(me: Process, name: str, but: int) -> Generator[Any, Any, None]:
         yield from me.sleep(ms)
         peers = _peers()
         remote = [] if peers is None else (yield from peers.backlogs(me, name))
-        own = _room(name).backlog(but)
-        if min(remote if own is None else [own, *remote], default=0) <= allowed:
+        local_backlog = _room(name).backlog(exclude)
+        if min(remote if local_backlog is None else [local_backlog, *remote], default=0) <= allowed:
             return
         allowed = 0

@@ -60,7 +60,7 @@ def test_calls_to_an_in_process_store_do_not_starve_other_tasks(counter: EntityT
                 scheduler.nursery.start_soon(set_event)
         return event.is_set()
 
-    event, add = trio.Event(), counter.call("add", increment, brief=True)
+    event, add = trio.Event(), counter.call("add", increment, inline=True)
     assert result_of(body)
 
 
@@ -109,8 +109,8 @@ def test_handler_calls_out_only_after_its_earlier_turns_are_committed(counter: E
         yield from changing(me, 1)
         yield from me.receive()
 
-    note = counter.call("note", lambda _me, n: (n, events.append("called")), brief=True)
-    add, changing = counter.call("add", increment), counter.call("change", change, brief=True)
+    note = counter.call("note", lambda _me, n: (n, events.append("called")), inline=True)
+    add, changing = counter.call("add", increment), counter.call("change", change, inline=True)
     call_out = counter.call("ask", ask, suspends=True)
     result_of(body)
     assert events == ["committed", "called"]
@@ -148,7 +148,7 @@ def test_rolled_back_handler_calls_no_other_entity(counter: EntityType) -> None:
         yield from me.receive()
         return (yield from add(me, 2))
 
-    spoil = counter.call("spoil", lambda _me, _count: (print, None), brief=True)
+    spoil = counter.call("spoil", lambda _me, _count: (print, None), inline=True)
     add, call_out = counter.call("add", increment), counter.call("ask", ask, suspends=True)
     assert result_of(body) == 1
 
@@ -243,7 +243,7 @@ def test_cast_that_stops_the_program_counts_as_a_crash(
 
     outcomes: list[tuple[bytes, int]] = []
     handler = leave_in_job if place == "job" else leave
-    stop = counter.cast("stop", handler, brief=place == "brief turn", suspends=place == "job")
+    stop = counter.cast("stop", handler, inline=place == "brief turn", suspends=place == "job")
     start = counter.call("start", send)
     assert run(main) == 2
     assert outcomes == [(b"the handler stopped the program", 1)]

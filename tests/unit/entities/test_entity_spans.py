@@ -34,7 +34,7 @@ def test_turn_is_a_child_of_its_call_with_and_without_a_process(counter: EntityT
         yield from add(me, 1)
         return [*FINISHED]
 
-    add = counter.call("add", increment, brief=True)
+    add = counter.call("add", increment, inline=True)
     finished = result_of(body)
     assert [span.kind for span in finished] == [SERVER, CLIENT] * 2
     assert [span.parent_id for span in finished[::2]] == [span.id for span in finished[1::2]]

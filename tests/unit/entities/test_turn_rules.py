@@ -231,7 +231,7 @@ def test_decoding_of_a_large_state_is_preempted(
     monkeypatch.setattr(preemption, "TICK", 0.0002)
     monkeypatch.setattr(preemption, "GRACE", 0.0)
     fill = counter.call("fill", lambda _me, _state: (state, None))
-    size = counter.call("size", lambda _me, items: (items, len(items)), brief=True)
+    size = counter.call("size", lambda _me, items: (items, len(items)), inline=True)
     result_of(body)
     assert preempted
 

@@ -106,7 +106,7 @@ def test_memory_of_unexported_spans_is_bounded() -> None:
 def test_concurrent_calls_keep_their_parents_and_leave_no_context(
     service: Service, brief: bool
 ) -> None:
-    add = service.call("add", lambda _me, state, n: (state + n, state), brief=brief)
+    add = service.call("add", lambda _me, state, n: (state + n, state), inline=brief)
     parents = [new_span() for _ in range(100)]
     seen: list[Any] = []
 

@@ -27,9 +27,13 @@ def actions(view: View, span: Span, context: dict[str, Any]) -> list[dict[str, A
 
     `context["only"]` optionally restricts the kinds of actions.
     """
-    wanted = context.get("only")
-    kinds = [kind for kind in wanted if isinstance(kind, str)] if isinstance(wanted, list) else None
-    found: list[dict[str, Any]] = []
+    requested_kinds = context.get("only")
+    kinds = (
+        [kind for kind in requested_kinds if isinstance(kind, str)]
+        if isinstance(requested_kinds, list)
+        else None
+    )
+    lsp_actions: list[dict[str, Any]] = []
     titles: set[str] = set()
     for offer in _offers(view, span, kinds):
         if kinds is not None and not any(
@@ -38,18 +42,20 @@ def actions(view: View, span: Span, context: dict[str, Any]) -> list[dict[str, A
             continue
         if offer.title not in titles and compiles(view, offer):
             titles.add(offer.title)
-            found.append(_shown(view, offer))
-    return found
+            lsp_actions.append(_shown(view, offer))
+    return lsp_actions
 
 
 def _offers(view: View, span: Span, kinds: list[str] | None) -> Iterator[CodeAction]:
-    said = findings(view)
-    for diagnostic in said:
+    diagnostics = findings(view)
+    for diagnostic in diagnostics:
         if diagnostic.span.start <= span.end and span.start <= diagnostic.span.end:
             yield from quick_fixes(view, diagnostic)
     yield from rewriting(view, span)
     if kinds is not None and any(kind.startswith("source") for kind in kinds):
-        unused = [d.span for d in said if d.code == UNUSED and d.message.startswith("import")]
+        unused = [
+            d.span for d in diagnostics if d.code == UNUSED and d.message.startswith("import")
+        ]
         edits = import_removals(view, unused)
         if edits:
             yield CodeAction("Remove unused imports", ORGANIZE_IMPORTS, edits)
@@ -64,14 +70,14 @@ def _shown(view: View, offer: CodeAction) -> dict[str, Any]:
         assert analysis is not None
         positions = view.projects.positions(analysis.source)
         changes[view.projects.uri_of(analysis.source)] = _edits(positions, edits)
-    shown: dict[str, Any] = {
+    lsp_action: dict[str, Any] = {
         "title": offer.title,
         "kind": offer.kind,
         "edit": {"changes": changes},
     }
-    return shown
+    return lsp_action
 
 
 def _edits(positions: Any, edits: Any) -> list[dict[str, Any]]:
-    found: list[Edit] = list(edits)
-    return [{"range": positions.range(span), "newText": text} for span, text in found]
+    text_edits: list[Edit] = list(edits)
+    return [{"range": positions.range(span), "newText": text} for span, text in text_edits]

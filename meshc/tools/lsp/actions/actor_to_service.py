@@ -50,12 +50,12 @@ class _Conversion:
             edits = self._uses()
         except _NotPossible:
             return None
-        made = formatted(Source("service.mpl", service))
-        if made is None:
+        service_text = formatted(Source("service.mpl", service))
+        if service_text is None:
             return None
-        edits = [*edits, *self._message_type(edits), (self.actor.span, made.rstrip("\n"))]
+        edits = [*edits, *self._message_type(edits), (self.actor.span, service_text.rstrip("\n"))]
         edits.sort()
-        is_disjoint = all(one.end <= other.start for (one, _), (other, _) in pairwise(edits))
+        is_disjoint = all(span.end <= other.start for (span, _), (other, _) in pairwise(edits))
         return edits if is_disjoint else None
 
     def written(self, node: tree.Node) -> str:
@@ -91,9 +91,9 @@ class _Conversion:
         """Return the edits for each `spawn` of the actor and each `send` to it."""
         names = self.view.analysis.names.occurrences
         module = self.view.analysis.scope.name
-        here = Symbol("actor", module, self.actor.name)
+        actor_symbol = Symbol("actor", module, self.actor.name)
         outside = [n for n in names if not _within(n.span, self.actor.span)]
-        open_ = {n.span for n in outside if n.symbol == here}
+        open_ = {n.span for n in outside if n.symbol == actor_symbol}
         open_ |= {n.span for n in outside if n.symbol in self.handlers and n.role != "definition"}
         edits: list[Edit] = []
         for node in below(*self.view.analysis.module.tree.items):
@@ -116,11 +116,11 @@ class _Conversion:
             return
         pid, message = statement.args
         name = message.callee if isinstance(message, tree.Call) else message
-        found = self.view.analysis.names.at(name.span.end)
-        handler = self.handlers.get(found.symbol) if found is not None else None
-        if found is None or handler is None or found.span not in open_:
+        occurrence = self.view.analysis.names.at(name.span.end)
+        handler = self.handlers.get(occurrence.symbol) if occurrence is not None else None
+        if occurrence is None or handler is None or occurrence.span not in open_:
             return
-        open_.discard(found.span)
+        open_.discard(occurrence.span)
         args = list(message.args) if isinstance(message, tree.Call) else []
         if handler.reply_index is None:
             yield statement.span, handler.call(pid, args)
@@ -136,13 +136,13 @@ class _Conversion:
         call = handler.call(pid, args)
         arm = receive.arms[0]
         body = arm.body.statements
-        written = self.text[slice(*_statements(arm.body))]
+        body_text = self.text[slice(*_statements(arm.body))]
         refs = self.view.analysis.typed.refs
         is_named = isinstance(arm.pattern, tree.PName) and arm.pattern not in refs
-        if len(receive.arms) == 1 and is_named and len(body) == 1 and "\n" not in written:
+        if len(receive.arms) == 1 and is_named and len(body) == 1 and "\n" not in body_text:
             indent = indent_at(self.text, statement.span.start)
             name_ = self.written(arm.pattern)
-            rest = call if written == name_ else f"let {name_} = {call}\n{indent}{written}"
+            rest = call if body_text == name_ else f"let {name_} = {call}\n{indent}{body_text}"
             yield Span(statement.span.start, receive.span.end), rest
         else:
             head = Span(statement.span.start, receive.span.start + len("receive"))
@@ -150,7 +150,7 @@ class _Conversion:
 
     def _message_type(self, edits: list[Edit]) -> Iterator[Edit]:
         """Yield an edit that deletes the message type if it has no remaining uses."""
-        gone = [self.actor.span, *(span for span, _ in edits)]
+        replaced_spans = [self.actor.span, *(span for span, _ in edits)]
         for item in self.view.analysis.module.tree.items:
             if not isinstance(item, tree.SumDef) or item.public or item.doc:
                 continue
@@ -160,7 +160,7 @@ class _Conversion:
             type_ = Symbol("sum", self.view.analysis.scope.name, item.name)
             if not any(
                 name.symbol in {type_, *owned}
-                and not any(_within(name.span, span) for span in (*gone, item.span))
+                and not any(_within(name.span, span) for span in (*replaced_spans, item.span))
                 for name in self.view.analysis.names.occurrences
             ):
                 start, end = whole_lines(self.text, item.span)
@@ -185,10 +185,14 @@ class _Handler:
         if arm.guard is not None or not isinstance(pattern, tree.PConstructor | tree.PName):
             raise _NotPossible
         analysis = conversion.view.analysis
-        found = analysis.names.at(pattern.span.start + len(pattern.name))
-        if found is None or found.symbol.kind != "variant" or found.symbol in conversion.handlers:
+        occurrence = analysis.names.at(pattern.span.start + len(pattern.name))
+        if (
+            occurrence is None
+            or occurrence.symbol.kind != "variant"
+            or occurrence.symbol in conversion.handlers
+        ):
             raise _NotPossible
-        self.symbol = found.symbol
+        self.symbol = occurrence.symbol
         self.args = list(pattern.args or ()) if isinstance(pattern, tree.PConstructor) else []
         bound = {n.name for n in below(*self.args) if isinstance(n, tree.PName)}
         if bound & set(state):
@@ -201,9 +205,9 @@ class _Handler:
                 for n in analysis.names.occurrences
                 if n.symbol.place == arg.span.start and n.role == "use"
             }
-            own = {n for n in sends if n.args[0].span in uses}
-            if own and len(own) == len(uses):
-                self.reply_index, self.answers = at, own
+            replies = {n for n in sends if n.args[0].span in uses}
+            if replies and len(replies) == len(uses):
+                self.reply_index, self.answers = at, replies
                 break
 
     def call(self, pid: tree.Expr, args: list[tree.Expr]) -> str:
@@ -214,13 +218,13 @@ class _Handler:
 
     def text(self) -> str:
         """Return the source of the handler."""
-        written = self.conversion.written
+        source_of = self.conversion.written
         typed = self.conversion.view.analysis.typed
         params = []
         for at, arg in enumerate(self.args):
             if at != self.reply_index:
                 type_ = written_type(typed.types.get(arg))
-                params.append(f"{written(arg)} :: {type_}" if type_ else written(arg))
+                params.append(f"{source_of(arg)} :: {type_}" if type_ else source_of(arg))
         edits: list[Edit] = []
         left = set(self.answers)
         self._finish(self.arm.body, None, edits, left)
@@ -250,7 +254,7 @@ class _Handler:
         """Rewrite a block to return the new state and any reply in place of the actor's tail
         call.
         """
-        written = self.conversion.written
+        source_of = self.conversion.written
         if not block.statements:
             raise _NotPossible
         *before, last = block.statements
@@ -261,11 +265,11 @@ class _Handler:
                 raise _NotPossible
             left.discard(statement)
             if at == len(before) - 1 and isinstance(last, tree.Call):
-                reply = written(statement.args[1])
+                reply = source_of(statement.args[1])
                 edits.append((Span(statement.span.start, last.span.start), ""))
             else:
                 reply = "reply"
-                edits.append((statement.span, f"let reply = {written(statement.args[1])}"))
+                edits.append((statement.span, f"let reply = {source_of(statement.args[1])}"))
         if isinstance(last, tree.If) and last.orelse is not None:
             for branch in (last.then, last.orelse):
                 self._finish(branch, reply, edits, left)
@@ -278,7 +282,7 @@ class _Handler:
             and last.callee.name == self.conversion.actor.name
             and (reply is None) == (self.reply_index is None)
         ):
-            state = _tuple([written(arg) for arg in last.args])
+            state = _tuple([source_of(arg) for arg in last.args])
             edits.append((last.span, state if reply is None else f"({state}, {reply})"))
         else:
             raise _NotPossible

@@ -63,10 +63,10 @@ def compiles(view: View, offer: CodeAction) -> bool:
 
 def _errors(analyses: Iterable[Analysis]) -> Counter[tuple[str, str]]:
     return Counter(
-        (found.code, found.message)
+        (diagnostic.code, diagnostic.message)
         for analysis in analyses
-        for found in analysis.diagnostics
-        if found.severity == "error"
+        for diagnostic in analysis.diagnostics
+        if diagnostic.severity == "error"
     )
 
 

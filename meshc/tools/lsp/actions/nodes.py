@@ -12,14 +12,14 @@ from meshc.tools.ide.workspace import Analysis
 
 def nodes_at(analysis: Analysis, span: Span) -> list[tree.Node]:
     """Return the nodes that enclose a span, innermost first."""
-    found: list[tree.Node] = []
+    enclosing: list[tree.Node] = []
     stack: list[tree.Node] = list(analysis.module.tree.items)
     while stack:
         node = stack.pop()
         if node.span.start <= span.start and span.end <= node.span.end:
-            found.append(node)
+            enclosing.append(node)
             stack = list(children(node))
-    return found[::-1]
+    return enclosing[::-1]
 
 
 def below(*roots: tree.Node) -> Iterator[tree.Node]:

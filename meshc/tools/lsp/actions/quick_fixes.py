@@ -19,43 +19,45 @@ from meshc.types.terms.print import show
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
 
 
-def quick_fixes(view: View, found: Diagnostic) -> Iterator[CodeAction]:
+def quick_fixes(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Yield candidate fixes for a diagnostic, the most likely first."""
-    for fix in found.fixes:
-        yield CodeAction(fix.title, QUICK_FIX, fix.edits, found)
-    yield from _suggested(view, found)
-    for rule in _RULES.get(found.code, ()):
-        yield from rule(view, found)
+    for fix in diagnostic.fixes:
+        yield CodeAction(fix.title, QUICK_FIX, fix.edits, diagnostic)
+    yield from _suggested(view, diagnostic)
+    for rule in _RULES.get(diagnostic.code, ()):
+        yield from rule(view, diagnostic)
 
 
-def _suggested(view: View, found: Diagnostic) -> Iterator[CodeAction]:
+def _suggested(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Yield the replacements that a diagnostic's hints suggest."""
-    written = view.text[slice(*found.span)]
-    for advice in found.helps:
+    source_text = view.text[slice(*diagnostic.span)]
+    for advice in diagnostic.helps:
         if isinstance(advice, Replacement):
-            new = advice.template.replace("{}", written)
-            if re.fullmatch(r"[\w.\"]+", written):
-                new = new.replace(f"({written}).", f"{written}.")
-            yield CodeAction(f"Replace with `{new}`", QUICK_FIX, [(found.span, new)], found)
+            new = advice.template.replace("{}", source_text)
+            if re.fullmatch(r"[\w.\"]+", source_text):
+                new = new.replace(f"({source_text}).", f"{source_text}.")
+            yield CodeAction(
+                f"Replace with `{new}`", QUICK_FIX, [(diagnostic.span, new)], diagnostic
+            )
             if advice is UNWRAP:
-                yield from _unwrap(view, found, written)
+                yield from _unwrap(view, diagnostic, source_text)
 
 
-def _unwrap(view: View, found: Diagnostic, written: str) -> Iterator[CodeAction]:
+def _unwrap(view: View, diagnostic: Diagnostic, source_text: str) -> Iterator[CodeAction]:
     """Offer to unwrap an Option or a Result with `case`. Only the matching variant will compile."""
-    indent = indent_at(view.text, found.span.start)
+    indent = indent_at(view.text, diagnostic.span.start)
     for has, has_none in (("Some(value)", "None"), ("Ok(value)", "Err(_)")):
         arms = f"{indent}  {has} -> value\n{indent}  {has_none} -> {PLACEHOLDER}\n"
-        new = f"case {written} do\n{arms}{indent}end"
-        yield CodeAction("Unwrap with `case`", QUICK_FIX, [(found.span, new)], found)
+        new = f"case {source_text} do\n{arms}{indent}end"
+        yield CodeAction("Unwrap with `case`", QUICK_FIX, [(diagnostic.span, new)], diagnostic)
 
 
 # ---------------------------------------------------------------- unknown names
 
 
-def _import(view: View, found: Diagnostic) -> Iterator[CodeAction]:
+def _import(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Offer to import the name from each module that exports it."""
-    name = view.text[slice(*found.span)]
+    name = view.text[slice(*diagnostic.span)]
     analysis = view.analysis
     for path, module in analysis.scope.paths.items():
         if module == analysis.scope.name or module not in analysis.modules:
@@ -63,18 +65,18 @@ def _import(view: View, found: Diagnostic) -> Iterator[CodeAction]:
         symbol = analysis.meanings.imported(module, name)
         if symbol is not None:
             edit = import_edit(analysis, path, name)
-            yield CodeAction(f"Import `{name}` from `{path}`", QUICK_FIX, [edit], found)
+            yield CodeAction(f"Import `{name}` from `{path}`", QUICK_FIX, [edit], diagnostic)
             for qualifier, imported in analysis.scope.qualifiers.items():
                 if imported == module:
-                    edit = found.span, f"{qualifier}.{name}"
-                    yield CodeAction(f"Write `{edit[1]}`", QUICK_FIX, [edit], found)
+                    edit = diagnostic.span, f"{qualifier}.{name}"
+                    yield CodeAction(f"Write `{edit[1]}`", QUICK_FIX, [edit], diagnostic)
 
 
-def _write_function(view: View, found: Diagnostic) -> Iterator[CodeAction]:
+def _write_function(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Offer to create a stub for an undefined function, after the calling function."""
-    nodes = nodes_at(view.analysis, found.span)
+    nodes = nodes_at(view.analysis, diagnostic.span)
     call = next(
-        (n for n in nodes if isinstance(n, tree.Call) and n.callee.span == found.span), None
+        (n for n in nodes if isinstance(n, tree.Call) and n.callee.span == diagnostic.span), None
     )
     if call is None or not isinstance(call.callee, tree.Name) or call.callee.name[:1].isupper():
         return
@@ -85,12 +87,12 @@ def _write_function(view: View, found: Diagnostic) -> Iterator[CodeAction]:
         for name, type_ in zip(names, types, strict=True)
     )
     around = nodes[-1]
-    wanted = _wanted(view, nodes, call)
-    arrow = f" -> {wanted}" if wanted else ""
+    result_type = _wanted(view, nodes, call)
+    arrow = f" -> {result_type}" if result_type else ""
     text = f"\n\nfn {call.callee.name}({params}){arrow} do\n  {PLACEHOLDER}\nend"
     end = around.span.end
     yield CodeAction(
-        f"Create function `{call.callee.name}`", QUICK_FIX, [(Span(end, end), text)], found
+        f"Create function `{call.callee.name}`", QUICK_FIX, [(Span(end, end), text)], diagnostic
     )
 
 
@@ -108,15 +110,15 @@ def _wanted(view: View, nodes: list[tree.Node], call: tree.Call) -> str | None:
 
 def _names_for(args: tuple[tree.Expr, ...]) -> list[str]:
     """Choose parameter names, reusing the names of arguments that are variables."""
-    found: list[str] = []
+    names: list[str] = []
     for at, arg in enumerate(args):
         name = (
             arg.name
             if isinstance(arg, tree.Name) and arg.name[:1].islower()
             else "abcdefgh"[at % 8]
         )
-        found.append(name if name not in found else f"{name}{at}")
-    return found
+        names.append(name if name not in names else f"{name}{at}")
+    return names
 
 
 def written_type(type_: Type | None) -> str | None:
@@ -137,9 +139,9 @@ def written_type(type_: Type | None) -> str | None:
     return re.sub(r"\b(?:[A-Z]\w*\.)+(?=[A-Z])", "", show(type_))
 
 
-def _write_handler(view: View, found: Diagnostic) -> Iterator[CodeAction]:
+def _write_handler(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Offer to create a stub for an undefined service handler."""
-    nodes = nodes_at(view.analysis, found.span)
+    nodes = nodes_at(view.analysis, diagnostic.span)
     call = next((n for n in nodes if isinstance(n, tree.Call)), None)
     if call is None or not isinstance(call.callee, tree.Field):
         return
@@ -159,21 +161,21 @@ def _write_handler(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     params = ", ".join(
         f"{n} :: {t}" if t else n for n, t in zip(_names_for(args), typed, strict=True)
     )
-    wanted = _wanted(view, nodes, call)
-    result = f" :: {wanted}" if wanted else ""
+    reply_type = _wanted(view, nodes, call)
+    result = f" :: {reply_type}" if reply_type else ""
     text = f"\n  call {name}({params}){result} do |state|\n    (state, {PLACEHOLDER})\n  end\n"
     end = service.span.end - len("end")
-    yield CodeAction(f"Create handler `{name}`", QUICK_FIX, [(Span(end, end), text)], found)
+    yield CodeAction(f"Create handler `{name}`", QUICK_FIX, [(Span(end, end), text)], diagnostic)
 
 
 # ---------------------------------------------------------------- incomplete declarations
 
 
-def _write_methods(view: View, found: Diagnostic) -> Iterator[CodeAction]:
+def _write_methods(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Offer to add stubs for the required methods that an impl is missing."""
     analysis = view.analysis
     for impl in analysis.typed.interface.impls:
-        if impl.header != found.span:
+        if impl.header != diagnostic.span:
             continue
         methods = []
         for method in impl.trait.methods.values():
@@ -190,7 +192,7 @@ def _write_methods(view: View, found: Diagnostic) -> Iterator[CodeAction]:
         text = "\n".join(methods)
         if view.text[view.text.rfind("\n", 0, end) + 1 : end].strip():
             text = "\n" + text
-        yield CodeAction("Add the missing methods", QUICK_FIX, [(Span(end, end), text)], found)
+        yield CodeAction("Add the missing methods", QUICK_FIX, [(Span(end, end), text)], diagnostic)
 
 
 _ZEROS = {
@@ -204,21 +206,21 @@ _ZEROS = {
 }
 
 
-def _write_fields(view: View, found: Diagnostic) -> Iterator[CodeAction]:
+def _write_fields(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Offer to add the missing fields to a struct literal."""
     analysis = view.analysis
     literal = next(
-        (n for n in nodes_at(analysis, found.span) if isinstance(n, tree.StructLiteral)), None
+        (n for n in nodes_at(analysis, diagnostic.span) if isinstance(n, tree.StructLiteral)), None
     )
     if literal is None:
         return
     info = analysis.meanings.type_info(analysis.typed.types.get(literal))
     if not isinstance(info, StructInfo):
         return
-    written = {field.name for field in literal.fields}.union(info.defaults)
+    provided_names = {field.name for field in literal.fields}.union(info.defaults)
     missing = []
     for name, type_ in info.fields.items():
-        if name not in written:
+        if name not in provided_names:
             head = prune(type_)
             zero = _ZEROS.get(head.built_in, PLACEHOLDER) if isinstance(head, TCon) else PLACEHOLDER
             missing.append(f"{name}: {zero}")
@@ -226,32 +228,32 @@ def _write_fields(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     before = ", " if literal.fields else " "
     after = "" if literal.fields else " "
     edit = (Span(at, at), before + ", ".join(missing) + after)
-    yield CodeAction("Add the missing fields", QUICK_FIX, [edit], found)
+    yield CodeAction("Add the missing fields", QUICK_FIX, [edit], diagnostic)
 
 
-def _add_pub(view: View, found: Diagnostic) -> Iterator[CodeAction]:
+def _add_pub(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Offer to add `pub` to a private definition in another file."""
-    name = view.text[slice(*found.span)]
+    name = view.text[slice(*diagnostic.span)]
     for relative, analysis in view.project.workspace.analyses().items():
         for item in analysis.module.tree.items:
             is_private = getattr(item, "public", None) is False
             if getattr(item, "name", None) == name and is_private and analysis is not view.analysis:
                 edit = (Span(item.span.start, item.span.start), "pub ")
                 title = f"Add `pub` to `{name}` in `{analysis.module.path_name}`"
-                yield CodeAction(title, QUICK_FIX, [], found, {relative: [edit]})
+                yield CodeAction(title, QUICK_FIX, [], diagnostic, {relative: [edit]})
 
 
-def _derive(view: View, found: Diagnostic) -> Iterator[CodeAction]:
+def _derive(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Offer to derive a missing trait for a type defined in this file."""
-    said = " ".join([found.message, found.label, *found.helps])
-    match = re.search(r"\b(Json|Eq|Ord|Display|Debug|Hash|Row|Schema)\b", said)
+    full_text = " ".join([diagnostic.message, diagnostic.label, *diagnostic.helps])
+    match = re.search(r"\b(Json|Eq|Ord|Display|Debug|Hash|Row|Schema)\b", full_text)
     if match is None:
         return
     trait = match[1]
     for item in view.analysis.module.tree.items:
         if not isinstance(item, tree.StructDef | tree.SumDef):
             continue
-        if item.name not in said or trait in (item.deriving or ()):
+        if item.name not in full_text or trait in (item.deriving or ()):
             continue
         traits = [*(item.deriving or ()), trait]
         if trait == "Ord" and "Eq" not in traits:
@@ -261,16 +263,16 @@ def _derive(view: View, found: Diagnostic) -> Iterator[CodeAction]:
         edit = (Span(start, item.span.end), clause)
         if item.deriving is None:
             edit = (Span(item.span.end, item.span.end), f" {clause}")
-        yield CodeAction(f"Derive `{trait}` for `{item.name}`", QUICK_FIX, [edit], found)
+        yield CodeAction(f"Derive `{trait}` for `{item.name}`", QUICK_FIX, [edit], diagnostic)
 
 
-def _remove_arm(view: View, found: Diagnostic) -> Iterator[CodeAction]:
+def _remove_arm(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Offer to remove an unreachable arm."""
-    nodes = nodes_at(view.analysis, found.span)
+    nodes = nodes_at(view.analysis, diagnostic.span)
     arm = next((n for n in nodes if isinstance(n, tree.Arm)), None)
     if arm is not None:
         yield CodeAction(
-            "Remove this arm", QUICK_FIX, [(whole_lines(view.text, arm.span), "")], found
+            "Remove this arm", QUICK_FIX, [(whole_lines(view.text, arm.span), "")], diagnostic
         )
 
 
@@ -284,14 +286,18 @@ def whole_lines(text: str, span: Span) -> Span:
     return Span(start, min(end + 1, len(text)))
 
 
-def _handle_message(view: View, found: Diagnostic) -> Iterator[CodeAction]:
+def _handle_message(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Offer to add a `receive` arm for an unhandled message. The arm continues the actor's loop."""
-    name = view.text[slice(*found.span)]
+    name = view.text[slice(*diagnostic.span)]
     for item in view.analysis.module.tree.items:
         if not isinstance(item, tree.ActorDef):
             continue
         receive = next((n for n in below(item) if isinstance(n, tree.Receive)), None)
-        if receive is None or not receive.arms or all(r.span != receive.span for r in found.labels):
+        if (
+            receive is None
+            or not receive.arms
+            or all(r.span != receive.span for r in diagnostic.labels)
+        ):
             continue
         ref = next(
             (
@@ -308,13 +314,13 @@ def _handle_message(view: View, found: Diagnostic) -> Iterator[CodeAction]:
         indent = indent_at(view.text, receive.arms[0].span.start)
         text = f"\n{indent}{pattern} -> {item.name}({again})"
         edit = (Span(last.span.end, last.span.end), text)
-        yield CodeAction(f"Handle `{name}` in `{item.name}`", QUICK_FIX, [edit], found)
+        yield CodeAction(f"Handle `{name}` in `{item.name}`", QUICK_FIX, [edit], diagnostic)
 
 
-def _remove_import(view: View, found: Diagnostic) -> Iterator[CodeAction]:
-    edits = import_removals(view, [found.span])
+def _remove_import(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
+    edits = import_removals(view, [diagnostic.span])
     if edits:
-        yield CodeAction("Remove this import", QUICK_FIX, edits, found)
+        yield CodeAction("Remove this import", QUICK_FIX, edits, diagnostic)
 
 
 def import_removals(view: View, unused: list[Span]) -> list[tuple[Span, str]]:

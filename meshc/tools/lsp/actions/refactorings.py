@@ -51,10 +51,12 @@ def rewriting(view: View, span: Span) -> Iterator[CodeAction]:
 
 def _write_types(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
     functions = [i for i in view.analysis.module.tree.items if isinstance(i, tree.FunctionDef)]
-    here = next((f for f in functions if f.name_span.start <= span.start <= f.name_span.end), None)
-    if here is None:
+    selected = next(
+        (f for f in functions if f.name_span.start <= span.start <= f.name_span.end), None
+    )
+    if selected is None:
         return
-    edits = _types_of(view, here)
+    edits = _types_of(view, selected)
     if edits:
         yield CodeAction("Add type annotations", REWRITE, edits)
     everywhere = [edit for function in functions for edit in _types_of(view, function)]
@@ -69,15 +71,15 @@ def _types_of(view: View, node: tree.FunctionDef) -> list[Edit]:
     if overload is None or overload.clauses != (node,) or node.name == "main":
         return []
     type_ = overload.type
-    known = prune(type_.type if isinstance(type_, Scheme) else type_)
-    if not isinstance(known, TFun):
+    pruned = prune(type_.type if isinstance(type_, Scheme) else type_)
+    if not isinstance(pruned, TFun):
         return []
     edits: list[Edit] = []
-    for param, found in zip(node.clause.params, known.params, strict=True):
-        text = written_type(found)
+    for param, param_type in zip(node.clause.params, pruned.params, strict=True):
+        text = written_type(param_type)
         if param.annotation is None and text is not None and isinstance(param.pattern, tree.PName):
             edits.append((Span(param.span.end, param.span.end), f" :: {text}"))
-    result = written_type(known.result)
+    result = written_type(pruned.result)
     if node.result is None and result is not None:
         words = view.analysis.names.words
         at = node.clause.params[-1].span.end if node.clause.params else node.name_span.end
@@ -142,11 +144,11 @@ def _to_interpolation(view: View, span: Span, nodes: list[tree.Node]) -> Iterato
         return
     texts = []
     for part in parts:
-        written = view.text[slice(*part.span)]
+        source_text = view.text[slice(*part.span)]
         if isinstance(part, tree.String | tree.Interpolation):
-            if written.startswith('"""') or not written.startswith('"'):
+            if source_text.startswith('"""') or not source_text.startswith('"'):
                 return
-            texts.append(written[1:-1])
+            texts.append(source_text[1:-1])
             continue
         if (
             isinstance(part, tree.Call)
@@ -154,8 +156,8 @@ def _to_interpolation(view: View, span: Span, nodes: list[tree.Node]) -> Iterato
             and part.callee.name == "to_string"
             and not part.args
         ):
-            written = view.text[slice(*part.callee.object.span)]
-        texts.append(f"${{{written}}}")
+            source_text = view.text[slice(*part.callee.object.span)]
+        texts.append(f"${{{source_text}}}")
     yield CodeAction("Convert to interpolation", REWRITE, [(joins[-1].span, f'"{"".join(texts)}"')])
 
 
@@ -193,8 +195,8 @@ def _inline(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeActi
             ):
                 value = f"({value})"
             value = view.analysis.names.replacement(uses[0], value)
-            gone = Span(statement.span.start, following.span.start)
-            yield CodeAction(f"Inline `{name.symbol.name}`", INLINE, [(gone, ""), (use, value)])
+            let_span = Span(statement.span.start, following.span.start)
+            yield CodeAction(f"Inline `{name.symbol.name}`", INLINE, [(let_span, ""), (use, value)])
             return
 
 
@@ -240,10 +242,10 @@ def _extract(view: View, span: Span) -> Iterator[CodeAction]:
     names = view.analysis.names
     name = next(n for n in ("value", "found", "result", "extracted") if n not in names.local(start))
     indent = indent_at(text, statement.span.start)
-    written = text[start:end]
+    source_text = text[start:end]
     if text[text.rfind("\n", 0, statement.span.start) + 1 : statement.span.start].strip() == "":
         before = Span(statement.span.start, statement.span.start)
-        edits = [(before, f"let {name} = {written}\n{indent}"), (Span(start, end), name)]
+        edits = [(before, f"let {name} = {source_text}\n{indent}"), (Span(start, end), name)]
         yield CodeAction("Extract variable", EXTRACT, edits)
     item = around[-1]
     needed = _needed(view, Span(start, end))
@@ -256,21 +258,21 @@ def _extract(view: View, span: Span) -> Iterator[CodeAction]:
     arrow = f" -> {result}" if result is not None else ""
     taken = view.analysis.typed.interface.functions
     function = next(n for n in ("extracted", "extracted_value", "extracted_part") if n not in taken)
-    made = f"\n\nfn {function}({', '.join(params)}){arrow} do\n  {written}\nend"
+    definition = f"\n\nfn {function}({', '.join(params)}){arrow} do\n  {source_text}\nend"
     call = f"{function}({', '.join(symbol.name for symbol in needed)})"
-    edits = [(Span(start, end), call), (Span(item.span.end, item.span.end), made)]
+    edits = [(Span(start, end), call), (Span(item.span.end, item.span.end), definition)]
     yield CodeAction("Extract function", EXTRACT, edits)
 
 
 def _needed(view: View, span: Span) -> dict[Symbol, tree.Node | None]:
     """Return the free local variables of an expression, in order of first use."""
-    found: dict[Symbol, tree.Node | None] = {}
+    free_locals: dict[Symbol, tree.Node | None] = {}
     for name in view.analysis.names.occurrences:
         symbol = name.symbol
         inside = span.start <= name.span.start < span.end
         if inside and symbol.is_local and not span.start <= symbol.place < span.end:
-            found.setdefault(symbol, name.node)
-    return found
+            free_locals.setdefault(symbol, name.node)
+    return free_locals
 
 
 # ---------------------------------------------------------------- actors
@@ -311,13 +313,15 @@ def _supervise(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeA
         end = supervisor.span.end - len("end")
         taken = {child.name for child in supervisor.children}
         child = next(n for n in (name, *(f"{name}{at}" for at in range(2, 99))) if n not in taken)
-        made = (
+        child_spec = (
             f"  child {child} do\n    start: fn -> {text[slice(*starting.span)]} end\n"
             "    restart: permanent\n  end\n"
         )
-        gone = whole_lines(text, starting.span)
+        statement_span = whole_lines(text, starting.span)
         yield CodeAction(
-            f"Supervise in `{supervisor.name}`", REWRITE, [(gone, ""), (Span(end, end), made)]
+            f"Supervise in `{supervisor.name}`",
+            REWRITE,
+            [(statement_span, ""), (Span(end, end), child_spec)],
         )
 
 

@@ -103,13 +103,13 @@ def _as_struct(
     if type_ is None or not all(isinstance(p.state, tree.PName | tree.PWildcard) for p in parts):
         return []
     named = [name for name in map(_state_name, parts) if name not in ("_", _STATE)]
-    own = named[0] if named else "value"
+    field_name = named[0] if named else "value"
     struct = f"{service.name}State"
     start = _beginning(view.text, service.span.start)
-    definition = f"struct {struct} do\n  {own} :: {type_}\n  {_NEW} :: Int\nend\n\n"
+    definition = f"struct {struct} do\n  {field_name} :: {type_}\n  {_NEW} :: Int\nend\n\n"
     edits: list[Edit] = [(Span(start, start), definition)]
     for value in values:
-        edits += _around(value, f"{struct} {{ {own}: ", f", {_NEW}: 0 }}")
+        edits += _around(value, f"{struct} {{ {field_name}: ", f", {_NEW}: 0 }}")
     for init in service.functions:
         if init.result is not None:
             edits.append((init.result.span, struct))
@@ -121,21 +121,23 @@ def _as_struct(
         bodies = [part.body] if isinstance(part, tree.Handler) else []
         if isinstance(part, tree.Messages):
             bodies = [arm.body for arm in part.arms]
-        kept: set[Span] = set()
+        unchanged_spans: set[Span] = set()
         for value in (value for body in bodies for value in results(body)):
             if isinstance(part, tree.Handler) and part.kind == "call":
                 if not isinstance(value, tree.Tuple) or len(value.items) != 2:
                     return []
                 value = value.items[0]
             if isinstance(value, tree.Name) and value.name == old_name:
-                kept.add(value.span)
+                unchanged_spans.add(value.span)
                 edits += [(value.span, _STATE)] if old_name != _STATE else []
             else:
-                edits += _around(value, f"%{{{_STATE} | {own}: ", "}")
+                edits += _around(value, f"%{{{_STATE} | {field_name}: ", "}")
         for name in view.analysis.names.occurrences:
             is_state = name.symbol.place == part.state.span.start and name.role == "use"
-            if is_state and name.span not in kept:
-                edits.append((name.span, view.analysis.names.replacement(name, f"{_STATE}.{own}")))
+            if is_state and name.span not in unchanged_spans:
+                edits.append(
+                    (name.span, view.analysis.names.replacement(name, f"{_STATE}.{field_name}"))
+                )
     return edits
 
 

@@ -13,8 +13,8 @@ def import_edit(analysis: Analysis, path: str, name: str) -> tuple[Span, str]:
     The edit extends an existing import list for that module. Otherwise, it adds a line after the
     last import or at the top of the file.
     """
-    written = analysis.module.written or analysis.module.tree
-    imports = [item for item in written.items if isinstance(item, tree.Import)]
+    source_tree = analysis.module.written or analysis.module.tree
+    imports = [item for item in source_tree.items if isinstance(item, tree.Import)]
     for item in imports:
         if ".".join(item.path) == path and item.names:
             end = item.names[-1][1].end

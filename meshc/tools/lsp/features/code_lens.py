@@ -13,8 +13,8 @@ def lenses(view: View) -> list[dict[str, Any]]:
     """Return lenses with the senders of each `receive` arm and the receivers of each `send`."""
     modules = [analysis.typed for analysis in view.project.workspace.analyses().values()]
     sent = senders(view.analysis, modules)
-    known = [box for typed in modules for box in mailboxes(typed)]
-    found = []
+    all_mailboxes = [box for typed in modules for box in mailboxes(typed)]
+    code_lenses = []
     refs = view.analysis.typed.refs
     for box in mailboxes(view.analysis.typed):
         for arm in (arm for receive in box.receives for arm in receive.arms):
@@ -28,16 +28,16 @@ def lenses(view: View) -> list[dict[str, Any]]:
                 if box in receivers(sending, [box])
             ]
             count = f"{len(places)} sender" + ("" if len(places) == 1 else "s")
-            found.append(_lens(view, arm.span, count, places))
+            code_lenses.append(_lens(view, arm.span, count, places))
     for sending in send_sites(view.analysis.typed):
-        boxes = receivers(sending, known)
+        boxes = receivers(sending, all_mailboxes)
         if boxes:
             places = [
                 view.projects.location(box.typed.source, box.definition.name_span) for box in boxes
             ]
             names = " or ".join(f"`{box.definition.name}`" for box in boxes)
-            found.append(_lens(view, sending.node.span, f"to {names}", places))
-    return found
+            code_lenses.append(_lens(view, sending.node.span, f"to {names}", places))
+    return code_lenses
 
 
 def _lens(

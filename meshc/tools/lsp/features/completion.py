@@ -56,10 +56,10 @@ def completion(view: View, offset: int) -> list[dict[str, Any]]:
     if _is_text(words, start):
         return []
     typed = view.text[start:offset]
-    found = list(_items(view, words, start))
+    candidates = list(_items(view, words, start))
     if typed:
-        found = [item for item in found if _fits(typed, item["label"])]
-    return list({item["label"]: item for item in reversed(found)}.values())[::-1]
+        candidates = [item for item in candidates if _fits(typed, item["label"])]
+    return list({item["label"]: item for item in reversed(candidates)}.values())[::-1]
 
 
 def _fits(typed: str, label: str) -> bool:
@@ -110,12 +110,12 @@ def _items(view: View, words: TokenIndex, start: int) -> Iterator[dict[str, Any]
 
 
 def _item(label: str, kind: int, rank: int, detail: str = "", doc: str = "") -> dict[str, Any]:
-    found: dict[str, Any] = {"label": label, "kind": kind, "sortText": f"{rank}{label}"}
+    lsp_item: dict[str, Any] = {"label": label, "kind": kind, "sortText": f"{rank}{label}"}
     if detail:
-        found["detail"] = detail
+        lsp_item["detail"] = detail
     if doc:
-        found["documentation"] = {"kind": "markdown", "value": safe_markdown(doc)}
-    return found
+        lsp_item["documentation"] = {"kind": "markdown", "value": safe_markdown(doc)}
+    return lsp_item
 
 
 # ---------------------------------------------------------------- after a dot
@@ -135,9 +135,9 @@ def _members(view: View, words: TokenIndex, dot: int) -> Iterable[Member]:
     if words.is_word(dot - 1) and not isinstance(subject, tree.Field):
         name = words.word(dot - 1)
         if name not in analysis.names.local(place):
-            found = members_of_module(analysis, name)
-            if found is not None:
-                return found
+            module_members = members_of_module(analysis, name)
+            if module_members is not None:
+                return module_members
     return members_of_value(analysis, analysis.typed.types.get(subject)) if subject else ()
 
 
@@ -176,8 +176,8 @@ def _imports(view: View, line: str) -> Iterator[dict[str, Any]]:
         return
     if parts[0] == "import" and "as" in parts:
         return
-    own = view.analysis.module.path_name
-    yield from (_item(path, _MODULE, 0) for path in view.analysis.scope.paths if path != own)
+    own_path = view.analysis.module.path_name
+    yield from (_item(path, _MODULE, 0) for path in view.analysis.scope.paths if path != own_path)
     yield from (_item(module, _MODULE, 1) for module in library_modules())
 
 
@@ -203,8 +203,8 @@ def _missing_fields(
     info = interface.types.get(literal.path[-1]) if interface is not None else None
     if not isinstance(info, StructInfo):
         return None
-    written = {field.name for field in literal.fields if field.name_span.start != start}
-    return (_field_item(info, field) for field in info.fields if field not in written)
+    provided_names = {field.name for field in literal.fields if field.name_span.start != start}
+    return (_field_item(info, field) for field in info.fields if field not in provided_names)
 
 
 def _field_item(info: StructInfo, name: str) -> dict[str, Any]:
@@ -246,13 +246,13 @@ def _variants_left(view: View, start: int) -> Iterator[dict[str, Any]]:
 def _symbol_item(view: View, name: str, symbol: Symbol | None, rank: int) -> dict[str, Any]:
     if symbol is None:
         return _item(name, _VARIABLE, rank)
-    found = signatures(view.analysis, symbol)
-    kind = _FUNCTION if found else _STRUCT
-    return _item(name, kind, rank, _detail(found), found[0].doc if found else "")
+    overloads = signatures(view.analysis, symbol)
+    kind = _FUNCTION if overloads else _STRUCT
+    return _item(name, kind, rank, _detail(overloads), overloads[0].doc if overloads else "")
 
 
-def _detail(found: list[Signature]) -> str:
-    return header_of(found[0]) if found else ""
+def _detail(overloads: list[Signature]) -> str:
+    return header_of(overloads[0]) if overloads else ""
 
 
 def _locals(view: View, offset: int) -> Iterator[dict[str, Any]]:
@@ -316,9 +316,9 @@ def _library(view: View) -> Iterator[dict[str, Any]]:
             yield _item(name, _FUNCTION, 3, function.heading, library_signature(function).doc)
     yield from (_item(module, _MODULE, 4) for module in library_modules() if module)
     if is_test_file(view.analysis.source.path):
-        for name, known in TEST_NAMES.items():
+        for name, library_name in TEST_NAMES.items():
             if " " not in name:
-                function = LIBRARY[known]
+                function = LIBRARY[library_name]
                 yield _item(name, _FUNCTION, 3, function.heading, library_signature(function).doc)
         yield from (
             {"label": word, "kind": _KEYWORD, "sortText": f"8{word}"} for word in TEST_WORDS
@@ -328,11 +328,11 @@ def _library(view: View) -> Iterator[dict[str, Any]]:
 def _elsewhere(view: View) -> Iterator[dict[str, Any]]:
     """Yield the exports of other modules, each with an edit that adds its import."""
     analysis = view.analysis
-    known = {*analysis.scope.names, *analysis.typed.interface.functions}
+    names_in_scope = {*analysis.scope.names, *analysis.typed.interface.functions}
     for path, name in analysis.scope.paths.items():
         if name == analysis.scope.name or name not in analysis.modules:
             continue
-        for export in sorted(exports_of(analysis.modules[name].tree).public - known):
+        for export in sorted(exports_of(analysis.modules[name].tree).public - names_in_scope):
             item = _symbol_item(view, export, analysis.meanings.imported(name, export), 5)
             span, text = import_edit(analysis, path, export)
             edit = {"range": view.positions.range(span), "newText": text}

@@ -28,37 +28,39 @@ def findings(view: View) -> list[Diagnostic]:
 
 def published(view: View) -> list[dict[str, Any]]:
     """Return a file's LSP diagnostics. A project-level error is placed at the start of the file."""
-    found = [_diagnostic(view, each) for each in findings(view)]
+    diagnostics = [_diagnostic(view, finding) for finding in findings(view)]
     problem = view.project.problem or view.project.workspace.problem
     if problem is not None:
         nowhere = view.positions.range((0, 0))
-        found.insert(0, {"range": nowhere, "severity": 1, "source": "mesh", "message": problem})
-    return found
+        diagnostics.insert(
+            0, {"range": nowhere, "severity": 1, "source": "mesh", "message": problem}
+        )
+    return diagnostics
 
 
-def _diagnostic(view: View, found: Diagnostic) -> dict[str, Any]:
-    lines = [found.message]
-    if found.label and found.label not in found.message:
-        lines.append(found.label)
-    lines += [*found.notes, *found.helps]
-    shown: dict[str, Any] = {
-        "range": view.positions.range(clamp(found.span, view.text)),
-        "severity": _SEVERITIES[found.severity],
+def _diagnostic(view: View, diagnostic: Diagnostic) -> dict[str, Any]:
+    lines = [diagnostic.message]
+    if diagnostic.label and diagnostic.label not in diagnostic.message:
+        lines.append(diagnostic.label)
+    lines += [*diagnostic.notes, *diagnostic.helps]
+    lsp_diagnostic: dict[str, Any] = {
+        "range": view.positions.range(clamp(diagnostic.span, view.text)),
+        "severity": _SEVERITIES[diagnostic.severity],
         "source": "mesh",
-        "code": found.code,
+        "code": diagnostic.code,
         "message": "\n".join(lines),
     }
-    page = _PAGES / f"{found.code}.md"
+    page = _PAGES / f"{diagnostic.code}.md"
     if page.exists():
-        shown["codeDescription"] = {"href": f"{page.as_uri()}#{found.code}"}
-    if found.code in _UNNECESSARY_CODES:
-        shown["tags"] = [_UNNECESSARY]
-    if found.labels:
-        shown["relatedInformation"] = [
+        lsp_diagnostic["codeDescription"] = {"href": f"{page.as_uri()}#{diagnostic.code}"}
+    if diagnostic.code in _UNNECESSARY_CODES:
+        lsp_diagnostic["tags"] = [_UNNECESSARY]
+    if diagnostic.labels:
+        lsp_diagnostic["relatedInformation"] = [
             {
-                "location": view.projects.location(label.source or found.source, label.span),
+                "location": view.projects.location(label.source or diagnostic.source, label.span),
                 "message": label.text,
             }
-            for label in found.labels
+            for label in diagnostic.labels
         ]
-    return shown
+    return lsp_diagnostic

@@ -10,7 +10,7 @@ from meshc.tools.lsp.projects import View
 
 def formatted(view: View) -> list[dict[str, Any]] | None:
     """Return the edits that format a file, or None if it is formatted or has syntax errors."""
-    found = edits(view.analysis.source)
+    line_edits = edits(view.analysis.source)
     return [
         {
             "range": {
@@ -19,5 +19,5 @@ def formatted(view: View) -> list[dict[str, Any]] | None:
             },
             "newText": edit.text,
         }
-        for edit in found or ()
+        for edit in line_edits or ()
     ] or None

@@ -15,19 +15,19 @@ def hover(view: View, offset: int) -> dict[str, Any] | None:
     name = view.analysis.names.at(offset)
     if name is None:
         return None
-    found = describe(view.analysis, name)
-    if found is None:
+    description = describe(view.analysis, name)
+    if description is None:
         return None
-    header = found.header
+    header = description.header
     if name.symbol.kind == "supervisor":
         header = render_tree(view.project.workspace, name.symbol)
     text = code_block(header, "mesh")
-    if found.doc:
-        text += f"\n\n{safe_markdown(found.doc)}"
+    if description.doc:
+        text += f"\n\n{safe_markdown(description.doc)}"
     node_info = view.projects.node_info
     if node_info is not None and name.symbol.kind in ("actor", "service", "supervisor"):
-        known = node_info.of(name.symbol.module, name.symbol.name)
-        text += f"\n\n{safe_markdown(known)}" if known else ""
+        live_summary = node_info.of(name.symbol.module, name.symbol.name)
+        text += f"\n\n{safe_markdown(live_summary)}" if live_summary else ""
     return {
         "contents": {"kind": "markdown", "value": text},
         "range": view.positions.range(name.span),

@@ -21,7 +21,7 @@ _TYPE = 1
 
 def inlay_hints(view: View, within: Span) -> list[dict[str, Any]]:
     """Return type hints for unannotated function results and non-literal `let` values."""
-    found = []
+    candidates = []
     stack: list[tree.Node] = [
         item
         for item in view.analysis.module.tree.items
@@ -30,11 +30,11 @@ def inlay_hints(view: View, within: Span) -> list[dict[str, Any]]:
     while stack:
         node = stack.pop()
         if isinstance(node, tree.Let) and node.annotation is None:
-            found.append(_let(view, node))
+            candidates.append(_let(view, node))
         elif isinstance(node, tree.FunctionDef) and node.result is None:
-            found.append(_result(view, node))
+            candidates.append(_result(view, node))
         stack.extend(children(node))
-    hints = [hint for hint in found if hint is not None]
+    hints = [hint for hint in candidates if hint is not None]
     # Remove duplicates: each test contains a copy of its enclosing setup blocks.
     unique = {(h["position"]["line"], h["position"]["character"]): h for h in hints}
     return [unique[place] for place in sorted(unique)]
@@ -66,8 +66,8 @@ def _result(view: View, node: tree.FunctionDef) -> dict[str, Any] | None:
     if overload is None or overload.clauses[0] is not node:
         return None
     type_ = overload.type
-    known = prune(type_.type if isinstance(type_, Scheme) else type_)
-    text = show(known.result) if isinstance(known, TFun) else "?"
+    pruned = prune(type_.type if isinstance(type_, Scheme) else type_)
+    text = show(pruned.result) if isinstance(pruned, TFun) else "?"
     if "?" in text or "<error>" in text:
         return None
     return _hint(view, _end_of_parameters(view.text, node), f" -> {text}")

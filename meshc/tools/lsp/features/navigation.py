@@ -54,9 +54,9 @@ def _locations(view: View, symbol: Symbol) -> list[dict[str, Any]] | None:
         for analysis in view.project.workspace.analyses().values():
             if analysis.scope.name == symbol.module:
                 return [projects.location(analysis.source, (0, 0))]
-    found = list(places(view, symbol))
+    occurrences = list(places(view, symbol))
     for roles in ((DEFINITION,), ("implementation",)):
-        defined = [(a, name) for a, name in found if name.role in roles]
+        defined = [(a, name) for a, name in occurrences if name.role in roles]
         if defined:
             return [projects.location(a.source, name.span) for a, name in defined]
     return _documentation(symbol)
@@ -65,8 +65,8 @@ def _locations(view: View, symbol: Symbol) -> list[dict[str, Any]] | None:
 def places(view: View, symbol: Symbol) -> Iterator[tuple[Analysis, Occurrence]]:
     """Yield all occurrences of a symbol. For a local symbol, search only the current file."""
     if symbol.is_local:
-        found = (name for name in view.analysis.names.occurrences if name.symbol == symbol)
-        yield from ((view.analysis, name) for name in found)
+        occurrences = (name for name in view.analysis.names.occurrences if name.symbol == symbol)
+        yield from ((view.analysis, name) for name in occurrences)
         return
     yield from view.project.workspace.occurrences(symbol)
 
@@ -78,9 +78,9 @@ def references(view: View, offset: int, *, with_definition: bool) -> list[dict[s
         return None
     view.projects.with_tests(view.project)
     return [
-        view.projects.location(analysis.source, found.span)
-        for analysis, found in places(view, name.symbol)
-        if with_definition or found.role != DEFINITION
+        view.projects.location(analysis.source, occurrence.span)
+        for analysis, occurrence in places(view, name.symbol)
+        if with_definition or occurrence.role != DEFINITION
     ]
 
 
@@ -91,24 +91,24 @@ def highlights(view: View, offset: int) -> list[dict[str, Any]] | None:
         return None
     return [
         {
-            "range": view.positions.range(found.span),
-            "kind": _WRITE if found.role == DEFINITION else _READ,
+            "range": view.positions.range(occurrence.span),
+            "kind": _WRITE if occurrence.role == DEFINITION else _READ,
         }
-        for found in view.analysis.names.occurrences
-        if found.symbol == name.symbol
+        for occurrence in view.analysis.names.occurrences
+        if occurrence.symbol == name.symbol
     ]
 
 
 def workspace_symbols(projects: Projects, project: Project, query: str) -> list[dict[str, Any]]:
     """Return the project's definitions whose names contain `query`, ignoring case."""
-    found = []
+    symbols = []
     for analysis in project.workspace.analyses().values():
         for name in analysis.names.occurrences:
             symbol = name.symbol
             if name.role != DEFINITION or symbol.is_local or symbol.kind not in _KINDS:
                 continue
             if query.lower() in symbol.name.lower():
-                found.append(
+                symbols.append(
                     {
                         "name": analysis.source.text[slice(*name.span)],
                         "kind": _KINDS[symbol.kind],
@@ -116,7 +116,7 @@ def workspace_symbols(projects: Projects, project: Project, query: str) -> list[
                         "containerName": symbol.owner or symbol.module,
                     }
                 )
-    return found
+    return symbols
 
 
 def _documentation(symbol: Symbol) -> list[dict[str, Any]] | None:

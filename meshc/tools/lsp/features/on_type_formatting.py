@@ -30,13 +30,13 @@ def indented(view: View, offset: int) -> list[dict[str, Any]] | None:
     if opener is None:
         return None
     opening = view.text[view.text.rfind("\n", 0, opener) + 1 :]
-    wanted = opening[: len(opening) - len(opening.lstrip())]
+    indent = opening[: len(opening) - len(opening.lstrip())]
     present = line.removesuffix(word)
-    if wanted == present:
+    if indent == present:
         return None
     positions = view.positions
     span = {"start": positions.position(start), "end": positions.position(start + len(present))}
-    return [{"range": span, "newText": wanted}]
+    return [{"range": span, "newText": indent}]
 
 
 def _open_block(text: str) -> int | None:

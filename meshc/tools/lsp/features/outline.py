@@ -33,8 +33,8 @@ def document_symbols(view: View) -> list[dict[str, Any]]:
     """Return a file's outline. Tests nest in groups, handlers in services, and variants in
     types.
     """
-    written = view.analysis.module.written or view.analysis.module.tree
-    return list(_symbols(view, written.items))
+    source_tree = view.analysis.module.written or view.analysis.module.tree
+    return list(_symbols(view, source_tree.items))
 
 
 def _symbols(view: View, nodes: Iterable[tree.Node]) -> Iterator[dict[str, Any]]:
@@ -61,7 +61,7 @@ def _symbols(view: View, nodes: Iterable[tree.Node]) -> Iterator[dict[str, Any]]
 def _symbol(view: View, node: tree.Node, name: str, kind: int, selection: Span) -> dict[str, Any]:
     if selection.end == selection.start or not name:
         selection = Span(node.span.start, node.span.start)
-    found: dict[str, Any] = {
+    lsp_symbol: dict[str, Any] = {
         "name": name or "?",
         "kind": kind,
         "range": view.positions.range(node.span),
@@ -69,10 +69,10 @@ def _symbol(view: View, node: tree.Node, name: str, kind: int, selection: Span) 
         "children": list(_symbols(view, _members(node))),
     }
     if isinstance(node, tree.ChildSpec):
-        found["detail"] = child_summary(node, view.text)
+        lsp_symbol["detail"] = child_summary(node, view.text)
     elif isinstance(node, tree.ServiceDef) and node.is_entity:
-        found["detail"] = "entity"
-    return found
+        lsp_symbol["detail"] = "entity"
+    return lsp_symbol
 
 
 def _members(node: tree.Node) -> Iterable[tree.Node]:
@@ -96,23 +96,23 @@ def _members(node: tree.Node) -> Iterable[tree.Node]:
 
 def folding_ranges(view: View) -> list[dict[str, Any]]:
     """Return folding ranges for multi-line blocks and for consecutive imports or comments."""
-    written = view.analysis.module.written or view.analysis.module.tree
-    found: dict[int, dict[str, Any]] = {}
+    source_tree = view.analysis.module.written or view.analysis.module.tree
+    ranges: dict[int, dict[str, Any]] = {}
 
     def fold(start: int, end: int, kind: str | None = None) -> None:
         first, last = (view.positions.position(at)["line"] for at in (start, end))
-        if last > first and first not in found:
-            found[first] = {"startLine": first, "endLine": last}
+        if last > first and first not in ranges:
+            ranges[first] = {"startLine": first, "endLine": last}
             if kind is not None:
-                found[first]["kind"] = kind
+                ranges[first]["kind"] = kind
 
-    stack: list[tree.Node] = list(reversed(written.items))
+    stack: list[tree.Node] = list(reversed(source_tree.items))
     while stack:
         node = stack.pop()
         if not isinstance(node, tree.Block | tree.Clause):
             fold(*node.span)
         stack.extend(reversed(list(children(node))))
-    imports = [item for item in written.items if isinstance(item, tree.Import)]
+    imports = [item for item in source_tree.items if isinstance(item, tree.Import)]
     if len(imports) > 1:
         fold(imports[0].span.start, imports[-1].span.end, "imports")
     start: int | None = None
@@ -125,4 +125,4 @@ def folding_ranges(view: View) -> list[dict[str, Any]]:
             fold(start, offset - 1, "comment")
             start = None
         offset += len(line)
-    return [found[line] for line in sorted(found)]
+    return [ranges[line] for line in sorted(ranges)]

@@ -37,18 +37,18 @@ def rename(view: View, offset: int, new: str) -> dict[str, Any]:
         raise ResponseError(f"`{new}` is a reserved word")
     is_handler = symbol.kind == "client" and old[:1].isupper()
     if (symbol.kind in _UPPER or is_handler) != new[:1].isupper():
-        wanted = "an upper-case" if symbol.kind in _UPPER or is_handler else "a lower-case"
-        raise ResponseError(f"the new name must begin with {wanted} letter")
+        letter_case = "an upper-case" if symbol.kind in _UPPER or is_handler else "a lower-case"
+        raise ResponseError(f"the new name must begin with {letter_case} letter")
     view.projects.with_tests(view.project)
-    found = list(places(view, symbol))
-    _check_free(found, symbol, client_name(new) if is_handler else new)
+    occurrences = list(places(view, symbol))
+    _check_free(occurrences, symbol, client_name(new) if is_handler else new)
     changes: dict[str, list[dict[str, Any]]] = {}
-    for analysis, place in found:
-        written = analysis.source.text[slice(*place.span)]
+    for analysis, place in occurrences:
+        spelling = analysis.source.text[slice(*place.span)]
         text = new
         if symbol.kind == "client":
-            text = _pascal(new) if written[:1].isupper() else client_name(new)
-        elif written != old:
+            text = _pascal(new) if spelling[:1].isupper() else client_name(new)
+        elif spelling != old:
             # Skip other spellings: `self`, or the qualified name of an inline module's member.
             continue
         text = analysis.names.replacement(place, text)
@@ -99,23 +99,25 @@ def _pascal(name: str) -> str:
     return "".join(part[:1].upper() + part[1:] for part in name.split("_"))
 
 
-def _check_free(found: list[tuple[Analysis, Occurrence]], symbol: Symbol, new: str) -> None:
+def _check_free(occurrences: list[tuple[Analysis, Occurrence]], symbol: Symbol, new: str) -> None:
     """Raise ResponseError if the new name conflicts with another name at any occurrence."""
     if symbol.kind in ("field", "client", "method"):
         taken = {
             name.symbol.name
-            for analysis, _ in found
+            for analysis, _ in occurrences
             for name in analysis.names.occurrences
             if name.symbol.kind == symbol.kind and name.symbol.owner == symbol.owner
         }
         if symbol.kind == "client":
-            taken.update(found[0][0].meanings.modules[symbol.module].services[symbol.owner].clients)
+            taken.update(
+                occurrences[0][0].meanings.modules[symbol.module].services[symbol.owner].clients
+            )
         if new in taken:
             raise ResponseError(
                 f"`{new}` is already defined in `{symbol.owner.rpartition('.')[2]}`"
             )
         return
-    for analysis in {id(a): a for a, _ in found}.values():
+    for analysis in {id(a): a for a, _ in occurrences}.values():
         interface = analysis.typed.interface
         scopes = (interface.functions, interface.actors, interface.services, interface.types)
         is_taken = any(new in names for names in (*scopes, analysis.scope.names))
@@ -128,7 +130,7 @@ def _check_free(found: list[tuple[Analysis, Occurrence]], symbol: Symbol, new: s
         )
         if is_taken:
             raise ResponseError(f"`{new}` is already defined in {analysis.scope.name}")
-    for analysis, place in found:
+    for analysis, place in occurrences:
         if new in analysis.names.local(place.span.start):
             raise ResponseError(f"`{new}` is already defined in that scope")
         if symbol.is_local and any(

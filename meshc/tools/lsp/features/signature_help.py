@@ -27,24 +27,26 @@ def signature_help(view: View, offset: int) -> dict[str, Any] | None:
     name = view.analysis.names.at(words.ends[callee])
     if name is None:
         return None
-    found = signatures(view.analysis, name.symbol)
-    if not found:
+    overloads = signatures(view.analysis, name.symbol)
+    if not overloads:
         return None
     active = commas + _is_piped(words, callee)
-    chosen = next((at for at, one in enumerate(found) if len(one.parameters) > active), 0)
+    chosen = next(
+        (at for at, overload in enumerate(overloads) if len(overload.parameters) > active), 0
+    )
     return {
         "signatures": [
             {
-                "label": f"{one.name}({', '.join(f'{n}: {t}' for n, t in one.parameters)})"
-                f" -> {one.result}",
-                "parameters": [{"label": f"{n}: {t}"} for n, t in one.parameters],
+                "label": f"{overload.name}({', '.join(f'{n}: {t}' for n, t in overload.parameters)})"
+                f" -> {overload.result}",
+                "parameters": [{"label": f"{n}: {t}"} for n, t in overload.parameters],
                 **(
-                    {"documentation": {"kind": "markdown", "value": safe_markdown(one.doc)}}
-                    if one.doc
+                    {"documentation": {"kind": "markdown", "value": safe_markdown(overload.doc)}}
+                    if overload.doc
                     else {}
                 ),
             }
-            for one in found
+            for overload in overloads
         ],
         "activeSignature": chosen,
         "activeParameter": active,

@@ -38,9 +38,9 @@ class History:
 
 def _entry(line: str) -> str:
     with suppress(ValueError):
-        found = json.loads(line)
-        if isinstance(found, str):
-            return found
+        decoded = json.loads(line)
+        if isinstance(decoded, str):
+            return decoded
     return line
 
 

@@ -155,6 +155,6 @@ class _WordCompleter(Completer):
         self._complete = complete
 
     def get_completions(self, document: Document, event: CompleteEvent) -> Iterable[Completion]:
-        length, found = self._complete(document.text_before_cursor)
-        for word, about in found:
+        length, completions = self._complete(document.text_before_cursor)
+        for word, about in completions:
             yield Completion(word, start_position=-length, display_meta=about)
